@@ -1,7 +1,6 @@
 /** The core's ways from a file to a trial, with all extensions passed in, for tests and benchmarks. */
 
 import { recordedClients } from "../../extensions/serve/server/recorded-trial.ts";
-import * as failures from "../../src/campaign/files/read-failure.ts";
 import * as library from "../../src/campaign/library.ts";
 import * as requests from "../../src/campaign/trial-request.ts";
 import type { ScenarioFile } from "../../src/scenario/scenario-file.ts";
@@ -27,15 +26,6 @@ export const prepare: typeof requests.prepare = (request, file) =>
 
 export const prepareText: typeof requests.prepareText = (text, name, request) =>
   requests.prepareText(text, name, { ...request, extensions: EXTENSIONS });
-
-export function readFailureFile(
-  argument: string,
-  cwd: string,
-  warn?: (line: string) => void,
-  replacesVariant?: boolean,
-): FailureFile {
-  return failures.readFailureFile(argument, cwd, warn, EXTENSIONS, replacesVariant);
-}
 
 export function recordedTrial(file: FailureFile): TrialOptions {
   return { ...recordedOptions(file), extensions: EXTENSIONS, ...recordedClients(file) };

@@ -100,6 +100,15 @@ describe("a change of settings", () => {
     await expect(runs[1]()).rejects.toThrow("ends in the middle");
   });
 
+  test("with noCode, the test of a file that names code fails as inconclusive", async () => {
+    const file = JSON.parse(readFileSync(at("store/latest/failure.json"), "utf8"));
+    mkdirSync(at("sent"));
+    folder.write("sent/variant.json", JSON.stringify({ ...file, variant: "./sent.ts" }));
+    const runs = [];
+    testFailureFiles(at("sent"), (_name, _options, run) => runs.push(run), { noCode: true });
+    await expect(runs[0]()).rejects.toThrow(/^inconclusive: .* rules out the variant .\/sent.ts/);
+  });
+
   test("a mistake cannot leave a suite without tests, or without its settings", () => {
     mkdirSync(at("empty"));
     expect(() => testFailureFiles(at("empty"), test)).toThrow("found none");

@@ -1,4 +1,5 @@
 /** What an extension can add on the way from a file to a trial. The entry files pass in a list of these. */
+
 import type { RealKafka } from "../cluster/backend.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -8,11 +9,12 @@ import type { TrialExtension } from "../trial/options.ts";
 import type { FailureFile } from "../trial/replay/failure-file.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { UsageError } from "../util/usage-error.ts";
+import type { CodeOwner, NamedCode } from "./code/named-code.ts";
 import type { RunCompared } from "./results/patch-difference.ts";
 import type { ScenarioSource } from "./scenario-source.ts";
 
 /** Each method may throw UsageError or ScenarioError. */
-export interface Extension extends TrialExtension {
+export interface Extension extends TrialExtension, CodeOwner {
   /** Derives a scenario if the argument names something else, such as a program. */
   findScenario?(argument: string, cwd: string): ScenarioSource | null;
   /** Resolves the paths in a scenario file, and builds what they name. */
@@ -25,7 +27,9 @@ export interface Extension extends TrialExtension {
   ): SettingNote[];
   /** Rejects a scenario that this machine cannot run. */
   requirePlatform?(scenario: Scenario): void;
-  /** Finds the files that a failure file refers to. `argument` is its path from `cwd`. */
+  /** Reads a scenario argument without running anything, if the extension adds kinds of them. */
+  readWritten?(argument: string, cwd: string): WrittenScenario;
+  /** Finds the files that a failure file refers to, and loads none. `argument` is its path from `cwd`. */
   locateFiles?(
     file: FailureFile,
     argument: string,
@@ -55,6 +59,13 @@ export function backendProviderOf(extensions: readonly Extension[]): BackendProv
 /** Rejects what only an extension can do. */
 export function missingExtension(feature: string): never {
   throw new UsageError(`${feature} needs an extension that this program does not include`);
+}
+
+/** A scenario that has not been prepared. */
+export interface WrittenScenario {
+  readonly file: ScenarioFile;
+  /** The code that preparing it would run, apart from what its fields name. */
+  readonly code: readonly NamedCode[];
 }
 
 /** The values of `kafka` and `mode` that are defaults of `--real`. */

@@ -3,7 +3,9 @@
  *
  * Commands other than `run` are imported on demand, so that a single run starts quickly.
  */
+
 import type { Command } from "commander";
+import { CodeWithheld } from "../campaign/code/code-gate.ts";
 import { VARIANT_FILES } from "../campaign/variants/variant-files.ts";
 import { TOOL } from "../campaign/version.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
@@ -13,6 +15,8 @@ import { groupFlags } from "./help/flag-groups.ts";
 import { programHelp } from "./help/program-help.ts";
 import { registerLooking } from "./inspect/inspect-commands.ts";
 import type { Io } from "./io.ts";
+import { addNoCode, gateOf, OPEN_STORED_FILES, printWithheld } from "./no-code.ts";
+import { outputOf } from "./output.ts";
 import { withPlainPaths } from "./path-arguments.ts";
 import { registrarOf, TrialCommand } from "./program.ts";
 import { reportError } from "./report-error.ts";
@@ -39,13 +43,22 @@ export async function runCli(
   }
 }
 
-async function runCommand(argv: readonly string[], io: Io): Promise<ExitCode> {
+async function runCommand(argv: readonly string[], given: Io): Promise<ExitCode> {
+  const io = { ...given, gate: gateOf(given) };
   let code: ExitCode = ExitCode.HELD;
   const program = buildProgram(io, (result) => {
     code = result;
   });
-  await program.parseAsync(withPlainPaths(argv, program, io.cwd), { from: "user" });
-  return code;
+  try {
+    await program.parseAsync(withPlainPaths(argv, program, io.cwd), { from: "user" });
+  } catch (error) {
+    if (!(error instanceof CodeWithheld)) throw error;
+    const json = argv.includes("--json");
+    const result = printWithheld(error, outputOf({ json }, io));
+    if (json) io.out(`${JSON.stringify(result)}\n`);
+  }
+  // Whatever a command has concluded, it cannot pass with a part of its answer missing.
+  return code === ExitCode.HELD && io.gate.hasWithheld ? ExitCode.UNKNOWN : code;
 }
 
 export function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
@@ -82,6 +95,8 @@ export function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
       const { completionCommandLine } = await import("./help/completion-command.ts");
       end(completionCommandLine(shell, program, io));
     });
+  for (const command of program.commands)
+    if (OPEN_STORED_FILES.includes(command.name())) addNoCode(command, io);
   program.commands.forEach(groupFlags);
   return program;
 }

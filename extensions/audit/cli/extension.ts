@@ -1,5 +1,7 @@
 /** Registers `trial audit`, which is imported on demand. */
+
 import type { CliExtension } from "../../../src/cli/extension.ts";
+import { addNoCode } from "../../../src/cli/no-code.ts";
 import {
   FAIL_ON_HELP,
   JSON_HELP,
@@ -25,7 +27,7 @@ const AUDIT_LISTING: Listing = {
 };
 
 function register({ command, end, io }: Registrar): void {
-  command(
+  const audit = command(
     "audit [file...]",
     "run common incidents against a model of your cluster",
     [
@@ -69,4 +71,5 @@ function register({ command, end, io }: Registrar): void {
       const { auditCommandLine } = await import("./audit-command.ts");
       end(await auditCommandLine(files, options, io));
     });
+  addNoCode(audit, io);
 }

@@ -2,6 +2,7 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { codeOfScenarios } from "../../../src/campaign/code/scenario-code.ts";
 import { relativePath } from "../../../src/campaign/files/paths.ts";
 import { readFailureFile } from "../../../src/campaign/files/read-failure.ts";
 import { Store } from "../../../src/campaign/files/store.ts";
@@ -10,6 +11,7 @@ import { TOOL } from "../../../src/campaign/version.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
 import { jsonLine } from "../../../src/cli/json.ts";
+import { gateOf } from "../../../src/cli/no-code.ts";
 import { readCount } from "../../../src/cli/options.ts";
 import type { Output } from "../../../src/cli/output.ts";
 import { trialOfRequest } from "../../../src/cli/request/named-trial.ts";
@@ -62,7 +64,9 @@ export async function confirmFailure(
   run = runOnRealKafka,
 ): Promise<ExitCode> {
   const limit = readCount("--attempts", options.attempts, 1) ?? ATTEMPTS;
-  const file = readFailureFile(path, io.cwd, io.err, io.extensions);
+  const gate = gateOf(io);
+  // A file with a variant, or from real Kafka, is rejected below.
+  const file = readFailureFile(path, io.cwd, gate, { ignores: ["variant", "real"] });
   const failure = failureToConfirm(file, path, io);
   if (!("claims" in failure)) {
     say(untestedLines(failure, colors));
@@ -79,6 +83,8 @@ export async function confirmFailure(
   for (let i = 0; i < limit && !isFinal(attempts.at(-1)?.match, failure); i++) {
     // The two forms take turns, because a role can also select the wrong node.
     const [form, seed] = [forms[i % 2] as string, String(1 + Math.floor(i / 2))];
+    const use = { real: String(file.scenario.kafka), overrides: [{ key: "fit", value: "real" }] };
+    gate.require(form, codeOfScenarios(form, io.cwd, use, gate.extensions), "no trial was run");
     io.err(`Running ${form} on real Kafka, seed ${seed}\n`);
     const reads = failure.own && new Subscriptions(failure.own);
     const result = await run({ scenario: form, seed, file, own: reads?.own }, io);

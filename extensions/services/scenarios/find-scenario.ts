@@ -19,7 +19,7 @@ import { isOpenScenario, PROJECT_SCENARIO } from "../infer/starter.ts";
 import { prepareFile } from "./prepare-file.ts";
 
 /** Matches an application that is given instead of a scenario. */
-const MODULE = /\.([cm]?[jt]s|jar|args)$/;
+export const MODULE = /\.([cm]?[jt]s|jar|args)$/;
 
 /**
  * Builds the default scenario for an application: two instances are killed, paused and partitioned,

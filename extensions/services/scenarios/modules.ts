@@ -24,9 +24,12 @@ export type WrittenApplication = {
 export class Modules {
   readonly #file: ScenarioFile;
   readonly #folder: string;
+  readonly #findsCommands: boolean;
   readonly #missing: { line: number | null; field: string; message: string }[] = [];
 
-  constructor(file: ScenarioFile, folder: string) {
+  /** Looking for a command first builds the runtime that would start it. */
+  constructor(file: ScenarioFile, folder: string, findsCommands = true) {
+    this.#findsCommands = findsCommands;
     this.#file = file;
     this.#folder = folder;
   }
@@ -64,7 +67,9 @@ export class Modules {
     if (!isValid || command.some((word) => typeof word !== "string")) return { ...app, module };
     const { PATH } = (app.env ?? {}) as { readonly PATH?: unknown };
     const env = typeof PATH === "string" ? { PATH } : {};
-    const message = obstacleOfCommand({ module, command, args: [], env });
+    const message = this.#findsCommands
+      ? obstacleOfCommand({ module, command, args: [], env })
+      : null;
     if (message !== null)
       this.#missing.push({ line: this.#file.lineOf(path), field: formatPath(path), message });
     const named = { name: nameOfCommand(command), ...app };

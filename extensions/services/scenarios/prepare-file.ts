@@ -19,10 +19,27 @@ import { Modules, type WrittenApplication } from "./modules.ts";
 import { withRealNode } from "./real-node-probe.ts";
 
 export function prepareFile(written: ScenarioFile): ScenarioFile {
-  const file = withDriverPaths(written);
+  const resolved = withPaths(written, true);
+  const { apps } = resolved.value;
+  // A mistake in the scenario must not wait for a build. The caller reports it.
+  if (!Array.isArray(apps) || !isValid(resolved)) return resolved;
+  const lack = lackOfSecrets(resolved.value);
+  if (lack !== null) throw new UsageError(`${written.file}: ${lack}`);
+  const withoutCommand = apps.filter((app) => app?.command === undefined);
+  prepare(withoutCommand.map((app) => String(app?.module)).filter(isJava), isBrief(written.value));
+  return withLearnedEffects(withRealNode(resolved));
+}
+
+/** Resolves the paths, and runs none of the scenario's code. Throws ScenarioError. */
+export function withPaths(written: ScenarioFile, findsCommands: boolean): ScenarioFile {
+  const file = withDriverPaths(written, findsCommands);
   const { apps, checks, services, producers } = file.value;
   if (!Array.isArray(apps) && !Array.isArray(checks)) return file;
-  const modules = new Modules(file, isFolder(file.file) ? file.file : dirname(file.file));
+  const modules = new Modules(
+    file,
+    isFolder(file.file) ? file.file : dirname(file.file),
+    findsCommands,
+  );
   const ofApps = (app: WrittenApplication | null, i: number) => {
     if (app?.command !== undefined) return modules.withFolder(app, ["apps", i, "command"]);
     return app?.module === undefined
@@ -51,21 +68,14 @@ export function prepareFile(written: ScenarioFile): ScenarioFile {
   if (Array.isArray(placed.apps))
     placed.apps = placed.apps.map((app, i) => modules.withEnvFiles(app, ["apps", i, "envFile"]));
   modules.complain();
-  const resolved = { ...file, value: placed };
-  // A mistake in the scenario must not wait for a build. The caller reports it.
-  if (!Array.isArray(value.apps) || !isValid(resolved)) return resolved;
-  const lack = lackOfSecrets(resolved.value);
-  if (lack !== null) throw new UsageError(`${file.file}: ${lack}`);
-  const withoutCommand = value.apps.filter((app) => app?.command === undefined);
-  prepare(withoutCommand.map((app) => String(app?.module)).filter(isJava), isBrief(file.value));
-  return withLearnedEffects(withRealNode(resolved));
+  return { ...file, value: placed };
 }
 
 /** Makes the paths in `clients` relative to the working directory. */
-function withDriverPaths(file: ScenarioFile): ScenarioFile {
+function withDriverPaths(file: ScenarioFile, findsCommands: boolean): ScenarioFile {
   const given = expandClients(file.value["clients"]);
   if (!isFields(given)) return file;
-  const modules = new Modules(file, dirname(file.file));
+  const modules = new Modules(file, dirname(file.file), findsCommands);
   const { module, command, patch } = given;
   const folder = command === undefined ? undefined : modules.withFolder(given, ["clients"]).module;
   const clients = {

@@ -3,6 +3,7 @@
 import { readdirSync } from "node:fs";
 import { basename } from "node:path";
 import fc from "fast-check";
+import { CodeGate } from "../../campaign/code/code-gate.ts";
 import type { Extension } from "../../campaign/extension.ts";
 import { isFolder, isJsonFile, joinPath } from "../../campaign/files/paths.ts";
 import { readFailureFile } from "../../campaign/files/read-failure.ts";
@@ -16,6 +17,8 @@ export interface StoredExample {
 }
 
 const EXAMPLES = new WeakMap<GeneratedTrial, StoredExample>();
+/** The property's own options decide these. */
+const OF_THE_PROPERTY = ["variant", "patch", "base", "jvmOptions", "zookeeper"] as const;
 const PARTS = ["cluster", "settings", "workload", "faults", "actions"];
 
 /** Reads failure files, or folders of them, as `examples` for a `trialProperty`. */
@@ -27,8 +30,9 @@ export function readExamples(
   paths: readonly string[],
   extensions: readonly Extension[],
 ): [GeneratedTrial][] {
+  const gate = new CodeGate(extensions, (text) => process.stderr.write(text));
   return paths.flatMap(filesAt).map((path) => {
-    const file = readFailureFile(path, process.cwd(), undefined, extensions);
+    const file = readFailureFile(path, process.cwd(), gate, { ignores: OF_THE_PROPERTY });
     if (file.inputs !== undefined)
       throw new RangeError(`${path}: records a served cluster, which only trial replay can repeat`);
     const trial = { seed: file.seed, ...file.generated } as GeneratedTrial;

@@ -1,5 +1,5 @@
 /** Makes a folder of failure files into tests. It runs `trial replay`, so both give the same verdicts. */
-import { execFile } from "node:child_process";
+import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { failureFilesIn } from "../../campaign/files/failure-folder.ts";
 import { packageRoot } from "../../campaign/library.ts";
@@ -23,9 +23,11 @@ export interface FailureFileTestOptions {
   readonly budget?: string;
   /** The number of worker threads for variations. Defaults to 0, because the test runner uses the cores. */
   readonly workers?: number;
+  /** Runs no code that a file names. The test of a file that needs its code then fails as inconclusive. */
+  readonly noCode?: boolean;
 }
 
-const OPTIONS = ["set", "config", "variant", "variations", "budget", "workers"];
+const OPTIONS = ["set", "config", "variant", "variations", "budget", "workers", "noCode"];
 
 /** The longest timer that Node accepts. A replay has its own limits. */
 const NO_TIMEOUT = 2 ** 31 - 1;
@@ -40,7 +42,8 @@ interface Replayed {
 /**
  * Registers one test for each failure file in a folder and its subfolders. A test passes only if
  * `trial replay` exits with 0 for its file, so an inconclusive replay or a damaged file fails it. The first
- * test that runs replays the whole folder, in another process.
+ * test that runs replays the whole folder, in another process. That process names any code of the files
+ * on standard error before it runs it.
  *
  * @param folder Like the paths in the options, it is relative to the working directory.
  * @param test The function `test` or `it` of Vitest or `node:test`.
@@ -77,10 +80,11 @@ export function testFailureFiles(
   }
 }
 
-function flagsOf({ set = {}, ...others }: FailureFileTestOptions): string[] {
+function flagsOf({ set = {}, noCode = false, ...others }: FailureFileTestOptions): string[] {
   if (!isFields(set)) throw new UsageError('set: expected an object, such as { acks: "all" }');
+  if (typeof noCode !== "boolean") throw new UsageError("noCode: expected true or false");
   const settings = Object.entries(set).map(([key, value]) => `${key}=${value}`);
-  return Object.entries({ ...others, set: settings }).flatMap(([name, given = []]) => {
+  const flags = Object.entries({ ...others, set: settings }).flatMap(([name, given = []]) => {
     if (!OPTIONS.includes(name))
       throw new UsageError(`unknown option "${name}".${suggestion(name, OPTIONS)}`);
     return [given].flat().flatMap((value) => {
@@ -88,17 +92,25 @@ function flagsOf({ set = {}, ...others }: FailureFileTestOptions): string[] {
       throw new UsageError(`${name}: expected what --${name} takes, as a string or a number`);
     });
   });
+  return noCode ? [...flags, "--no-code"] : flags;
 }
 
 function replay(args: readonly string[], cwd: string): Promise<readonly Replayed[]> {
   const command = [join(packageRoot(), "bin", "trial.js"), "replay", "--json", ...args];
   return new Promise((resolve, reject) => {
-    execFile(process.execPath, command, { cwd, maxBuffer: Infinity }, (error, stdout, stderr) => {
+    // Standard error is shared, because a forwarded name could appear after its code has run.
+    const child = spawn(process.execPath, command, { cwd, stdio: ["ignore", "pipe", "inherit"] });
+    let stdout = "";
+    child.stdout.setEncoding("utf8").on("data", (text: string) => {
+      stdout += text;
+    });
+    child.on("error", reject).on("close", (code, signal) => {
       // A variant or a predicate may have printed lines before the result.
-      const start = stdout.lastIndexOf('{"replays":');
-      const replays = orElse(() => JSON.parse(stdout.slice(start)).replays, undefined);
-      if (replays === undefined) reject(new Error(stderr.trim() || error?.message));
-      else resolve(replays);
+      const last = (key: string) =>
+        orElse(() => JSON.parse(stdout.slice(stdout.lastIndexOf(`{"${key}":`)))[key], undefined);
+      const replays = last("replays");
+      if (replays !== undefined) resolve(replays);
+      else reject(new Error(last("error")?.message ?? `trial replay ended with ${code ?? signal}`));
     });
   });
 }

@@ -1,26 +1,76 @@
-/** Reads a failure file from disk. */
+/** Reads a failure file from disk, and takes the code that it names through the gate. */
 
 import { resolve } from "node:path";
 import { type FailureFile, parseFailureFile } from "../../trial/replay/failure-file.ts";
-import type { Extension } from "../extension.ts";
+import { plural } from "../../util/numbers.ts";
+import { type CodeGate, whyMissing } from "../code/code-gate.ts";
+import { type CodeSource, codeIn, onOneLine } from "../code/named-code.ts";
 import { readText } from "../library.ts";
 import { memoryError } from "../memory.ts";
+import { variantDigest } from "../variants/variant-files.ts";
 
-/** A variant that the caller replaces need not exist. Throws UsageError or ScenarioError. */
+/** What a command does with a failure file. By default, it runs the whole trial. */
+export interface FailureUse {
+  /** The code that the caller replaces or does not run. It is not looked for, named or loaded. */
+  readonly ignores?: readonly Exclude<keyof CodeSource, "scenario">[];
+  /** Removes the parts of the scenario that the answer does not depend on. */
+  readonly reduce?: (scenario: FailureFile["scenario"]) => FailureFile["scenario"];
+  /** True if a closed gate may leave out the user's checks. The caller must then heed `withheld`. */
+  readonly acceptsFewerChecks?: boolean;
+}
+
+export interface OpenedFailure extends FailureFile {
+  /** Says which checks a closed gate has removed from the scenario. Its trial must not pass. */
+  readonly withheld?: string;
+}
+
+const NOT_RUN = "the trial was not run";
+const NOT_CHECKED = "only the built-in checks were evaluated";
+
+/** Throws UsageError, ScenarioError or CodeWithheld. */
 export function readFailureFile(
   argument: string,
   cwd: string,
-  warn: (line: string) => void = () => {},
-  extensions: readonly Extension[] = [],
-  replacesVariant = false,
-): FailureFile {
-  let file = parseFailureFile(readText(resolve(cwd, argument), argument, "failure file"), argument);
+  gate: CodeGate,
+  use: FailureUse = {},
+): OpenedFailure {
+  const { extensions, warn } = gate;
+  const text = readText(resolve(cwd, argument), argument, "failure file");
+  const stored = parseFailureFile(text, argument);
   // The estimate may be too high, and a stored file must keep opening.
-  const tooLarge = memoryError(file.scenario, argument);
+  const tooLarge = memoryError(stored.scenario, argument);
   if (tooLarge !== null) warn(`warning: ${tooLarge.message}\n`);
-  const { variant } = file;
-  if (replacesVariant) file = { ...file, variant: null };
-  for (const extension of extensions)
-    file = extension.locateFiles?.(file, argument, cwd, warn) ?? file;
-  return replacesVariant ? { ...file, variant } : file;
+  const { ignores = [], reduce = (scenario) => scenario } = use;
+  const codeOf = (file: CodeSource) =>
+    codeIn({ ...file, ...Object.fromEntries(ignores.map((key) => [key, undefined])) }, extensions);
+  const variant = ignores.includes("variant") ? null : stored.variant;
+  let file: OpenedFailure = { ...stored, variant, scenario: reduce(stored.scenario) };
+  // Code that does not run need not exist, so a closed gate comes before the search for it.
+  if (!gate.isClosed || codeOf(file).length === 0) {
+    for (const extension of extensions)
+      file = extension.locateFiles?.(file, argument, cwd, warn) ?? file;
+  }
+  const code = codeOf(file);
+  if (!use.acceptsFewerChecks || code.some(({ removeFrom }) => removeFrom === undefined)) {
+    gate.require(argument, code, NOT_RUN, recordedFacts(stored));
+  } else if (!gate.admits(argument, code, NOT_CHECKED)) {
+    const scenario = code.reduce((rest, part) => part.removeFrom?.(rest) ?? rest, file.scenario);
+    file = { ...file, scenario, withheld: whyMissing(NOT_CHECKED, code) };
+  }
+  const digest = variantDigest(file.variant);
+  if (digest !== undefined && digest !== file.variantDigest)
+    warn(`warning: ${file.variant} has changed since the recording, and runs as it is now\n`);
+  return { ...file, variant: file.variant ?? stored.variant };
+}
+
+function recordedFacts(file: FailureFile): string[] {
+  const { scenario, seed, plan, verdict, why, violations, property, failOn = [] } = file;
+  return [
+    `the scenario ${scenario.name} with seed ${seed} and ${plural(plan.faults.length, "fault")}`,
+    `the verdict ${verdict}${why === null ? "" : `: ${why}`}`,
+    ...violations.slice(0, 1).map(({ check, observed }) => `a violation of ${check}: ${observed}`),
+    ...(violations.length > 1 ? [plural(violations.length - 1, "further violation")] : []),
+    ...(property === undefined ? [] : [`a failed property: ${property.message}`]),
+    ...failOn.map((condition) => `the condition --fail-on ${condition}`),
+  ].map(onOneLine);
 }

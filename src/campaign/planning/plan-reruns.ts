@@ -1,13 +1,18 @@
 /** Loads the stored failures that a campaign reruns, and says why it leaves any of them out. */
 
+import { resolve } from "node:path";
 import { planToJson } from "../../faults/schema.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
-import { type FailureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
+import {
+  type FailureFile,
+  formatFailureFile,
+  parseFailureFile,
+} from "../../trial/replay/failure-file.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import type { Extension } from "../extension.ts";
+import { type CodeGate, CodeWithheld } from "../code/code-gate.ts";
 import { readFailureFile } from "../files/read-failure.ts";
 import { contentDigest } from "../files/scenario-digest.ts";
-import type { ScenarioSource } from "../library.ts";
+import { readText, type ScenarioSource } from "../library.ts";
 import { memoryError } from "../memory.ts";
 import type { StoredTrial } from "../workers/task.ts";
 import type { KnownFailure } from "./known-failures.ts";
@@ -16,6 +21,9 @@ export interface SkippedFailure {
   readonly file: string;
   readonly reason: string;
 }
+
+/** The reason for a failure that a closed gate keeps from running. The campaign cannot pass then. */
+export const NEEDS_CODE = "--no-code rules out its code";
 
 interface Reruns {
   /** Includes the seeds of skipped files, which run with the present scenario instead. */
@@ -28,24 +36,27 @@ export function planReruns(
   known: readonly KnownFailure[],
   source: ScenarioSource,
   cwd: string,
-  extensions: readonly Extension[],
+  gate: CodeGate,
 ): Reruns {
   const stored: StoredTrial[] = [];
   const skipped: SkippedFailure[] = [];
   for (const { file, seed } of known) {
     try {
-      const recorded = readFailureFile(file, cwd, undefined, extensions);
-      const reason = whySkipped(recorded, source);
-      if (reason !== null) skipped.push({ file, reason });
-      else
-        stored.push({
-          file,
-          seed,
-          text: formatFailureFile({ ...recorded, plan: planToJson(recorded.plan) }),
-        });
+      const text = readText(resolve(cwd, file), file, "failure file");
+      const reason = whySkipped(parseFailureFile(text, file), source);
+      if (reason !== null) {
+        skipped.push({ file, reason });
+        continue;
+      }
+      // Only a failure with the campaign's own variant is known to it.
+      const recorded = readFailureFile(file, cwd, gate, { ignores: ["variant"] });
+      const plan = planToJson(recorded.plan);
+      stored.push({ file, seed, text: formatFailureFile({ ...recorded, plan }) });
     } catch (error) {
-      if (!(error instanceof UsageError || error instanceof ScenarioError)) throw error;
-      skipped.push({ file, reason: "it cannot be loaded" });
+      if (error instanceof CodeWithheld) skipped.push({ file, reason: NEEDS_CODE });
+      else if (error instanceof UsageError || error instanceof ScenarioError)
+        skipped.push({ file, reason: "it cannot be loaded" });
+      else throw error;
     }
   }
   return { knownSeeds: [...new Set(known.map(({ seed }) => seed))], stored, skipped };

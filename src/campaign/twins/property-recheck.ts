@@ -36,11 +36,15 @@ export function assertedChecks(failure: PropertyFailure): string[] {
   return [...(check === null ? [] : [check]), ...(failure.unevaluated ?? [])];
 }
 
-/** `runWith` runs the trial of `result` again, with an invariant attached. */
+/**
+ * `runWith` runs the trial of `result` again, with an invariant attached. `admitsCopy` is called only if
+ * the answer needs the copy of the property's code, which runs only if it returns true.
+ */
 export function recheckProperty(
   property: RecordedProperty,
   result: TrialResult,
   runWith: (own: OwnParts) => TrialResult,
+  admitsCopy: () => boolean,
 ): Recheck {
   const recorded = property.failure;
   const found = recorded.harm && harmFindings(recorded.harm, result)[0];
@@ -53,12 +57,15 @@ export function recheckProperty(
   }
   if (recorded.isInconclusive)
     return { isUnknown: true, note: "The recording refuted nothing. Rerun the property." };
-  const rechecked = runCopy(property, result, runWith);
+  const isWithheld = existsSync(property.path) && !admitsCopy();
+  const rechecked = isWithheld ? "is ruled out by --no-code" : runCopy(property, result, runWith);
   if (typeof rechecked !== "string") return rechecked;
   const problem = `Its code cannot run again, because its copy (*.property.mjs) ${rechecked}.`;
   const { mustBeZero = "" } = recorded;
   const count: unknown = Reflect.get(result.outcome, mustBeZero);
-  if (typeof count !== "number") return { isUnknown: true, note: problem };
+  // Only the file says that the predicate required nothing else, and the flag means that it is not trusted.
+  if (typeof count !== "number" || (isWithheld && count === 0))
+    return { isUnknown: true, note: problem };
   const note = `${problem} It required only that outcome.${mustBeZero} is 0, which was checked.`;
   const failure = { ...recorded, message: `Its harm remains: outcome.${mustBeZero} is ${count}` };
   return { failure: count === 0 ? undefined : (harmed ?? failure), isOfHarm: true, note };

@@ -73,9 +73,15 @@ function judgeVariation(
 ): Pick<TwinResult, "isHarmed" | "failure"> {
   const { property, decisions = [] } = conditions;
   const isHeld = result.verdict === "held";
+  // A replay has admitted the property's copy before it tries any variation.
   const recheck =
     property && isHeld
-      ? recheckProperty(property, result, (own) => runTrial({ ...options, own }))
+      ? recheckProperty(
+          property,
+          result,
+          (own) => runTrial({ ...options, own }),
+          () => true,
+        )
       : null;
   const headline = failureUnder(conditions, result) ?? recheck?.failure?.message;
   if (headline === undefined) {

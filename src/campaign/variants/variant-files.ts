@@ -69,12 +69,7 @@ function fileOf(variant: Variant): VariantFile | null {
 }
 
 /** Looks in the working directory and above the failure file, so a project may be moved or cloned. */
-function locateFiles(
-  stored: FailureFile,
-  argument: string,
-  cwd: string,
-  warn: (line: string) => void,
-): FailureFile {
+function locateFiles(stored: FailureFile, argument: string, cwd: string): FailureFile {
   const find = (recorded: string, what: string): string => {
     const found = [cwd, ...foldersAbove(realpathSync(resolve(cwd, argument)))]
       .map((folder) => variantPath(recorded, folder))
@@ -89,8 +84,5 @@ function locateFiles(
     ? { ...stored, scenario: { ...stored.scenario, stepCheck: find(stepCheck, "property") } }
     : stored;
   if (file.variant === null || !isVariantPath(file.variant)) return file;
-  const variant = find(file.variant, "variant");
-  if (variantDigest(variant) !== file.variantDigest)
-    warn(`warning: ${variant} has changed since the recording, and runs as it is now\n`);
-  return { ...file, variant };
+  return { ...file, variant: find(file.variant, "variant") };
 }

@@ -3,12 +3,15 @@
  * temporary worktree, built, and tested with its own `trial` command. A seed can run differently in
  * another build, so the following seeds are tried too.
  */
+
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { propertyCopy } from "../../campaign/code/named-code.ts";
 import { writeOutput } from "../../campaign/files/output-file.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
+import { propertyPathOf } from "../../campaign/files/property-file.ts";
 import { rateOf } from "../../campaign/results/odds.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
@@ -21,6 +24,7 @@ import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
+import { gateOf } from "../no-code.ts";
 import { readCount } from "../options.ts";
 import { readFailureArgument, scenarioOfFailure } from "../request/named-trial.ts";
 import { realOverrides } from "../request/real-option.ts";
@@ -43,12 +47,17 @@ export async function bisectCommandLine(
   options: BisectOptions,
   io: Io,
 ): Promise<ExitCode> {
-  const file = readFailureArgument(argument, {}, io);
+  // The variant runs only in the checkouts, and `scenarioOfFailure` names it.
+  const file = readFailureArgument(argument, {}, io, { ignores: ["variant"] });
   if (file === null) throw new UsageError(`${argument}: expected a failure file`);
   const seeds = readCount("--seeds", options.seeds, 1) ?? 1;
   const check = file.violations[0]?.check;
   if (check === undefined) throw new UsageError(`${argument}: no check failed in it`);
   const { scenario, overrides } = scenarioOfFailure(file, argument, io);
+  const copy = propertyPathOf(argument);
+  // The commands in the checkouts name their code too, but their output is not shown.
+  if (file.property !== undefined && existsSync(resolve(io.cwd, copy)))
+    gateOf(io).require(argument, [propertyCopy(copy)], "no commit was tested");
   const git = gitOf(io.cwd);
   const commits = between(git, options);
   const folder = mkdtempSync(join(tmpdir(), "trial-bisect-"));

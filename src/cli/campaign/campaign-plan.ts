@@ -1,6 +1,8 @@
 /** Builds a campaign's plan from the command line, or from the journal of an interrupted campaign. */
 
 import { resolve } from "node:path";
+import type { CodeGate } from "../../campaign/code/code-gate.ts";
+import { expectationsOf, requireJournalCode } from "../../campaign/code/journal-code.ts";
 import {
   type JournalHeader,
   readJournalHeader,
@@ -51,6 +53,7 @@ import type { ServiceEngine } from "../../trial/applications/records.ts";
 import { untestedConditions } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
+import { gateOf, guardScenario } from "../no-code.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";
 import {
   forScenarios,
@@ -77,6 +80,8 @@ export interface PlanOptions extends RequestOptions {
   readonly queue?: string;
   /** Also run each trial without the patch, and find the first difference. */
   readonly firstDifference?: boolean;
+  /** The settings to compare. A comparison runs only the seeds of its range. */
+  readonly with?: readonly string[];
   /** If false, the journal is only summarized and no trial runs. */
   readonly runs?: boolean;
 }
@@ -137,6 +142,7 @@ export function planCampaign(
   io: Io,
   readFlags: FlagReader = readCampaignFlags,
 ): CampaignPlan {
+  for (const name of names) guardScenario(name, io);
   if (options.resume !== undefined) return resumedPlan(names, options, store, io);
   const { failOn = [] } = options;
   const shard = options.shard === undefined ? null : parseShard(options.shard);
@@ -172,6 +178,7 @@ export function planCampaign(
       overrides,
       isTour,
       kafka: code,
+      gate: options.with?.length ? null : gateOf(io),
       failOn,
     },
     io,
@@ -275,13 +282,15 @@ function load(
   under: Omit<TrialRequest, "source"> &
     FailureFilter &
     Pick<CampaignPlan, "range" | "variant" | "overrides"> & {
+      /** Null if the command reruns no stored failure, so that none is opened. */
+      readonly gate: CodeGate | null;
       readonly isTour: boolean;
       /** False for a resumed campaign, whose conditions were accepted when it began. */
       readonly isNew?: boolean;
     },
   { cwd, extensions }: Io,
 ): LoadedScenario[] {
-  const { range } = under;
+  const { range, gate } = under;
   const scenarios: LoadedScenario[] = [];
   const samples: Scenario[] = [];
   for (const source of sources) {
@@ -311,7 +320,8 @@ function load(
       overrides,
       warnings: [...settingWarnings(notes), ...untested],
       weight: nemesis === undefined ? 1 : NEMESIS_WEIGHT,
-      ...planReruns(knownFailures(cwd, name, { ...under, overrides }), source, cwd, extensions),
+      knownSeeds: [],
+      ...(gate && planReruns(knownFailures(cwd, name, { ...under, overrides }), source, cwd, gate)),
       expectedOutside: expect.outside,
       expected,
       unenforced,
@@ -367,24 +377,17 @@ function resumedPlan(
   rejectRunning(path, shown);
   const range = parseSeedRange(header.seeds);
   const { overrides = [], failOn = [], warnings = [], isTour = false } = header;
+  const wanted = names.length > 0 ? names : (header.arguments ?? header.scenarios);
+  const gate = options.runs === false ? null : gateOf(io);
+  if (gate !== null) requireJournalCode(header, wanted, shown, io.cwd, gate);
   const variant = options.runs === false ? (header.variant ?? null) : resumedVariant(header);
   const loadAll = (all: readonly string[]) =>
     load(
       findAll(all, io),
-      {
-        range,
-        variant,
-        overrides,
-        isTour,
-        kafka: realKafkaOf(header),
-        failOn,
-      },
+      { range, variant, overrides, isTour, kafka: realKafkaOf(header), gate, failOn },
       io,
     );
-  const loaded =
-    options.runs === false
-      ? summarized(header, loadAll, io)
-      : loadAll(names.length > 0 ? names : (header.arguments ?? header.scenarios));
+  const loaded = options.runs === false ? summarized(header, loadAll, io) : loadAll(wanted);
   if (options.runs !== false) checkSame(loaded, header, shown, io);
   const done = new Map(loaded.map(({ name }) => [name, { seeds: new Set<string>(), wallMs: 0 }]));
   const rerunFiles = new Set<string>();
@@ -438,7 +441,7 @@ function summarized(
       release = { overrides, ...(historical !== undefined && { historical }) };
     }
     try {
-      expected ??= loadAll([argument])[0]?.expected;
+      expected ??= expectationsOf(argument, header, io.cwd, io.extensions);
     } catch (error) {
       if (!(error instanceof UsageError || error instanceof ScenarioError)) throw error;
       io.err(`warning: ${argument} cannot be loaded, so its expectations are not checked\n`);

@@ -51,7 +51,7 @@ export const COMMAND_DETAILS: { readonly [command: string]: CommandDetails } = {
   },
   replay: {
     details:
-      "Runs the trial in a failure file again, with the same scenario, seed and faults. The file contains the whole scenario, so the original scenario file is not needed. Your code runs as it is now, and flags can change the settings or the variant, so the same file tests a fix. If the trial has changed and now passes, its faults are also tried under other timings. To keep a regression test, copy the file into a folder, and replay that folder with the flags of your fix. A replay cannot switch between ZooKeeper and KRaft. In your own scenario, a topic's setting overrides a broker's from --config, so change it with --set.",
+      "Runs the trial in a failure file again, with the same scenario, seed and faults. The file contains the whole scenario, so the original scenario file is not needed. Your code runs as it is now, and flags can change the settings or the variant, so the same file tests a fix. If the trial has changed and now passes, its faults are also tried under other timings. To keep a regression test, copy the file into a folder, and replay that folder with the flags of your fix. A replay cannot switch between ZooKeeper and KRaft. In your own scenario, a topic's setting overrides a broker's from --config, so change it with --set. A file can name code, such as a variant, a predicate or an application, which is named on standard error and then runs with your permissions. Use --no-code for a file from someone whom you do not trust: no such code runs then, and a replay that needs it cannot pass.",
     takes: ["A failure file, such as store/latest/failure.json, or a folder of them"],
     page: "regressions.md",
   },

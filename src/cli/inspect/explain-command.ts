@@ -1,5 +1,6 @@
 /** `trial explain`: defines a name, or describes a record, a group or a point in time in a trial. */
 
+import { withoutPredicate } from "../../campaign/code/named-code.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatTime, type Micros, parseDuration } from "../../sim/index.ts";
@@ -60,7 +61,7 @@ export async function explainCommandLine(
   }
   if (isWhy) return (await import("./why-command.ts")).whyCommand(argument, options, io);
   const at = options.at === undefined ? null : readTime(options.at);
-  const file = readFailureArgument(argument, options, io);
+  const file = readFailureArgument(argument, options, io, { reduce: withoutPredicate });
   const trial =
     file === null
       ? (await readScenarioArgument(argument, options, "of the run", io)).trial

@@ -2,7 +2,9 @@
 
 import { resolve } from "node:path";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
-import { readFailureFile } from "../../campaign/files/read-failure.ts";
+import { CodeWithheld, whyMissing } from "../../campaign/code/code-gate.ts";
+import { onOneLine } from "../../campaign/code/named-code.ts";
+import { type FailureUse, readFailureFile } from "../../campaign/files/read-failure.ts";
 import { recordedTrial } from "../../campaign/files/recorded-trial.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import { findScenario, shippedScenarios } from "../../campaign/library.ts";
@@ -31,6 +33,7 @@ import { grouped, paint, plural } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
+import { gateOf, guardScenario } from "../no-code.ts";
 import { readSeed, readVariant } from "../options.ts";
 import { viewCallFile } from "../replay/replay-calls.ts";
 import {
@@ -130,9 +133,10 @@ export async function viewCommandLine(
 /** Resolves a failure file, or a scenario with a seed. */
 async function find(argument: string, options: ViewOptions, io: Io): Promise<Viewed> {
   if (argument.endsWith(".json")) {
-    const viewed = fromFailure(argument, options, io);
+    const viewed = fromFailure(argument, options, io, { acceptsFewerChecks: true });
     return { ...viewed, options: await trialOfFile(viewed.file, io) };
   }
+  guardScenario(argument, io);
   const source = findScenario(argument, io.cwd, io.extensions);
   const flags = readFlags(options, io, source);
   const request = { ...forScenarios(flags, [source], options, io), source };
@@ -163,7 +167,12 @@ function readFlags(
   return { ...flags, notes: [...flags.notes, warningNote("variant", warning)] };
 }
 
-function fromFailure(path: string, options: ViewOptions, io: Io): Viewed & { file: FailureFile } {
+function fromFailure(
+  path: string,
+  options: ViewOptions,
+  io: Io,
+  use: FailureUse,
+): Viewed & { file: FailureFile } {
   for (const [option, value] of [
     ["--seed", options.seed],
     ["--variant", options.variant],
@@ -177,7 +186,7 @@ function fromFailure(path: string, options: ViewOptions, io: Io): Viewed & { fil
       );
     }
   }
-  return viewedFailure(readFailureFile(path, io.cwd, io.err, io.extensions), path, io);
+  return viewedFailure(readFailureFile(path, io.cwd, gateOf(io), use), path, io);
 }
 
 export function viewedFailure(
@@ -213,12 +222,18 @@ function findOther(
   return find(argument, { ...options, seed: compare }, io);
 }
 
-/** Returns the HTML report for a failure file, or null if it needs real Kafka, which is too slow. */
+/** Returns a failure file's report, or null if it needs withheld code, or real Kafka, which is too slow. */
 export function failureReport(path: string, io: Io): string | null {
-  const viewed = fromFailure(path, {}, io);
-  if (realKafkaOf(viewed.file) !== null) return null;
-  const recording = record(viewed);
-  return reportHtml({ title: reportTitle(recording), recording });
+  try {
+    const viewed = fromFailure(path, {}, io, { ignores: ["real"] });
+    if (realKafkaOf(viewed.file) !== null) return null;
+    const recording = record(viewed);
+    return reportHtml({ title: reportTitle(recording), recording });
+  } catch (error) {
+    if (!(error instanceof CodeWithheld)) throw error;
+    printWarnings([`${onOneLine(path)}: ${whyMissing("it has no report", error.code)}`], io);
+    return null;
+  }
 }
 
 function reportTitle({ trial, summary }: Recording): string {

@@ -26,7 +26,12 @@ import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import { outputOf } from "../output.ts";
-import { findingOfHarm, type NamedFailure, readFailure } from "../request/named-failure.ts";
+import {
+  findingOfHarm,
+  type NamedFailure,
+  readFailure,
+  withoutProperty,
+} from "../request/named-failure.ts";
 import {
   type NamingOptions,
   readFailureArgument,
@@ -72,7 +77,12 @@ export async function whyCommand(
   const { why = true } = options;
   const limits = readTwinLimits(options);
   checkQuestion(why, viewed.options);
-  const failure = readFailure(viewed.options, file, argument, io);
+  const failure = readFailure(
+    viewed.options,
+    why === true ? file : withoutProperty(file),
+    argument,
+    io,
+  );
   const { result, note } = failure;
   const finding = chooseFinding(why, failure);
   const { explanation, reruns, isInterrupted } = await runExperiments(

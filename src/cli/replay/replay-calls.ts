@@ -27,7 +27,11 @@ export function replayCallFile(
   options: object,
   output: Output,
 ): Omit<ReplayReport, "file" | "wallMs"> {
-  rejectOptions(options, ["json", "verbose", "variations", "budget", "workers", "junit"], path);
+  rejectOptions(
+    options,
+    ["json", "verbose", "variations", "budget", "workers", "junit", "code"],
+    path,
+  );
   const { summary, calls, fingerprint } = replay(file, path);
   const lines = callLines(calls).map((line) => `  ${line}`);
   output.say([headlineLine(summary, output.colors), "", ...rowLines(summary.rows), "", ...lines]);
@@ -49,7 +53,7 @@ export function viewCallFile(
   options: { readonly out?: string; readonly json?: boolean },
   io: Io,
 ): ExitCode {
-  rejectOptions(options, ["json", "out"], path);
+  rejectOptions(options, ["json", "out", "code"], path);
   const { summary, calls, fingerprint } = replay(file, path);
   const name = options.out ?? `commands-${fingerprint.slice(0, 8)}.html`;
   const html = callReportHtml(summary, calls);

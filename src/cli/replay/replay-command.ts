@@ -1,6 +1,7 @@
 /** `trial replay`: repeats the trial in a failure file, and reports whether it still runs the same way. */
 
 import { readCallFile } from "../../api/fast-check/call-file.ts";
+import { CodeWithheld } from "../../campaign/code/code-gate.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { formatChange } from "../../trial/replay/changed-scenario.ts";
 import { Exposure } from "../../trial/replay/exposure.ts";
@@ -19,6 +20,7 @@ import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
+import { printWithheld } from "../no-code.ts";
 import { readLog } from "../options.ts";
 import { type Output, outputOf } from "../output.ts";
 import { trialOfFile } from "../request/named-trial.ts";
@@ -28,7 +30,7 @@ import { NEEDS_REAL_KAFKA } from "./patched-file.ts";
 import { replayCallFile } from "./replay-calls.ts";
 import { joinReplay } from "./replay-parts.ts";
 import { type ReplayReport, reportToCi } from "./replay-report.ts";
-import { type ReplayRequest, readReplayRequest } from "./replay-request.ts";
+import { readReplayRequest } from "./replay-request.ts";
 import {
   describeVariations,
   readVariationLimits,
@@ -81,17 +83,23 @@ export async function replayFile(
     );
   const report =
     calls === null
-      ? await replayFailure(readReplayRequest(path, options, io), path, options, output)
+      ? await replayFailure(path, options, output).catch((error) => withheldReport(error, output))
       : replayCallFile(calls, path, options, output);
   return { file: path, ...report, wallMs: io.now() - from };
 }
 
+function withheldReport(error: unknown, output: Output): Omit<ReplayReport, "file" | "wallMs"> {
+  if (!(error instanceof CodeWithheld)) throw error;
+  const result = printWithheld(error, output);
+  return { exitCode: ExitCode.UNKNOWN, status: "inconclusive", summary: [error.message], result };
+}
+
 async function replayFailure(
-  request: ReplayRequest,
   path: string,
   options: ReplayOptions,
   output: Output,
 ): Promise<Omit<ReplayReport, "file" | "wallMs">> {
+  const request = readReplayRequest(path, options, output.io);
   const { file, changes } = request;
   const log = readLog(options.log);
   const limits = readVariationLimits(options);

@@ -1,8 +1,9 @@
 /** Reads a failure file, and applies the flags with which `trial replay` changes its trial. */
 
 import { resolve } from "node:path";
+import { propertyCopy } from "../../campaign/code/named-code.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
-import { readFailureFile } from "../../campaign/files/read-failure.ts";
+import { type OpenedFailure, readFailureFile } from "../../campaign/files/read-failure.ts";
 import { memoryError } from "../../campaign/memory.ts";
 import type { Conditions } from "../../campaign/twins/twin-job.ts";
 import { variantDigest } from "../../campaign/variants/variant-files.ts";
@@ -17,6 +18,7 @@ import type { ReplayChanges } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { readFailOn, refuseUnmeasured } from "../campaign/ci-output.ts";
 import type { Io } from "../io.ts";
+import { gateOf } from "../no-code.ts";
 import { readVariant } from "../options.ts";
 import { readSettingsOptions } from "../request/settings-option.ts";
 import { onRelease, onZooKeeper } from "./other-release.ts";
@@ -25,7 +27,7 @@ import { refuseRecordedDefaults } from "./recorded-defaults.ts";
 
 export interface ReplayRequest {
   /** The recording, with the scenario, the variant and the releases to run. */
-  readonly file: FailureFile;
+  readonly file: OpenedFailure;
   /** The recorded scenario, or null if no setting has changed. */
   readonly formerScenario: FailureFile["scenario"] | null;
   readonly changes: readonly Change[];
@@ -38,6 +40,8 @@ export interface ReplayRequest {
   readonly hasFailed: boolean;
   /** True if the variant may always agree with Kafka, because it was edited or had no part in the failure. */
   readonly isRepair: boolean;
+  /** Takes the copy of the recorded property through the gate. */
+  readonly admitsCopy: () => boolean;
 }
 
 /** `none` removes the recorded variant. Throws UsageError. */
@@ -50,7 +54,9 @@ export function readReplayRequest(path: string, flags: ReplayChanges, io: Io): R
   const { kafka, zookeeper, patch } = flags;
   const given = readReplayVariant(flags.variant, io.cwd);
   const isReplaced = flags.variant !== undefined;
-  const stored = readFailureFile(path, io.cwd, io.err, io.extensions, isReplaced);
+  const gate = gateOf(io);
+  const ignores = (["variant", "patch"] as const).filter((flag) => flags[flag] !== undefined);
+  const stored = readFailureFile(path, io.cwd, gate, { ignores, acceptsFewerChecks: true });
   if (given !== null && stored.real !== undefined)
     throw new UsageError(`--variant ${given}: changes the model, but ${path} ran on real Kafka`);
   const variant = isReplaced ? given : stored.variant;
@@ -90,6 +96,8 @@ export function readReplayRequest(path: string, flags: ReplayChanges, io: Io): R
     addedConditions: readFailOn(added),
     hasFailed,
     isRepair: hasFailed && (isEdited || needsNoVariant),
+    admitsCopy: () =>
+      gate.admits(path, [propertyCopy(propertyPathOf(path))], "the property was not evaluated"),
   };
 }
 

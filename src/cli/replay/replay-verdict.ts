@@ -110,8 +110,11 @@ function summaryOf(replay: Replay, verbose: boolean): Summary {
   const repetition = formerScenario === null ? repetitionOf(file, trial, result) : "different";
   if (repetition !== "different" || result.verdict !== "held")
     return withPropertyFailure(summarize(result, verbose, file), property.failure, repetition);
-  const { failure, isUnknown, isOfHarm, note } = recheckProperty(property, result, (own) =>
-    runTrial({ ...trial, own }),
+  const { failure, isUnknown, isOfHarm, note } = recheckProperty(
+    property,
+    result,
+    (own) => runTrial({ ...trial, own }),
+    replay.admitsCopy,
   );
   const plain = summarize(result, verbose, { property: failure });
   const row = { label: "Property", role: "property" as const, lines: [note] };

@@ -41,7 +41,7 @@ import { jsonLine } from "../json.ts";
 import { readBudget } from "../options.ts";
 import { printerOf, warnAboutStore } from "../output.ts";
 import { type Backend, backendFor, searchBudgetMs } from "../request/backend.ts";
-import { readFailure } from "../request/named-failure.ts";
+import { readFailure, withoutProperty } from "../request/named-failure.ts";
 import {
   type NamingOptions,
   readFailureArgument,
@@ -145,8 +145,9 @@ async function readInput(
         };
   const { scenario, seed, variant } = trial;
   const input = { scenario, seed, variant, plan: file?.plan ?? null };
+  const isNamed = (options.check ?? options.clause) !== undefined;
   const choice = chooseTarget(options, file, () =>
-    readFailure({ ...input, ...backend }, file, argument, io),
+    readFailure({ ...input, ...backend }, isNamed ? withoutProperty(file) : file, argument, io),
   );
   const own = typeof choice === "string" ? undefined : choice.own;
   return { input: { ...input, backend: { ...backend, ...(own && { own }) } }, choice, kafka, file };

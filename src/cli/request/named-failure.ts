@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { propertyCopy } from "../../campaign/code/named-code.ts";
 import {
   loadProperty,
   type PropertyFile,
@@ -26,6 +27,7 @@ import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import type { Io } from "../io.ts";
+import { gateOf } from "../no-code.ts";
 import { runAndWarn } from "./named-trial.ts";
 
 export interface NamedFailure {
@@ -60,8 +62,15 @@ export function readFailure(
   const failure = { result, demands, findings, main: findings[0] };
   if (file?.property === undefined) return failure;
   const { property } = file;
-  const followed = followProperty(property, { trial, result }, propertyPathOf(argument), io);
+  const followed = followProperty(property, { trial, result }, argument, io);
   return { ...failure, ...followed, note: `${formatPropertyFailure(property)} ${followed.note}` };
+}
+
+/** For a question about a named finding or harm, which needs none of the property's code. */
+export function withoutProperty(file: FailureFile | null): FailureFile | null {
+  if (file === null) return null;
+  const { property: _, ...rest } = file;
+  return rest;
 }
 
 export function formatPropertyFailure({ message }: PropertyFailure): string {
@@ -85,10 +94,11 @@ interface Replayed {
 function followProperty(
   property: PropertyFailure,
   replayed: Replayed,
-  path: string,
+  argument: string,
   io: Io,
 ): Pick<NamedFailure, "main" | "code" | "isUnrepeatable" | "note"> {
   const { result } = replayed;
+  const path = propertyPathOf(argument);
   const asserted = failedCheckOf(property);
   if (asserted !== null) {
     const reported = findingsOf(result, { property })[0]?.reported;
@@ -105,7 +115,13 @@ function followProperty(
       : { main: undefined, note: `The trial has no harm that ${checks} would rule out.` };
   }
   const code = { path: resolve(io.cwd, path), invariant: property.invariant };
-  const repeated = repeatProperty(property, code, replayed);
+  const copy = existsSync(code.path) ? [propertyCopy(path)] : [];
+  const missing = "the property was not evaluated";
+  // Without a harm, there is nothing to follow in the property's place.
+  if (!harm) gateOf(io).require(argument, copy, missing, [formatPropertyFailure(property)]);
+  const repeated = gateOf(io).admits(argument, copy, missing)
+    ? repeatProperty(property, code, replayed)
+    : "is ruled out by --no-code";
   if (typeof repeated !== "string")
     return { main: repeated, code, note: `This runs the copy of its ${repeated.kind} in ${path}.` };
   const problem = `Its code cannot run again, because ${path} ${repeated}.`;

@@ -2,8 +2,14 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { withheldChecks } from "../../campaign/code/code-gate.ts";
+import { codeOfScenarios } from "../../campaign/code/scenario-code.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
-import { readFailureFile } from "../../campaign/files/read-failure.ts";
+import {
+  type FailureUse,
+  type OpenedFailure,
+  readFailureFile,
+} from "../../campaign/files/read-failure.ts";
 import { recordedTrial } from "../../campaign/files/recorded-trial.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { findScenario, shippedScenarios } from "../../campaign/library.ts";
@@ -21,6 +27,7 @@ import { runTrial } from "../../trial/trial.ts";
 import type { TrialName } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
+import { gateOf, guardScenario } from "../no-code.ts";
 import { readSeed } from "../options.ts";
 import { type Backend, backendFor } from "./backend.ts";
 import { clusterOptionsOf, forRealCode, realOverrides } from "./real-option.ts";
@@ -44,7 +51,8 @@ export function readFailureArgument(
   argument: string,
   options: NamingOptions,
   io: Io,
-): FailureFile | null {
+  use: FailureUse = {},
+): OpenedFailure | null {
   if (!argument.endsWith(".json")) return null;
   for (const name of ["seed", "variant", "clients", "real", "cold"] as const) {
     if (options[name] === undefined) continue;
@@ -56,7 +64,7 @@ export function readFailureArgument(
     if ((options[name] ?? []).length === 0) continue;
     throw new UsageError(`--${name}: only applies to a scenario; a failure file cannot be changed`);
   }
-  const file = readFailureFile(argument, io.cwd, io.err, io.extensions);
+  const file = readFailureFile(argument, io.cwd, gateOf(io), use);
   printWarnings(file.warnings ?? [], io);
   return file;
 }
@@ -65,9 +73,11 @@ export function readFailureArgument(
  * Returns a failure file's trial, on its original backend. Throws UsageError if that is
  * unavailable.
  */
-export async function trialOfFile(file: FailureFile, io: Io): Promise<TrialOptions> {
+export async function trialOfFile(file: OpenedFailure, io: Io): Promise<TrialOptions> {
   const { backend } = await backendFor(realKafkaOf(file), io);
-  return { ...recordedTrial(file, io.extensions), ...backend };
+  const trial = { ...recordedTrial(file, io.extensions), ...backend };
+  if (file.withheld === undefined) return trial;
+  return { ...trial, extensions: [...(trial.extensions ?? []), withheldChecks(file.withheld)] };
 }
 
 export interface NamedTrial extends Backend {
@@ -108,6 +118,7 @@ export async function readScenarioArgument(
   which: string,
   io: Io,
 ): Promise<NamedTrial> {
+  guardScenario(argument, io);
   const source = findScenario(argument, io.cwd, io.extensions);
   const flags = readRequest(options, io, [source]);
   const request = { ...forScenarios(flags, [source], options, io), source };
@@ -128,15 +139,26 @@ export function runAndWarn(trial: TrialOptions, io: Io): TrialResult {
   return result;
 }
 
+interface ScenarioOfFailure {
+  readonly scenario: string;
+  readonly overrides: readonly Override[];
+}
+
 /**
  * Returns a scenario argument for running a failure's scenario with other seeds. If the scenario is
- * not shipped, it is written next to the failure file. Throws UsageError.
+ * not shipped, it is written next to the failure file. Throws UsageError or CodeWithheld.
  */
-export function scenarioOfFailure(
-  file: FailureFile,
-  argument: string,
-  { cwd }: Pick<Io, "cwd">,
-): { readonly scenario: string; readonly overrides: readonly Override[] } {
+export function scenarioOfFailure(file: FailureFile, argument: string, io: Io): ScenarioOfFailure {
+  const found = findOrWriteScenario(file, argument, io.cwd);
+  // The recorded overrides may name other code than the recorded scenario does.
+  const gate = gateOf(io);
+  const use = { ...realKafkaOf(file), variant: file.variant, overrides: found.overrides };
+  const code = codeOfScenarios(found.scenario, io.cwd, use, gate.extensions);
+  gate.require(argument, code, "no trial was run");
+  return found;
+}
+
+function findOrWriteScenario(file: FailureFile, argument: string, cwd: string): ScenarioOfFailure {
   const { scenario } = file;
   // A trial on real Kafka may not have recorded the settings that `--real` implied.
   const implied =

@@ -38,6 +38,7 @@ import {
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
+import { guardScenario } from "../no-code.ts";
 import { readFingerprint, readLog, readSeed } from "../options.ts";
 import { type Output, outputOf, warnAboutStore } from "../output.ts";
 import type { RequestExtension } from "../request/extension.ts";
@@ -105,6 +106,7 @@ export async function runCommandLine(
 async function parse(argument: string, options: RunOptions, io: Io): Promise<ParsedRun> {
   const extensions: readonly RunExtension[] = io.extensions;
   const parts = extensions.flatMap((extension) => extension.joinRun?.(argument, options, io) ?? []);
+  guardScenario(argument, io);
   const source = findScenario(argument, io.cwd, io.extensions);
   const flags = readRequest(options, io, [source]);
   if (flags.kafka === null && options.logs !== undefined) {

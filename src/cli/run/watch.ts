@@ -11,6 +11,7 @@ import { ESCAPE } from "../../ui/report/terminal/safe-output.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
+import { guardScenario } from "../no-code.ts";
 import { readSeed } from "../options.ts";
 import { type RunOptions, runCommandLine } from "./run-command.ts";
 
@@ -20,6 +21,7 @@ const CLEAR = ["[2J", "[3J", "[H"].map((word) => ESCAPE + word).join("");
 
 /** Keeps the same seed, so that any difference comes from the edit. Throws UsageError. */
 export function watchRun(scenario: string, options: RunOptions, io: Io): Promise<ExitCode> {
+  guardScenario(scenario, io);
   const source = resolve(io.cwd, findScenario(scenario, io.cwd, io.extensions).file);
   const settings = (options.config ?? []).map((file) => resolve(io.cwd, file.replace(/^\w+=/, "")));
   const { seed } = readSeed(options.seed);

@@ -193,7 +193,8 @@ const findingShape = {
 
 const verdictSchema = z.enum(["held", "violated", "unknown"]);
 
-const schema = z.strictObject({
+/** The fields of both formats. */
+export const failureFileSchema = z.strictObject({
   format: z.literal(FAILURE_FORMAT),
   formatVersion: z.union([z.literal(FAILURE_FORMAT_VERSION), z.literal(WITH_INPUTS)]),
   tool: z.strictObject({ version: z.string(), build: z.string() }),
@@ -445,7 +446,7 @@ export function* failureFileParts({ inputs, ...file }: FailureFile): Generator<s
 export function parseFailureFile(text: string, name: string): FailureFile {
   const value = parseJson(text, name);
   checkFormat(value, name);
-  const result = schema.safeParse(value);
+  const result = failureFileSchema.safeParse(value);
   if (!result.success) throw problemOf(result.error.issues[0] as Issue, value, name);
   const { variant } = result.data;
   if (variant !== null && !(variant in VARIANTS) && !isVariantPath(variant)) {

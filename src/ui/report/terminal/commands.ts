@@ -149,14 +149,17 @@ export interface ReplayChanges {
   readonly zookeeper?: string | undefined;
   readonly patch?: string | undefined;
   readonly failOn?: readonly string[] | undefined;
+  /** False with `--no-code`, which a pasted command must keep. */
+  readonly code?: boolean | undefined;
 }
 
 function replayArguments(changes: ReplayChanges): string[] {
   const { kafka, zookeeper, patch, config, set, variant, failOn } = changes;
   const flags = { kafka, zookeeper, patch, config, set, variant, "fail-on": failOn };
-  return Object.entries(flags).flatMap(([flag, values]) =>
+  const words = Object.entries(flags).flatMap(([flag, values]) =>
     [values ?? []].flat().map((value) => `--${flag} ${shellWord(value)}`),
   );
+  return changes.code === false ? [...words, "--no-code"] : words;
 }
 
 /** Commands for a trial that can only be repeated from its failure file. */
