@@ -162,18 +162,20 @@ describe("an eager nemesis", () => {
       for (const { kind } of after) if (!before.some((one) => one.kind === kind)) own.add(kind);
     }
     expect(eager).toBeGreaterThan(usual * 1.4);
-    expect([...own]).toEqual([
-      "priorities",
-      "lasting",
-      "when leader-elected",
-      "when first-append",
-      "when broker-registered",
-      "when divergence",
-      "when refetch",
-      "when consumer-served",
-      "when zk-joining",
-      "when slow-flush",
-    ]);
+    expect(own).toEqual(
+      new Set([
+        "priorities",
+        "lasting",
+        "when leader-elected",
+        "when first-append",
+        "when broker-registered",
+        "when divergence",
+        "when refetch",
+        "when consumer-served",
+        "when zk-joining",
+        "when slow-flush",
+      ]),
+    );
   });
 
   it("slows links down in turns, unless latency faults are excluded", () => {
