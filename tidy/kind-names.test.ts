@@ -59,6 +59,7 @@ test.each([
   'kinds.includes("loss")',
   'const WORDS = { "disk-full": "full", slow: "slow" }; WORDS[fault.kind]',
   '"stop" in fault',
+  'written["power-off"] !== undefined',
   'fault.kind.startsWith("clock")',
   "/bit-rot|fsync/.test(text)",
 ])("finds %s", (code) => {

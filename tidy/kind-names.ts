@@ -77,8 +77,10 @@ function testsOf(node: Node, known: Map<string, string[]>): [Node | undefined, s
     ];
   if (type === "SwitchStatement")
     return [[node.discriminant, (node.cases ?? []).flatMap(({ test }) => names(test))]];
-  if (type === "MemberExpression" && node.computed && node.property?.type !== "Literal")
-    return [[node.property, names(node.object)]];
+  if (type === "MemberExpression" && node.computed)
+    return node.property?.type === "Literal"
+      ? [[node.object, names(node.property).filter((name) => name.includes("-"))]]
+      : [[node.property, names(node.object)]];
   if (type !== "CallExpression") return [];
   const [method, [first] = []] = [callee?.property?.name ?? "", node.arguments];
   const pattern = (callee?.object?.regex ?? first?.regex)?.pattern;
