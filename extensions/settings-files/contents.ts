@@ -25,6 +25,8 @@ export interface Neighbors {
   /** Returns null if there is no such file. */
   read(path: string): string | null;
   list(folder: string): readonly string[];
+  /** Takes a path as the user would write it, unlike `read`. Returns null if it cannot be read. */
+  bytesOf?(file: string): Uint8Array | null;
   /** The name of the file's own folder, if it is known. */
   readonly folderName?: string;
 }

@@ -6,8 +6,6 @@
 
 import { distance } from "fastest-levenshtein";
 import { isThrottledRate, TOPIC_KEYS } from "../../src/model/kafka/config.ts";
-import { KAFKA_RELEASES, NEWEST_KAFKA } from "../../src/scenario/cluster/kafka-release.ts";
-import type { Mode } from "../../src/scenario/cluster/mode.ts";
 import type { Override } from "../../src/scenario/overrides.ts";
 import { propertyOf } from "../../src/scenario/real/real-settings.ts";
 import { type Problem, ScenarioError } from "../../src/scenario/scenario-error.ts";
@@ -58,11 +56,13 @@ import { controlPlane, zooKeeperSigns } from "./control-plane.ts";
 import type { Deployment } from "./deployment.ts";
 import { formatOf, isYaml } from "./formats.ts";
 import { addressesIn, addressOfNode } from "./hosts.ts";
+import { isApplied, warnOfJavaReadings } from "./java-readings.ts";
 import { addUnreadMentions } from "./mentions.ts";
 import { kafkaEntries } from "./mixed-files.ts";
 import { ownedBy, type Placed, type SettingsPlace } from "./names/owners.ts";
 import { identityOf } from "./node-settings.ts";
 import type { Pool } from "./pools.ts";
+import { releaseOf } from "./release.ts";
 import { isSnapshot } from "./snapshot/snapshot.ts";
 import { addSnapshot } from "./snapshot/snapshot-settings.ts";
 import { addTerraform } from "./terraform/terraform.ts";
@@ -155,6 +155,7 @@ export function readSettingsFile(
   }
 
   const known = knownVariables(contents);
+  warnOfJavaReadings(written, contents, isApplied);
   const meant = recognized(written, options.isDeployed === true, contents).flatMap((entry) =>
     withVariables(entry, known, options.isDeployed === true, contents),
   );
@@ -189,9 +190,9 @@ function settingsFileOf(
   all.push(...releaseOf(contents.version, all, file, notes));
   // Do not report a setting as ineffective if it applies to one of the two clients, or is a rack.
   const hasRacks = shape.some(({ key }) => key === "cluster.racks");
-  const isApplied = (name: string) =>
+  const hasEffect = (name: string) =>
     counted.has(name) || (hasRacks && settingOf(name) === "broker.rack");
-  const told = notes.filter(({ name, key }) => key !== null || !isApplied(name));
+  const told = notes.filter(({ name, key }) => key !== null || !hasEffect(name));
   const node = nodeIn(meant, contents, isOwnFile);
   const pools = contents.pools.length > 0 ? contents.pools : node.pools;
   return {
@@ -357,28 +358,6 @@ function optionNote(name: string): SettingNote {
   return warningNote(name, `Spring Boot ignores ${name}, and so does this trial. Use ${path}`);
 }
 
-/** Selects the release for the version that a file names, and warns if it is a different one. */
-function releaseOf(
-  version: string | undefined,
-  overrides: readonly Override[],
-  from: string,
-  notes: SettingNote[],
-): Override[] {
-  const minor = /^\d+\.\d+/.exec(version ?? "")?.[0];
-  if (minor === undefined) return [];
-  const has = (key: string) => overrides.findLast((one) => one.key === key)?.value;
-  // MSK names its versions like `3.7.x.kraft`.
-  const isKRaft = has("mode") === "kraft" || version?.endsWith("kraft") === true;
-  const isZooKeeper = (has("mode") ?? has("cluster.zookeeper")) !== undefined;
-  const value = nearestRelease(minor, isKRaft ? "kraft" : isZooKeeper ? "zookeeper" : null);
-  if (value !== minor) {
-    const warning = `${from} names Kafka ${minor}, which is not simulated for this cluster. The closest release is ${value}`;
-    notes.push(warningNote("version", warning));
-  }
-  const mode = isKRaft && has("mode") === undefined ? [{ key: "mode", value: "kraft", from }] : [];
-  return [...mode, { key: "kafka", value, from }];
-}
-
 function addContents(
   parts: readonly [Part, ...Part[]],
   place: SettingsPlace | null,
@@ -404,7 +383,7 @@ function addContents(
 }
 
 /** Returns the documents in an application's file. Spring separates those of a properties file with `#---`. */
-function documentsOf(part: Part): Entry[][] {
+export function documentsOf(part: Part): Entry[][] {
   const { text, before } = part;
   if (isYaml(part)) return treesOf(part).map(applicationEntries);
   const entries = readProperties(text, before + 1);
@@ -553,18 +532,6 @@ function counterpartOf(setting: string, place: SettingsPlace): string | null {
     if (place === "topic" && [ofBroker, `log.${ofTopic}`].includes(setting)) return ofTopic;
   }
   return null;
-}
-
-function ordinal(version: string): number {
-  const [major = 0, minor = 0] = version.split(".").map(Number);
-  return major * 100 + minor;
-}
-
-/** Returns the oldest release in `mode` that is not older than `version`, or else the newest. */
-function nearestRelease(version: string, mode: Mode | null): string {
-  const releases = KAFKA_RELEASES.filter(({ modes }) => mode === null || modes.includes(mode));
-  const later = releases.findLast(({ name }) => ordinal(name) >= ordinal(version));
-  return (later ?? releases[0] ?? NEWEST_KAFKA).name;
 }
 
 function knownVariables({ values, variables }: FileContents): Variables {

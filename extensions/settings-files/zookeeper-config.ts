@@ -7,6 +7,7 @@ import { ZOOKEEPER_RANGES } from "../../src/scenario/settings/setting-ranges.ts"
 import { distinctBy } from "../../src/util/group-by.ts";
 import { baseName, type FileContents } from "./contents.ts";
 import { hostOf, MACHINES_NOTE, type Server, SHARED_MACHINES_WARNING } from "./hosts.ts";
+import { warnOfJavaReadings } from "./java-readings.ts";
 import { type Entry, readProperties } from "./text/properties.ts";
 import { ANYTHING, MORE_PARTS, type Unknown, unknownSetting, VOTERS } from "./unknown.ts";
 import { deviationsOf, GROUP_SETTING, groupsIn } from "./zookeeper-groups.ts";
@@ -107,6 +108,9 @@ export function addZooKeeperConfig(
   const entries = [...own, ...dynamicEntries(own, contents)];
   const last = [...new Map(entries.map((entry) => [entry.name, entry])).values()];
   const lines = last.filter(({ name }) => SERVER.test(name));
+  const matters = ({ name }: Entry): boolean =>
+    SERVER.test(name) || RELEVANT_SETTINGS.includes(name);
+  warnOfJavaReadings(last, contents, matters, "ZooKeeper");
   const servers = lines.map(({ name, value }) =>
     EXPRESSION.test(name + value) ? null : serverOf(name.replace(SERVER, "$1"), value),
   );

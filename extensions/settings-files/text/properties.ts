@@ -7,37 +7,98 @@ export interface Entry {
   readonly line: number;
   /** True if the value still refers to a variable that is not set. */
   readonly isUnset?: boolean;
+  /**
+   * What `java.util.Properties` reads instead, if that differs. It has a name only if the name differs, and is
+   * null if the line starts no entry there.
+   */
+  readonly inJava?: (Omit<JavaEntry, "name" | "line"> & { readonly name?: string }) | null;
 }
 
-/** Skips blank lines and comments (`#`, `!`). A trailing backslash continues a line. */
+export interface JavaEntry extends Pick<Entry, "name" | "value" | "line"> {
+  /** True if it has a `\u` without four hexadecimal digits, for which Java rejects the whole file. */
+  readonly isMalformed: boolean;
+}
+
+/** Patterns that differ in what they take for whitespace. */
+interface Grammar {
+  readonly indent: RegExp;
+  /** A name ends at the first "=", ":" or whitespace that is not escaped. */
+  readonly entry: RegExp;
+}
+
+function grammarOf(blank: string, prefix = ""): Grammar {
+  const name = String.raw`[^\\=:${blank}]*(?:\\.[^\\=:${blank}]*)*`;
+  return {
+    indent: new RegExp(`^[${blank}]+`),
+    entry: new RegExp(`^${prefix}(${name})[${blank}]*[=:]?[${blank}]*(.*)$`, "s"),
+  };
+}
+
+const JAVA = grammarOf(String.raw` \t\f`);
+/** This also skips Unicode's other spaces, and a shell's `export`. */
+const FORGIVING = grammarOf(String.raw`\s`, String.raw`(?:export\s+(?=[A-Za-z_]\w*=))?`);
+
+/**
+ * Reads what the author probably meant, which also suits `.env` and INI files. It drops the quotes around a
+ * value, for example, and then has Java's reading in `inJava`.
+ */
 export function readProperties(text: string, firstLine = 1): Entry[] {
-  return rawEntries(text, firstLine).map((entry) => ({
-    ...entry,
-    value: unquoted(entry.name, entry.value),
-  }));
+  const ofJava = new Map(loadAsJava(text, firstLine).map((entry) => [entry.line, entry]));
+  return trimmedEntries(text, firstLine).map(({ name, value, line }) => {
+    const entry = { name: unescaped(name), value: unquoted(name, value), line };
+    const java = ofJava.get(line);
+    if (java === undefined) return { ...entry, inJava: null };
+    const inJava = { value: java.value, isMalformed: java.isMalformed };
+    if (java.name !== entry.name) return { ...entry, inJava: { ...inJava, name: java.name } };
+    const isSame = trimmedByKafka(java.value) === trimmedByKafka(entry.value);
+    return isSame && !java.isMalformed ? entry : { ...entry, inJava };
+  });
 }
 
 /** Like `readProperties`, but quotes are a part of the value, as they are for Kafka. */
 export function readJavaProperties(text: string): Entry[] {
-  return rawEntries(text, 1).map((entry) => ({ ...entry, value: unescaped(entry.value) }));
+  return trimmedEntries(text, 1).map(decoded);
 }
 
-function rawEntries(text: string, firstLine: number): Entry[] {
+/** Reads exactly what `java.util.Properties.load` reads from these characters. */
+export function loadAsJava(text: string, firstLine = 1): JavaEntry[] {
+  return rawEntries(text, firstLine, JAVA).map((entry) => ({
+    ...decoded(entry),
+    isMalformed: [entry.name, entry.value].some((part) => part.match(ESCAPE)?.includes("\\u")),
+  }));
+}
+
+/** Kafka applies Java's `trim` to every value, which keeps a no-break space. */
+export function trimmedByKafka(value: string): string {
+  return value.replace(/^[\0- ]+|(?<![\0- ])[\0- ]+$/g, "");
+}
+
+function decoded({ name, value, line }: Entry): Entry {
+  return { name: unescaped(name), value: unescaped(value), line };
+}
+
+function trimmedEntries(text: string, firstLine: number): Entry[] {
+  return rawEntries(text, firstLine, FORGIVING).map((entry) => ({
+    ...entry,
+    value: entry.value.replace(/(?<![\\\s])\s+$/, ""),
+  }));
+}
+
+/** Skips blank lines and comments (`#`, `!`). A trailing backslash continues a line, but not a comment. */
+function rawEntries(text: string, firstLine: number, { indent, entry }: Grammar): Entry[] {
   const entries: Entry[] = [];
-  const lines = text.split(/\r\n?|\n/);
-  for (let i = 0; i < lines.length; i++) {
-    const line = firstLine + i;
-    let whole = (lines[i] as string).trimStart();
-    // A comment ends with its line, even after a backslash.
-    if (whole === "" || /^[#!]/.test(whole)) continue;
-    while (/(^|[^\\])(\\\\)*\\$/.test(whole) && i + 1 < lines.length) {
-      whole = whole.slice(0, -1) + (lines[++i] as string).trimStart();
-    }
-    // Allow a shell-style `export` prefix.
-    whole = whole.replace(/^export\s+(?=[A-Za-z_]\w*=)/, "");
-    // A name ends at the first "=", ":" or whitespace.
-    const [, name = "", value = ""] = /^([^=:\s]+)\s*[=:\s]?\s*(.*)$/.exec(whole) ?? [];
-    entries.push({ name, value: value.replace(/(?<![\\\s])\s+$/, ""), line });
+  let [whole, line] = ["", firstLine];
+  // The blank line ends an entry that the last line would continue.
+  for (const [i, indented] of [...text.split(/\r\n?|\n/), ""].entries()) {
+    const row = indented.replace(indent, "");
+    if (whole === "" && /^([#!]|$)/.test(row)) continue;
+    if (whole === "") line = firstLine + i;
+    const continues = row.endsWith("\\") && /(?<!\\)(\\\\)*\\$/.test(row);
+    whole += continues ? row.slice(0, -1) : row;
+    if (continues) continue;
+    const [, name = "", value = ""] = entry.exec(whole) ?? [];
+    entries.push({ name, value, line });
+    whole = "";
   }
   return entries;
 }
@@ -50,10 +111,11 @@ function unquoted(name: string, value: string): string {
   return isVariable ? value.replace(/(^|\s+)#.*$/, "") : unescaped(value);
 }
 
+const ESCAPE = /\\(u[0-9a-fA-F]{4}|.)/gs;
 const ESCAPES: { readonly [letter: string]: string } = { t: "\t", n: "\n", r: "\r", f: "\f" };
 
 function unescaped(value: string): string {
-  return value.replace(/\\(u[0-9a-fA-F]{4}|.)/g, (_, code: string) =>
+  return value.replace(ESCAPE, (_, code: string) =>
     code.length > 1
       ? String.fromCharCode(Number.parseInt(code.slice(1), 16))
       : (ESCAPES[code] ?? code),

@@ -1,0 +1,135 @@
+/** Warns where Kafka, which uses `java.util.Properties`, would not get the value that was read. */
+import {
+  isSimulated,
+  isVariable,
+  lenientKeyOf,
+  settingOf,
+} from "../../src/scenario/settings/names/spelling.ts";
+import type { FileContents } from "./contents.ts";
+import type { Placed } from "./names/owners.ts";
+import { type Entry, trimmedByKafka } from "./text/properties.ts";
+
+/** Java reads such a file as Latin-1. */
+export const JAVA_FILE = /\.properties$|(^|[/\\])zoo\.cfg$/;
+/** Shells and other programs read these, and may well drop quotes. */
+const OTHER_FILE = /\.(env|ini|conf|toml)$|(^|[/\\])\.env\./;
+/** These shape the cluster, although they are not simulated. Other values may be secrets, and are not shown. */
+const OF_TOPOLOGY =
+  /^(broker\.(id|rack)|node\.id|process\.roles|zookeeper\.connect|controller\.(quorum\..*|listener\.names))$/;
+
+type Encoding = "Latin-1" | "UTF-8" | "UTF-8 with a byte order mark" | "UTF-16";
+
+export function encodingOf(bytes: Uint8Array): Encoding {
+  const [first, second, third] = bytes;
+  if (first === 0xef && second === 0xbb && third === 0xbf) return "UTF-8 with a byte order mark";
+  const isMarked = (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
+  if (isMarked || first === 0 || second === 0) return "UTF-16";
+  try {
+    new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+    return "UTF-8";
+  } catch {
+    return "Latin-1";
+  }
+}
+
+/** Returns null if Kafka gets the entry as it was read. A value that may be a secret is not shown. */
+function javaDifference(
+  { name, value, inJava }: Entry,
+  isShown: boolean,
+  owner = "Kafka",
+): string | null {
+  if (inJava === undefined) return null;
+  if (inJava?.isMalformed)
+    return `${owner} cannot load this file, because \\u needs four hexadecimal digits. Write a backslash as \\\\`;
+  if (!isShown)
+    return `${owner} would read ${name} differently, because it keeps quotes and unusual spaces`;
+  const read = `${name} is read as ${shown(value)}`;
+  if (inJava === null) return `${read}, but ${owner} would take it for a part of the line before`;
+  if (inJava.name !== undefined)
+    return `${read}, but ${owner} would ignore it, because it gets the name ${shown(inJava.name)}`;
+  return `${read}, but ${owner} would get ${shown(trimmedByKafka(inJava.value))}`;
+}
+
+/** Escapes the characters that cannot be seen. */
+function shown(text: string): string {
+  const escaped = (character: string): string =>
+    `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return text.replace(/(?! )[\p{C}\p{Z}]/gu, escaped) || "an empty string";
+}
+
+/** Kafka takes each byte for a character. An escape in `row` does not depend on the encoding. */
+function asLatin1(text: string, row: string): string {
+  return text.replace(/[^\0-\x7f]/gu, (character) =>
+    row.includes(character)
+      ? String.fromCharCode(...new TextEncoder().encode(character))
+      : character,
+  );
+}
+
+/** Adds the effect of its file's encoding to an entry's reading in Java. */
+function withEncoding(entry: Entry, encoding: Encoding, row: string, line: number): Entry {
+  const { inJava = { value: entry.value, isMalformed: false } } = entry;
+  if (inJava === null || encoding === "Latin-1") return entry;
+  const mark = line === 1 && encoding !== "UTF-8" ? "\ufeff" : "";
+  const written = inJava.name ?? entry.name;
+  const name = asLatin1(mark + written, mark + row);
+  const value = asLatin1(inJava.value, row);
+  if (name !== written) return { ...entry, inJava: { ...inJava, name } };
+  return value === inJava.value ? entry : { ...entry, inJava: { ...inJava, value } };
+}
+
+/** Only an entry that `matters` has its value shown. */
+export function warnOfJavaReadings<Read extends Entry>(
+  entries: readonly Read[],
+  contents: FileContents,
+  matters: (entry: Read) => boolean,
+  owner = "Kafka",
+): void {
+  const encodings = new Map<string, Encoding | null>();
+  for (const entry of entries) {
+    const { file, line } = contents.locate(entry.line);
+    if (OTHER_FILE.test(file) || isVariable(entry.name)) continue;
+    if (!encodings.has(file)) {
+      const bytes = JAVA_FILE.test(file) ? contents.neighbors.bytesOf?.(file) : null;
+      encodings.set(file, bytes ? encodingOf(bytes) : null);
+      if (encodings.get(file) === "UTF-16")
+        contents.warn(
+          entry.line,
+          `${owner} would get none of this file's settings, because it is UTF-16`,
+        );
+    }
+    const encoding = encodings.get(file) ?? "Latin-1";
+    if (encoding === "UTF-16") continue;
+    const row = contents.row(entry.line);
+    const read = withEncoding(entry, encoding, row, line);
+    if (read.inJava === undefined || !(read.inJava?.isMalformed || matters(entry))) continue;
+    const hint = read === entry ? "" : `. It reads this file as Latin-1, and not as ${encoding}`;
+    contents.warn(entry.line, `${javaDifference(read, true, owner)}${hint}`);
+  }
+}
+
+/** True for a setting of a client or a topic that is known not to be a secret. */
+function isPublic({ name }: Entry): boolean {
+  const isKnown = (["producer", "consumer", "topic"] as const).some((place) =>
+    isSimulated(name, place),
+  );
+  return (
+    isKnown || /^(bootstrap\.servers|client\.id|security\.protocol|sasl\.mechanism)$/.test(name)
+  );
+}
+
+export function isApplied({ name, place }: Placed): boolean {
+  return (
+    isSimulated(name, place) ||
+    lenientKeyOf(name, place) !== null ||
+    OF_TOPOLOGY.test(settingOf(name))
+  );
+}
+
+/** Returns the warnings about the file of a command-line client. */
+export function clientFileWarnings(entries: readonly Entry[], file: string): string[] {
+  return entries.flatMap((entry) => {
+    const difference = javaDifference(entry, isPublic(entry));
+    return difference === null ? [] : `warning: ${file}:${entry.line}: ${difference}\n`;
+  });
+}

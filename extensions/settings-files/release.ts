@@ -1,0 +1,39 @@
+/** Maps the Kafka version that a file names to a simulated release. */
+import { KAFKA_RELEASES, NEWEST_KAFKA } from "../../src/scenario/cluster/kafka-release.ts";
+import type { Mode } from "../../src/scenario/cluster/mode.ts";
+import type { Override } from "../../src/scenario/overrides.ts";
+import { type SettingNote, warningNote } from "../../src/scenario/settings/read-settings.ts";
+
+/** Selects the release for the version that a file names, and warns if it is a different one. */
+export function releaseOf(
+  version: string | undefined,
+  overrides: readonly Override[],
+  from: string,
+  notes: SettingNote[],
+): Override[] {
+  const minor = /^\d+\.\d+/.exec(version ?? "")?.[0];
+  if (minor === undefined) return [];
+  const has = (key: string) => overrides.findLast((one) => one.key === key)?.value;
+  // MSK names its versions like `3.7.x.kraft`.
+  const isKRaft = has("mode") === "kraft" || version?.endsWith("kraft") === true;
+  const isZooKeeper = (has("mode") ?? has("cluster.zookeeper")) !== undefined;
+  const value = nearestRelease(minor, isKRaft ? "kraft" : isZooKeeper ? "zookeeper" : null);
+  if (value !== minor) {
+    const warning = `${from} names Kafka ${minor}, which is not simulated for this cluster. The closest release is ${value}`;
+    notes.push(warningNote("version", warning));
+  }
+  const mode = isKRaft && has("mode") === undefined ? [{ key: "mode", value: "kraft", from }] : [];
+  return [...mode, { key: "kafka", value, from }];
+}
+
+function ordinal(version: string): number {
+  const [major = 0, minor = 0] = version.split(".").map(Number);
+  return major * 100 + minor;
+}
+
+/** Returns the oldest release in `mode` that is not older than `version`, or else the newest. */
+function nearestRelease(version: string, mode: Mode | null): string {
+  const releases = KAFKA_RELEASES.filter(({ modes }) => mode === null || modes.includes(mode));
+  const later = releases.findLast(({ name }) => ordinal(name) >= ordinal(version));
+  return (later ?? releases[0] ?? NEWEST_KAFKA).name;
+}
