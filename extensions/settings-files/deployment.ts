@@ -11,6 +11,8 @@ export interface Deployment {
   readonly unit?: NodeUnit;
   readonly zookeeperUnit?: NodeUnit;
   readonly isStrimzi?: boolean;
+  /** True if the files create a cluster, even if none of its settings can be read. */
+  readonly hasCluster?: boolean;
   /** True if a running cluster has described itself. */
   readonly isLive?: boolean;
   /** The consumer groups that it has listed. */
@@ -41,6 +43,8 @@ export interface Deployment {
   readonly needsZooKeeper?: boolean;
   /** The host of each address in `zookeeper.connect`. */
   readonly zookeeperHosts?: readonly string[];
+  /** The names of the ZooKeeper servers that the files deploy. */
+  readonly zookeeperServers?: readonly string[];
   /** The host of each KRaft voter. */
   readonly controllerHosts?: readonly (string | undefined)[];
   /** The servers that ZooKeeper's own configuration lists. Empty for a standalone server. */

@@ -25,6 +25,15 @@ export type Format =
   | "yaml"
   | "zookeeper";
 
+/** The formats from which a tool creates a cluster. */
+export const DEPLOYMENT_FORMATS: readonly Format[] = [
+  "ansible",
+  "compose",
+  "helm",
+  "kubernetes",
+  "terraform",
+];
+
 /** A script counts if `resourcesIn` has reduced it to its resources. */
 export function isYaml({ file, text }: NamedText): boolean {
   return /\.(ya?ml|json)$/i.test(file) || (SCRIPT.test(file) && /^kind:/m.test(text));

@@ -17,6 +17,7 @@ import { baseName, type FileContents, type Part } from "./contents.ts";
 import { addHelmValues } from "./kubernetes/helm.ts";
 import { declaredIn } from "./kubernetes/installations.ts";
 import { addWorkloads, WORKLOADS } from "./kubernetes/kubernetes.ts";
+import { withOneCluster } from "./kubernetes/one-cluster.ts";
 import { addOperatorResources } from "./kubernetes/operators.ts";
 import { areOfClient, inKafkaSections } from "./mixed-files.ts";
 import { isOfApplication, ownedBy, type Placed, type SettingsPlace } from "./names/owners.ts";
@@ -52,7 +53,7 @@ export function addYaml(
 ): void {
   const documents = parts.flatMap(treesOf).flatMap(unwrapped);
   const isResource = (one: Tree): boolean => textAt(one, "kind") !== undefined && !isCompose(one);
-  const resources = documents.filter(isResource);
+  const resources = withOneCluster(documents.filter(isResource), contents);
   const others = documents.filter((one) => !isResource(one));
   if (parts.length > 1 && resources.length === 0) {
     if (others.some(isCompose)) addCompose(others, contents);

@@ -95,7 +95,7 @@ export function profileNotes(
   });
 }
 
-function deploymentsIn(paths: readonly string[]): string[] {
+export function deploymentsIn(paths: readonly string[]): string[] {
   return named(paths, DEPLOYMENT_FILE).filter((path) => !SPRING_FILE.test(baseName(path)));
 }
 

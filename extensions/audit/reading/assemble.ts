@@ -20,6 +20,7 @@ import {
   STORAGE_NOTE,
   USUAL_ZONES,
 } from "../../settings-files/deployment.ts";
+import { DEPLOYMENT_FORMATS } from "../../settings-files/formats.ts";
 import { MACHINES_NOTE } from "../../settings-files/hosts.ts";
 import { brokersOf, prevailing } from "../../settings-files/node-settings.ts";
 import { BROKER_SETTINGS } from "../../settings-files/unknown.ts";
@@ -55,7 +56,7 @@ const MAX_OPEN = 10_000;
 const USUAL_BROKERS = 3;
 const USUAL_PARTITIONS = 3;
 const GENERATED = "the audited system";
-const DEPLOYING_FORMATS = ["ansible", "compose", "helm", "kubernetes", "snapshot", "terraform"];
+const DEPLOYING_FORMATS = [...DEPLOYMENT_FORMATS, "snapshot"];
 const DEFAULT_FACTOR = "default.replication.factor";
 const DESCRIBES_BROKERS =
   /^(mode|cluster\.(brokers|controllers|zookeeper|config\.auto\.create\.topics\.enable))$/;
@@ -440,8 +441,15 @@ function isAccountedFor(
   );
 }
 
-function deploys(reading: Reading): boolean {
-  return DEPLOYING_FORMATS.includes(reading.source.format) && isCluster(reading);
+/** The ensemble that the brokers connect to says nothing about their number or release. */
+function deploymentsAmong(readings: readonly Reading[]): Reading[] {
+  const isConnected = readings.some(({ deployment }) => deployment.zookeeperHosts);
+  return readings
+    .filter((one) => DEPLOYING_FORMATS.includes(one.source.format) && isCluster(one))
+    .filter(
+      ({ deployment, pools }) =>
+        !(isConnected && deployment.zookeeperServers && pools.length === 0),
+    );
 }
 
 function partsOf(
@@ -474,10 +482,9 @@ function partsOf(
     ...overridesOf(producers),
     ...overridesOf(consumers),
   ];
-  const deploysNodes = readings.some(deploys);
-  const hasRelease = readings.some(
-    (reading) => deploys(reading) && reading.source.format !== "ansible",
-  );
+  const deployments = deploymentsAmong(readings);
+  const deploysNodes = deployments.length > 0;
+  const hasRelease = deployments.some(({ source }) => source.format !== "ansible");
   const implied = impliedRelease(
     [...stated, ...given.overrides],
     deployment,

@@ -2,7 +2,7 @@
 
 import { distinctBy, groupBy } from "../../../src/util/group-by.ts";
 import { folderOf } from "../../settings-files/contents.ts";
-import { LOCALHOST } from "../../settings-files/hosts.ts";
+import { isSameHost, LOCALHOST } from "../../settings-files/hosts.ts";
 import { brokersOf } from "../../settings-files/node-settings.ts";
 import { isOfQuorum } from "../../settings-files/other-plane.ts";
 import { totalOf } from "../../settings-files/pools.ts";
@@ -56,6 +56,15 @@ export function isCluster({ overrides, pools, source }: Reading): boolean {
   return !has(/kind"?: *"?KafkaNodePool/) && overrides.some(({ key }) => key === "cluster.brokers");
 }
 
+/** Also true for a cluster of which no setting is known. */
+export function standsForCluster(reading: Reading): boolean {
+  const { source, deployment, notes } = reading;
+  const hasUnknownSettings =
+    source.format === "properties" &&
+    notes.some(({ unknown }) => unknown?.keys.some((key) => key.startsWith("cluster.config.")));
+  return isCluster(reading) || deployment.hasCluster === true || hasUnknownSettings;
+}
+
 /** True for a file from Kafka's or Confluent's distribution that still has the values that it came with. */
 function isUnedited({ source, overrides, pools }: Reading): boolean {
   const [{ text }] = source.files;
@@ -105,12 +114,22 @@ function withoutSamples(nodes: readonly Reading[]): readonly Reading[] {
   return nodes.filter((one) => edited.includes(one) || isNode(one));
 }
 
-/** True if files in different folders give the same ID. Kafka's samples do not count. */
-function repeatsNode(nodes: readonly Reading[]): boolean {
-  const known = nodes.filter((one) => one.pools[0]?.id !== undefined && !isUnedited(one));
-  return [...groupBy(known, ({ pools }) => pools[0]?.id).values()].some(
-    (same) => new Set(same.map(homeOf)).size > 1,
+/** True if both list several members of their quorum, and have none in common. */
+function haveOtherQuorums(one: Reading, other: Reading): boolean {
+  const [own = [], theirs = []] = [one, other].map(({ deployment }) =>
+    (deployment.controllerHosts ?? deployment.zookeeperHosts ?? []).flatMap((host) => host || []),
   );
+  const isShared = own.some((host) => theirs.some((their) => isSameHost(host, their)));
+  return own.length > 1 && theirs.length > 1 && !isShared;
+}
+
+/** True if files in different folders give the same ID or different quorums. Kafka's samples do not count. */
+function mixesClusters(nodes: readonly Reading[]): boolean {
+  const known = nodes.filter((one) => one.pools[0]?.id !== undefined && !isUnedited(one));
+  const conflict = (one: Reading, other: Reading): boolean =>
+    homeOf(one) !== homeOf(other) &&
+    (one.pools[0]?.id === other.pools[0]?.id || haveOtherQuorums(one, other));
+  return known.some((one, i) => known.slice(0, i).some((other) => conflict(one, other)));
 }
 
 /**
@@ -118,7 +137,7 @@ function repeatsNode(nodes: readonly Reading[]): boolean {
  * common ID stay together, because each node may have its own. `depth` counts the folders already compared.
  */
 function setupsOf(nodes: readonly Reading[], depth = 0): (readonly Reading[])[] {
-  if (!repeatsNode(nodes)) return [nodes];
+  if (!mixesClusters(nodes)) return [nodes];
   const folders = [...groupBy(nodes, (one) => homeOf(one).split(/[/\\]/)[depth])];
   const stemOf = (name = ""): string => name.replace(/\d+/g, "");
   // Numbered folders, such as `node1` and `node2`, find each other before any other joins them.
@@ -130,11 +149,27 @@ function setupsOf(nodes: readonly Reading[], depth = 0): (readonly Reading[])[] 
     .flatMap(([name, own]) => (name === undefined ? [own] : setupsOf(own, depth + 1)));
   const setups: Reading[][] = [];
   for (const part of parts) {
-    const fitting = setups.find((one) => !repeatsNode([...one, ...part]));
+    const fitting = setups.find((one) => !mixesClusters([...one, ...part]));
     if (fitting === undefined) setups.push([...part]);
     else fitting.push(...part);
   }
   return setups;
+}
+
+/**
+ * True if the brokers have one address of ZooKeeper, which leaves the size of the ensemble open, and `files` deploy
+ * a server of that name. The names of one tool mean nothing to another.
+ */
+function isConnectedTo(brokers: readonly Reading[], files: readonly Reading[]): boolean {
+  const [host, other] = new Set(
+    brokers.flatMap(({ deployment }) => deployment.zookeeperHosts ?? []),
+  );
+  if (host === undefined || host === LOCALHOST || other !== undefined) return false;
+  return files.some(
+    ({ source: { format }, deployment: { zookeeperServers = [] } }) =>
+      brokers.every(({ source }) => [format, "properties"].includes(source.format)) &&
+      zookeeperServers.some((server) => isSameHost(host, server)),
+  );
 }
 
 /** True if `files` describe only a quorum, the brokers lack one, and nothing shows that theirs is another. */
@@ -142,6 +177,7 @@ function isQuorumOf(brokers: readonly Reading[], files: readonly Reading[]): boo
   if (!files.every(hasOnlyQuorum)) return false;
   const states = (name: string): boolean =>
     brokers.some(({ overrides }) => overrides.some(({ key }) => key === name));
+  if (!states("cluster.zookeeper") && isConnectedTo(brokers, files)) return true;
   const isZooKeeperKnown =
     states("cluster.zookeeper") || brokers.some(({ deployment }) => deployment.zookeeperHosts);
   const hasControllers = ({ pools }: Reading): boolean =>
@@ -156,8 +192,25 @@ function isQuorumOf(brokers: readonly Reading[], files: readonly Reading[]): boo
   return !states("cluster.controllers") && !own.includes(LOCALHOST);
 }
 
-/** Prefers production, then size, then a deployment to loose files. Topics and clients stay, unless they are another's. */
-export function chooseCluster(all: readonly Reading[]): Choice {
+/** A file of variables without an ID completes the nodes beside it that name no quorum. It is no node itself. */
+function asPartOfNodes(reading: Reading, all: readonly Reading[]): Reading {
+  const { source, pools } = reading;
+  const isFragment =
+    source.files[0].file.endsWith(".env") && pools.every(({ id }) => id === undefined);
+  if (!isFragment) return reading;
+  const nodes = all
+    .filter((one) => one !== reading && one.source.format === "properties")
+    .flatMap((one) => (homeOf(one) === homeOf(reading) ? one.pools : []));
+  const isPart = nodes.length > 0 && nodes.every(({ quorum }) => quorum === undefined);
+  return isPart ? { ...reading, pools: [], nodeOrigins: [] } : reading;
+}
+
+/**
+ * Prefers production, then size, then a deployment to loose files. Topics and clients stay, unless they are
+ * another's. `unread` are the files that define a cluster in a format that no reader knows.
+ */
+export function chooseCluster(found: readonly Reading[], unread: readonly string[]): Choice {
+  const all = found.map((one) => asPartOfNodes(one, found));
   const stageOf = stages(all);
   const isLoose = ({ source }: Reading): boolean => source.format === "properties";
   // The files of single nodes form one cluster if they name the same quorum.
@@ -169,9 +222,10 @@ export function chooseCluster(all: readonly Reading[]): Choice {
     // One file's name, such as that of a backup, does not speak for the other nodes.
     Math.max(...some.map((one) => stageOf(filesOf(one)))),
     sizeOf(some),
+    Number(some.some(isCluster)),
     Number(!some.some(isLoose)),
   ];
-  const [best = [], ...ranked] = [...groupBy(all.filter(isCluster), clusterOf).values()]
+  const [best = [], ...ranked] = [...groupBy(all.filter(standsForCluster), clusterOf).values()]
     .flatMap((nodes) => setupsOf(nodes))
     .map(withoutSamples)
     .sort(
@@ -189,13 +243,12 @@ export function chooseCluster(all: readonly Reading[]): Choice {
   const rivals = ranked.filter((some) => some !== quorum);
   const isIn = (reading: Reading, folder: string): boolean =>
     filesOf(reading).some((file) => file.startsWith(`${folder}/`));
-  const foreign = rivals
-    .flat()
-    .map(homeOf)
-    .filter((folder) => !chosen.some((one) => isIn(one, folder)));
+  const foreign = [...rivals.flat().map(homeOf), ...unread.map(folderOf)].filter(
+    (folder) => chosen.length > 0 && !chosen.some((one) => isIn(one, folder)),
+  );
   const isReal = chosen.length > 0 && stageOf(chosen.flatMap(filesOf)) >= 0;
   const isKept = (one: Reading): boolean => {
-    if (isCluster(one)) return chosen.includes(one);
+    if (standsForCluster(one)) return chosen.includes(one);
     // An application often has a separate Compose file for development.
     if (one.source.format === "application") return true;
     if (isUnedited(one) && !all.every(isUnedited)) return false;
@@ -219,11 +272,11 @@ function warningsOf(
     .toSorted(
       (a, b) =>
         Number(isUnedited(a)) - Number(isUnedited(b)) ||
-        Number(isCluster(b)) - Number(isCluster(a)),
+        Number(standsForCluster(b)) - Number(standsForCluster(a)),
     );
   const unused = [...new Set(ordered.flatMap(filesOf))].filter((file) => !used.has(file));
   const own = listed(chosen.flatMap(filesOf));
-  const what = ordered.some(isCluster) ? "several clusters" : "several environments";
+  const what = ordered.some(standsForCluster) ? "several clusters" : "several environments";
   return [
     ...(unused.length > 0
       ? [

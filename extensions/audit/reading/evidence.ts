@@ -11,6 +11,9 @@ import { unreadNote } from "../../settings-files/unknown.ts";
 import { DEPENDENCIES, MANIFEST, textOf } from "./leftovers.ts";
 import type { Reading } from "./readings.ts";
 
+const KAFKA_PYTHON_3 =
+  /(?<!confluent.)kafka.python(\[[\w,]+\])?["\s]*([=>~]=|= *"[=>~^]*)\s*[3-9]\b/;
+
 export interface Confirmed {
   /** Is empty if the files had nothing but a guessed client. */
   readonly readings: Reading[];
@@ -20,18 +23,23 @@ export interface Confirmed {
 /** Keeps a guessed client only if its project depends on the library. `paths` are the folder's files. */
 export function confirmClient(reading: Reading, paths: readonly string[], disk: Disk): Confirmed {
   const { library, overrides, source, pools } = reading;
-  if (library?.isGuess !== true) return { readings: [reading], notes: [] };
+  if (library === undefined) return { readings: [reading], notes: [] };
   const isOfClient = ({ key }: Override): boolean => /^(producers|consumers)\[/.test(key);
   const stated = overrides.filter((one) => isOfClient(one) && !one.isDefault);
   const file = stated[0]?.from ?? source.files[0].file;
   const isAbove = (folder: string): boolean => folder === "." || file.startsWith(`${folder}/`);
   // A chart's values configure whatever the chart installs.
-  const isUsed =
+  const dependsOn = (pattern: RegExp): boolean =>
     !baseName(file).includes("values") &&
     paths
       .filter((path) => MANIFEST.test(baseName(path)) && isAbove(folderOf(path)))
-      .some((path) => DEPENDENCIES[library.name].test(textOf(path, disk)));
-  if (isUsed)
+      .some((path) => pattern.test(textOf(path, disk)));
+  if (library.name === "kafka-python-2" && dependsOn(KAFKA_PYTHON_3)) {
+    // That version has Java's defaults.
+    const own = overrides.filter((one) => !isOfClient(one) || !one.isDefault);
+    return { readings: [{ ...reading, overrides: own, library: undefined }], notes: [] };
+  }
+  if (!library.isGuess || dependsOn(DEPENDENCIES[library.name]))
     return { readings: [{ ...reading, library: { ...library, isGuess: false } }], notes: [] };
   const others = overrides.filter((one) => !isOfClient(one));
   const names = [...new Set(stated.map(({ key, name = key }) => name))].join(", ");

@@ -1,12 +1,16 @@
 /** Reads the files and folders that an audit is given, and lists the files that it leaves out. */
 
 import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
-import { warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { distinctBy } from "../../../src/util/group-by.ts";
+import { DEPLOYMENT_FORMATS } from "../../settings-files/formats.ts";
+import { isOfQuorum } from "../../settings-files/other-plane.ts";
 import { UnrelatedFileError } from "../../settings-files/settings-file.ts";
 import { type Disk, readSource, sourcesOf } from "../../settings-files/sources.ts";
+import { listed } from "../../settings-files/text/listed.ts";
 import { ONLY_PARTITIONS } from "../../settings-files/topics/topic-description.ts";
 import { channelNotes, profileNotes, withOutsideSettings } from "./applications.ts";
-import { filesOf, isCluster } from "./choice.ts";
+import { filesOf, isCluster, standsForCluster } from "./choice.ts";
 import { splitClients } from "./clients.ts";
 import { withEnsemble } from "./ensemble.ts";
 import { readFolder } from "./folder.ts";
@@ -73,6 +77,7 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
   const notes = [
     ...found.notes,
     ...ensemble.notes,
+    ...mergedNotes(whole),
     ...ofConnectors,
     ...installationNotes(installations, read, inFolders),
     ...ofReleases,
@@ -89,6 +94,21 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
       notes: unlessDescribed(notes, readings),
     };
   throw noSettingsError(paths, notes, [...found.failures.values()][0], refusal);
+}
+
+/** Named files add up to one system, even if different tools would create a cluster from each. */
+function mergedNotes(readings: readonly Reading[]): SettingNote[] {
+  const deployments = readings.filter(
+    (one) =>
+      DEPLOYMENT_FORMATS.includes(one.source.format) && standsForCluster(one) && !isOfQuorum(one),
+  );
+  // Several files of one tool may each have some of the nodes, but a provider's cluster is whole.
+  const separate = distinctBy(deployments, ({ source }) =>
+    source.format === "terraform" ? source : source.format,
+  );
+  const names = listed(separate.map(({ source }) => source.files[0].file));
+  const warning = `${names} seem to be separate deployments, but named files are audited as one cluster. Audit each on its own`;
+  return separate.length > 1 ? [warningNote("file", warning)] : [];
 }
 
 /** `failure` is the error of a file in a folder, and `refusal` that of a named file. */

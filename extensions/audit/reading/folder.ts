@@ -3,7 +3,6 @@
 import { shellWord } from "../../../src/campaign/shell-word.ts";
 import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
 import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
-import { MalformedYaml } from "../../../src/scenario/validation/yaml-errors.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { SPRING_FILE } from "../../settings-files/clients/profiles.ts";
@@ -11,7 +10,6 @@ import { overrideFileOf } from "../../settings-files/containers/compose-file.ts"
 import { baseName, folderOf, type NamedText } from "../../settings-files/contents.ts";
 import { type Format, formatOf, isYaml } from "../../settings-files/formats.ts";
 import { SCRIPT } from "../../settings-files/kubernetes/here-documents.ts";
-import { mentionsIn } from "../../settings-files/mentions.ts";
 import { UnrelatedFileError } from "../../settings-files/settings-file.ts";
 import { isSnapshot } from "../../settings-files/snapshot/snapshot.ts";
 import {
@@ -23,12 +21,21 @@ import {
 } from "../../settings-files/sources.ts";
 import { COMPUTED } from "../../settings-files/terraform/hcl-values.ts";
 import { renderedTemplates } from "../../settings-files/terraform/terraform.ts";
-import { MORE_PARTS, unknownNote, unreadNote } from "../../settings-files/unknown.ts";
+import { listed } from "../../settings-files/text/listed.ts";
+import { MORE_PARTS, unknownNote } from "../../settings-files/unknown.ts";
+import { ActiveProfiles } from "./active-profiles.ts";
 import { chooseCluster, filesOf } from "./choice.ts";
 import { confirmClient } from "./evidence.ts";
 import { isKustomization, patchesOf } from "./kustomize.ts";
 import { textOf, watched } from "./leftovers.ts";
-import { NO_SETTINGS, type Reading, type Readings, type Skipped } from "./readings.ts";
+import {
+  NO_SETTINGS,
+  type Reading,
+  type Readings,
+  type Skipped,
+  UNRELATED_PATCH,
+} from "./readings.ts";
+import { failureNotes, KAFKA_SETTING, relevanceIn } from "./unreadable-files.ts";
 
 const SETTINGS_FILE =
   /\.(ya?ml|json|properties|conf|config|cfg|env|ini|tf|txt|sh|bash)$|(^|[/\\])(hosts|inventory)$/i;
@@ -36,15 +43,6 @@ const GENERATED_FILE = /[-.]lock\.(json|yaml)$/;
 /** A larger JSON file is data, such as a dashboard. */
 const JSON_MAX = 100_000;
 const ABOUT_KAFKA = /kafka|msk|replica|acks|bootstrap|broker|PartitionCount|group.id/i;
-/** Settings that only Kafka has. The file of a controller or a client may have none of the words above. */
-const KAFKA_SETTING = new RegExp(
-  `process.roles controller.quorum zookeeper.connect unclean.leader log.flush log.retention enable.idempotence
-  linger.ms max.in.flight transactional.id enable.auto.commit auto.offset.reset max.poll`.replace(
-    /\s+/g,
-    "|",
-  ),
-  "i",
-);
 const ZOOKEEPER_SETTING = /^\s*(tickTime|clientPort|syncLimit|server\.\d+)\s*[=:\s]/m;
 
 /** A cluster, a module that may be one, and any other resource of Kafka's. A resource's label says nothing. */
@@ -58,7 +56,7 @@ const BASE_VALUES = /^values\.ya?ml$/;
 const ENVIRONMENT_FOLDERS =
   /((^|\/)(envs?|environments?|overlays?|values|prod(uction)?|stag(e|ing)|dev|test|qa|uat))+$/;
 
-const MALFORMED_MAX = 3;
+const UNREAD_CLUSTER = /AWS::MSK::(Serverless)?Cluster\b/;
 const NOT_A_CLIENT = "not known to configure a client";
 
 interface FolderReadings extends Readings {
@@ -72,21 +70,23 @@ export function readFolder(paths: readonly string[], disk: Disk): FolderReadings
   const reasons = new Map<string, string>();
   const notes: SettingNote[] = [];
   const failures = new Map<string, Error>();
+  const candidates = paths.filter((path) => SETTINGS_FILE.test(path) && !GENERATED_FILE.test(path));
+  const mayMatter = relevanceIn(candidates, disk);
   const attempt = <Result>(file: string, read: () => Result[]): Result[] => {
     try {
       return read();
     } catch (error) {
       if (!(error instanceof ScenarioError || error instanceof UsageError)) throw error;
-      if (error instanceof UnrelatedFileError) return [];
+      if (error instanceof UnrelatedFileError || !mayMatter(file)) return [];
       reasons.set(file, "could not be read");
       failures.set(file, error);
       return [];
     }
   };
-  const candidates = paths.filter((path) => SETTINGS_FILE.test(path) && !GENERATED_FILE.test(path));
   for (const path of candidates.filter(isKustomization)) {
     for (const patches of attempt(path, () => [patchesOf(path, disk)])) {
-      for (const file of patches.files) reasons.set(file, "a patch for Kustomize");
+      const reason = patches.notes.length > 0 ? "a patch for Kustomize" : UNRELATED_PATCH;
+      for (const file of patches.files) reasons.set(file, reason);
       notes.push(...patches.notes);
     }
   }
@@ -97,7 +97,8 @@ export function readFolder(paths: readonly string[], disk: Disk): FolderReadings
       attempt(path, () => ifRelevant(rendered.get(path) ?? namedText(path, disk))),
     );
   const referenced = new Set<string>();
-  const sources = sourcesIn(found, disk);
+  const profiles = new ActiveProfiles(paths, disk);
+  const sources = sourcesIn(found, profiles, disk);
   const all = sources.flatMap((source) =>
     attempt(source.files[0].file, () => [
       { ...readSource(source, watched(disk, source, referenced), true), source },
@@ -111,31 +112,38 @@ export function readFolder(paths: readonly string[], disk: Disk): FolderReadings
       notes.push(...own);
       return kept;
     });
-  const { readings, others, warnings, otherQuorums } = chooseCluster(useful);
+  const unread = found.flatMap(({ file, text }) => (UNREAD_CLUSTER.test(text) ? file : []));
+  const { readings, others, warnings, otherQuorums } = chooseCluster(useful, unread);
   const used = new Set(readings.flatMap(filesOf));
   const unused = [...new Set(others.flatMap(filesOf))].filter((file) => !used.has(file));
   for (const file of unused) reasons.set(file, "a sample, or another cluster or environment");
   notes.push(...warnings.map((text) => choiceNote(text, [...used])));
-  for (const file of otherQuorums) {
-    const warning = `${file} seems to belong to another environment, and is not applied. To apply it, name it`;
-    notes.push(warningNote("file", warning));
-  }
+  notes.push(...otherQuorumNotes(otherQuorums));
   const active = new Set(sources.flatMap(({ files }) => files.map(({ file }) => file)));
-  const profiles = found.filter((one) => one.format === "application" && !active.has(one.file));
-  for (const { file, text } of profiles.filter(({ text }) => /kafka/i.test(text))) {
-    const warning = `${file} is not applied. To apply it, name it`;
-    notes.push(
-      mentionsIn(text.split("\n")).length > 0
-        ? unreadNote(file, warning)
-        : warningNote("file", warning),
-    );
-    reasons.set(file, "another profile");
-  }
+  const inactive = found.filter(
+    ({ file, text, format }) =>
+      format === "application" && !active.has(file) && mayConfigureClient(text),
+  );
+  for (const { file } of inactive) reasons.set(file, "another profile");
+  notes.push(...profiles.notesOn(inactive));
   const skipped = candidates
     .filter((file) => !SCRIPT.test(file) || reasons.has(file))
     .filter((file) => !used.has(file) && (!referenced.has(file) || reasons.has(file)))
     .map((file): Skipped => ({ file, reason: reasons.get(file) ?? NO_SETTINGS }));
   return { readings, skipped, notes: [...failureNotes(failures), ...notes], referenced, failures };
+}
+
+function otherQuorumNotes(files: readonly string[]): SettingNote[] {
+  const warning =
+    files.length > 1
+      ? `${listed(files)} seem to belong to other environments, and are not applied. To apply one, name it`
+      : `${files[0]} seems to belong to another environment, and is not applied. To apply it, name it`;
+  return files.length > 0 ? [warningNote("file", warning)] : [];
+}
+
+/** The name of a logger, such as `org.apache.kafka`, configures none. */
+function mayConfigureClient(text: string): boolean {
+  return /(?<!\b(apache|springframework|level)\.)kafka/i.test(text);
 }
 
 function choiceNote(warning: string, chosen: readonly string[]): SettingNote {
@@ -155,22 +163,6 @@ function ifRelevant(named: NamedText): FoundFile[] {
   const isPlainScript = SCRIPT.test(file) && !isYaml(named);
   if (!mayMatter || isPlainScript || isData || isChartTemplate(named)) return [];
   return [{ ...named, format: formatOf(named) }];
-}
-
-/** Many malformed files are usually templates, so they share a warning. Any other error keeps its own. */
-function failureNotes(failures: ReadonlyMap<string, Error>): SettingNote[] {
-  const all = [...failures].map(([file, { message }]) => ({ file, text: message.split("\n")[0] }));
-  const malformed = all.filter(({ file }) => failures.get(file) instanceof MalformedYaml);
-  const summarized = malformed.length > MALFORMED_MAX ? malformed : [];
-  const warnings = all
-    .filter((one) => !summarized.includes(one))
-    .map(({ text }) => `a file is not read: ${text}`);
-  if (summarized[0] !== undefined) {
-    warnings.push(
-      `${summarized.length} files with malformed YAML are not read, and --json lists them. The first is ${summarized[0].text}`,
-    );
-  }
-  return warnings.map((text) => unreadNote("unreadable files", text));
 }
 
 /** A file that another refers to is a part of that one. Terraform only passes on manifests and values. */
@@ -223,7 +215,7 @@ interface FoundFile extends NamedText {
 }
 
 /** Groups the files of each folder as their tools do when they are run there. */
-function sourcesIn(found: readonly FoundFile[], disk: Disk): Source[] {
+function sourcesIn(found: readonly FoundFile[], profiles: ActiveProfiles, disk: Disk): Source[] {
   const familyOf = ({ file, format }: FoundFile): Format => {
     if (format === "yaml" && baseName(file).includes("values")) return "helm";
     return format === "compose override" ? "compose" : format;
@@ -245,14 +237,18 @@ function sourcesIn(found: readonly FoundFile[], disk: Disk): Source[] {
   const families = groupBy(found, (one) => `${homeOf(one)} ${familyOf(one)}`);
   return [...families.values()].flatMap((files) => {
     const format = familyOf(files[0]);
-    return groupsOf(files, format, disk).flatMap(([first, ...others]): Source[] =>
+    return groupsOf(files, format, profiles).flatMap(([first, ...others]): Source[] =>
       first === undefined ? [] : [{ format, files: [first, ...others] }],
     );
   });
 }
 
 /** `files` are in one folder. A file may be part of several alternatives. */
-function groupsOf(files: readonly NamedText[], format: Format, disk: Disk): NamedText[][] {
+function groupsOf(
+  files: readonly NamedText[],
+  format: Format,
+  profiles: ActiveProfiles,
+): NamedText[][] {
   const named = (test: (name: string) => boolean) =>
     files.filter(({ file }) => test(baseName(file)));
   const besides = (some: readonly NamedText[]) => files.filter((one) => !some.includes(one));
@@ -274,15 +270,11 @@ function groupsOf(files: readonly NamedText[], format: Format, disk: Disk): Name
         ? [[...workloads, ...besides(workloads)]]
         : clusters.map((one) => [one, ...besides(clusters)]);
     }
-    case "application": {
-      const active = disk.environment["SPRING_PROFILES_ACTIVE"]?.split(",") ?? [
-        "prod",
-        "production",
+    case "application":
+      return [
+        profiles.activeAmong(files),
+        ...named((name) => !SPRING_FILE.test(name)).map((one) => [one]),
       ];
-      const isActive = (name: string): boolean =>
-        SPRING_FILE.test(name) && [undefined, ...active].includes(SPRING_FILE.exec(name)?.[1]);
-      return [named(isActive), ...named((name) => !SPRING_FILE.test(name)).map((one) => [one])];
-    }
     case "helm": {
       const base = named((name) => BASE_VALUES.test(name))
         .sort((a, b) => a.file.length - b.file.length)

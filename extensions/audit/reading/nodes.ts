@@ -144,7 +144,9 @@ export function impliedRelease(
     overrides.findLast(({ key }) => key === name || key === `cluster.${name}`)?.value;
   // A KRaft file selects the newest release without naming it.
   const named = overrides.findLast(({ key, isDefault }) => key === "kafka" && isDefault !== true);
-  const release = findRelease(named?.value ?? given("kafka") ?? "");
+  const found = findRelease(named?.value ?? given("kafka") ?? "");
+  const isOverruled = named === undefined && given("mode") === "zookeeper";
+  const release = isOverruled ? undefined : found;
   const hasZooKeeper =
     zookeeperHosts.length > 0 ||
     given("zookeeper") !== undefined ||

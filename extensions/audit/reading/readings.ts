@@ -4,6 +4,7 @@ import type { SettingsFile } from "../../settings-files/settings-file.ts";
 import type { Source } from "../../settings-files/sources.ts";
 
 export const NO_SETTINGS = "no Kafka settings";
+export const UNRELATED_PATCH = "a patch for Kustomize that is not about Kafka";
 
 /** The part of the system that one source describes. */
 export interface Reading extends SettingsFile {

@@ -32,12 +32,19 @@ export function readingLines({ warnings, rows, settings, settle, parts }: AuditR
     ...items("Warning", warnings),
     ...rowLines(rows),
     ...commandRow({ label: "Settle with", lines: settle }),
-    ...items(
-      "Resources",
-      parts.map(({ name, status, file, line }) => `${name}: ${status} (${file}:${line})`),
-    ),
+    ...items("Resources", partTexts(parts)),
     ...items("Settings", settingTexts(settings)),
   ];
+}
+
+/** More than two irrelevant resources are only counted. */
+function partTexts(parts: AuditReading["parts"]): string[] {
+  const relevant = parts.filter(({ status }) => status !== "irrelevant");
+  const others = parts.length - relevant.length;
+  const texts = (others > 2 ? relevant : parts).map(
+    ({ name, status, file, line }) => `${name}: ${status} (${file}:${line})`,
+  );
+  return others > 2 ? [...texts, `${others} irrelevant resources, which --json lists`] : texts;
 }
 
 export function settingTexts(settings: AuditReading["settings"]): string[] {

@@ -11,7 +11,13 @@ import type { AccountedPart } from "../../settings-files/contents.ts";
 import { clientKindsOf } from "../kinds.ts";
 import { inForce } from "../reading/assemble.ts";
 import type { Bounds } from "../reading/bounds.ts";
-import type { Reading, Readings, Skipped } from "../reading/readings.ts";
+import {
+  NO_SETTINGS,
+  type Reading,
+  type Readings,
+  type Skipped,
+  UNRELATED_PATCH,
+} from "../reading/readings.ts";
 import { settlingSteps } from "../reading/settling.ts";
 import { shortName, UNSAFE_READING } from "../reading/unknowns.ts";
 import { exposuresOf } from "../state/exposure.ts";
@@ -43,6 +49,8 @@ export interface AuditReading extends SystemReport {
 }
 
 const NAMES_MAX = 6;
+/** The names of files without settings fit on one line. */
+const UNRELATED_WIDTH = 60;
 
 export function systemReport(
   system: System,
@@ -58,15 +66,12 @@ export function systemReport(
     ),
   ];
   const read = [...new Set(readings.flatMap(filesOf))];
-  const unread = [...groupBy(skipped, ({ reason }) => reason)].map(
-    ([reason, own]) => `${listed(own.map(({ file }) => file))} (${reason})`,
-  );
   const rows = [
     { label: "Cluster", lines: [formatSystem(system)] },
     { label: "Unknown", lines: guessLines(safe.guesses) },
     { label: "Assumed", lines: [system.assumptions.join("; ")].filter(Boolean) },
     { label: "Files read", lines: read.length + skipped.length > 1 ? [listed(read)] : [] },
-    { label: "Left out", lines: unread },
+    { label: "Left out", lines: leftOutLines(skipped) },
   ];
   return {
     warnings: settingWarnings(system.notes),
@@ -112,6 +117,21 @@ export function auditReading(
   };
 }
 
+/** Returns one line for each reason. The files that cannot configure Kafka are named only as far as they fit. */
+function leftOutLines(skipped: readonly Skipped[]): string[] {
+  const groups = groupBy(skipped, ({ reason }) =>
+    reason === UNRELATED_PATCH ? NO_SETTINGS : reason,
+  );
+  return [...groups].map(([reason, own]) => {
+    const files = own.map(({ file }) => file);
+    if (reason !== NO_SETTINGS) return `${listed(files)} (${reason})`;
+    const fitting = files
+      .slice(0, NAMES_MAX)
+      .filter((_, i, first) => first.slice(0, i + 1).join(", ").length <= UNRELATED_WIDTH).length;
+    return `${fitting > 0 ? listed(files, fitting) : plural(files.length, "file")} (${reason})`;
+  });
+}
+
 /** Returns one line for each file and kind of guess. */
 function guessLines(guesses: readonly Guess[]): string[] {
   const placeOf = ({ from, line }: Guess): string => `${from}${line ? `:${line}` : ""}`;
@@ -133,9 +153,9 @@ function guessLines(guesses: readonly Guess[]): string[] {
   });
 }
 
-function listed(names: readonly string[]): string {
-  const more = names.length - NAMES_MAX;
-  return names.slice(0, NAMES_MAX).join(", ") + (more > 0 ? ` and ${grouped(more)} more` : "");
+function listed(names: readonly string[], max = NAMES_MAX): string {
+  const more = names.length - max;
+  return names.slice(0, max).join(", ") + (more > 0 ? ` and ${grouped(more)} more` : "");
 }
 
 function formatSystem(system: System): string {

@@ -5,7 +5,7 @@ import { baseName, type FileContents } from "../contents.ts";
 import { ofApplication } from "../names/owners.ts";
 import type { Entry } from "../text/properties.ts";
 import { fieldsOf, leavesOf, type Tree } from "../text/tree.ts";
-import { interpolate } from "../text/variables.ts";
+import { interpolate, type Variables } from "../text/variables.ts";
 import { ANYTHING, MORE_PARTS, unknownSetting } from "../unknown.ts";
 import { entriesInUse } from "./channels.ts";
 
@@ -47,6 +47,20 @@ function withMembers(profiles: readonly string[], entries: readonly Entry[]): st
     for (const { value } of entries.filter(({ name }) => GROUP.exec(name)?.[1] === profile))
       for (const member of value.match(/[\w-]+/g) ?? []) all.add(member);
   return [...all];
+}
+
+/** Returns the profiles that an application's common settings activate, or null if they leave that open. */
+export function profilesIn(
+  documents: readonly (readonly Entry[])[],
+  variables: Variables,
+): string[] | null {
+  const entries = documents.filter((document) => conditionOf(document) === undefined).flat();
+  const [stated] = [ACTIVE, "spring.profiles.default"]
+    .flatMap((wanted) => entries.find(({ name }) => name === wanted) ?? [])
+    .map(({ value }) => interpolate(value, variables, "spring"));
+  const chosen =
+    variables["SPRING_PROFILES_ACTIVE"] ?? (stated?.unset.length ? "" : stated?.text) ?? "";
+  return /^[\w, -]+$/.test(chosen) ? withMembers(chosen.trim().split(/\s*,\s*/), entries) : null;
 }
 
 function conditionOf(document: readonly Entry[]): Entry | undefined {

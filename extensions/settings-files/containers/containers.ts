@@ -264,7 +264,7 @@ export function rolesOf(container: Container): readonly string[] {
   return isKafka(node) ? node.roles : [];
 }
 
-function isZooKeeper({ image, command, environment }: Container): boolean {
+export function isZooKeeper({ image, command, environment }: Container): boolean {
   if (command.value.includes("kafka-server-start")) return false;
   if (/zookeeper-server-start|zkServer|start-zookeeper/.test(command.value)) return true;
   const isServer = environment.some(({ name }) => /^ZOOKEEPER_(CLIENT_PORT|SERVER_ID)$/.test(name));
@@ -507,7 +507,12 @@ function addNodes(
   const [server] = named.length > 0 ? named : own;
   if (server === undefined) return;
   addEnsemble([server, ...own.filter((other) => other !== server)], totalOf(own), contents);
-  contents.deployment = { ...contents.deployment, zookeeperUnit: server.unit };
+  const zookeeperServers = own.flatMap((one) => [
+    ...one.hosts,
+    ...(one.services ?? []),
+    ...ensembleOf(one),
+  ]);
+  contents.deployment = { ...contents.deployment, zookeeperUnit: server.unit, zookeeperServers };
   warnStandalone(named, contents);
   for (const { name, replicas, unit, line } of own) {
     if (replicas < 2 || unit === "StatefulSet") continue;

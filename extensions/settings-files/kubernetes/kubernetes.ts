@@ -1,6 +1,6 @@
 /** Reads how Kubernetes runs a cluster, from workloads and the ConfigMaps that they use. */
 
-import { addContainers, type Container } from "../containers/containers.ts";
+import { addContainers, type Container, isZooKeeper, rolesOf } from "../containers/containers.ts";
 import { ZOOKEEPER_FILES } from "../containers/ensemble.ts";
 import { addPodStorage, type Volume } from "../containers/storage.ts";
 import type { FileContents } from "../contents.ts";
@@ -35,9 +35,7 @@ const COMPUTED = "$(computed)";
 export function addWorkloads(resources: readonly Tree[], contents: FileContents): Tree[] {
   const ofKind = (...kinds: string[]) =>
     resources.filter((one) => kinds.includes(textAt(one, "kind") ?? ""));
-  const maps = new Map(
-    ofKind("ConfigMap").map((one) => [textAt(one, "metadata", "name"), at(one, "data")]),
-  );
+  const maps = mapsIn(resources);
   const containers = ofKind(...WORKLOADS).flatMap((workload, i) => {
     const services = servicesOf(workload, ofKind("Service"));
     return containersOf(workload, i, maps).map((container) => ({ ...container, services }));
@@ -57,6 +55,25 @@ export function addWorkloads(resources: readonly Tree[], contents: FileContents)
   const volatile = containers.find(({ line, isDurable }) => line === servers?.line && !isDurable);
   if (volatile !== undefined) contents.warnEphemeralQuorum(volatile.line);
   return nodes.flatMap(({ container }) => container.used);
+}
+
+function mapsIn(resources: readonly Tree[]): Maps {
+  const maps = resources.filter((one) => textAt(one, "kind") === "ConfigMap");
+  return new Map(maps.map((one) => [textAt(one, "metadata", "name"), at(one, "data")]));
+}
+
+/** Returns the workloads that run brokers or their quorum, with their ConfigMaps. Without a broker, it returns none. */
+export function serverResources(resources: readonly Tree[]): Tree[] {
+  const maps = mapsIn(resources);
+  const servers = resources
+    .filter((one) => WORKLOADS.includes(textAt(one, "kind") ?? ""))
+    .flatMap((workload, i) => containersOf(workload, i, maps).map((own) => ({ workload, own })))
+    .filter(({ own }) => isZooKeeper(own) || rolesOf(own).length > 0);
+  if (!servers.some(({ own }) => rolesOf(own).includes("broker"))) return [];
+  const used = servers.flatMap(({ own }) => own.used);
+  const isUsed = (map: Tree): boolean =>
+    fieldsOf(at(map, "data")).some(([, entry]) => used.includes(entry));
+  return [...new Set(servers.map(({ workload }) => workload)), ...resources.filter(isUsed)];
 }
 
 function servicesOf(workload: Tree, services: readonly Tree[]): string[] {

@@ -89,6 +89,8 @@ export function addTerraform(
       );
   }
   warnUnread(all, clusters, contents);
+  if (cluster !== undefined || all.some((one) => isUnreadCluster(one, contents)))
+    contents.deployment = { ...contents.deployment, hasCluster: true };
   const unused = contents.neighbors
     .list(".")
     .filter((name) => name.endsWith(".tfvars") && !AUTOMATIC_VALUES.test(name));
@@ -158,12 +160,11 @@ function warnUnread(
     const { type, label, tree, line } = instance;
     if (isUnattached(instance, all)) accountForUnattached(instance, contents);
     else if (line > 0) accountFor(instance, contents);
-    const isChart = type === "helm_release" && /(^|\/)kafka$/.test(textAt(tree, "chart") ?? "");
     const isModule = type === "module" && /kafka|msk|topic/.test(textAt(tree, "source") ?? "");
     const hasTopics =
       type === "module" && fieldsOf(tree).some(([name]) => /^(kafka_)?topics$/.test(name));
     const isRead = clusters.some((one) => one.tree === tree);
-    if (line > 0 && (isChart || hasTopics || (isModule && !isRead))) {
+    if (line > 0 && (isChart(instance) || hasTopics || (isModule && !isRead))) {
       contents.unknown(
         isRead || hasTopics ? MORE_TOPICS : ANYTHING,
         line,
@@ -171,6 +172,24 @@ function warnUnread(
       );
     }
   }
+}
+
+function isChart({ type, tree }: Instance): boolean {
+  return type === "helm_release" && /(^|\/)kafka$/.test(textAt(tree, "chart") ?? "");
+}
+
+/** A release that names a file of values is not one, because that file stands for its cluster. */
+function isUnreadCluster(instance: Instance, contents: FileContents): boolean {
+  const { type, tree, line, isDisabled } = instance;
+  if (line === 0 || isDisabled) return false;
+  if (isChart(instance)) {
+    const { file } = contents.locate(line);
+    const own = contents.context.installations?.filter((one) => one.file === file) ?? [];
+    return own.every(({ product, valueFiles }) => product !== "kafka" || valueFiles.length === 0);
+  }
+  if (type !== "module") return type.endsWith("_cluster") && textAt(tree, "engine") === "kafka";
+  const source = textAt(tree, "source") ?? "";
+  return /msk|kafka.cluster/.test(source) && !/topic|acl|user|connect|^\./.test(source);
 }
 
 function accountFor(instance: Instance, contents: FileContents): void {

@@ -1,0 +1,93 @@
+/** Decides which of the files of a Spring application's profiles apply, if only their folder is named. */
+import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { orElse } from "../../../src/util/or-else.ts";
+import { profilesIn, SPRING_FILE } from "../../settings-files/clients/profiles.ts";
+import { withEnvFile } from "../../settings-files/containers/env-file.ts";
+import { baseName, folderOf, type NamedText, pathFrom } from "../../settings-files/contents.ts";
+import { mentionsIn, unknownsOf } from "../../settings-files/mentions.ts";
+import { documentsOf } from "../../settings-files/settings-file.ts";
+import type { Disk } from "../../settings-files/sources.ts";
+import { listed } from "../../settings-files/text/listed.ts";
+import { unreadNote } from "../../settings-files/unknown.ts";
+import { deploymentsIn } from "./applications.ts";
+import { searcherOf } from "./leftovers.ts";
+
+const PRODUCTION = ["prod", "production"];
+/** In Spring's order of precedence. */
+const COMMON_FILES = ["application", "bootstrap"].flatMap((name) =>
+  ["properties", "yml", "yaml"].map((extension) => `${name}.${extension}`),
+);
+const SELECTS_PRODUCTION = /spring[._]profiles[._]active\W+(value\W+)?prod(uction)?(?![\w,-])/i;
+
+function profileOf({ file }: NamedText): string | undefined {
+  return SPRING_FILE.exec(baseName(file))?.[1];
+}
+
+export class ActiveProfiles {
+  readonly #disk: Disk;
+  readonly #paths: readonly string[];
+  /** By folder. */
+  readonly #stated = new Map<string, readonly string[] | null>();
+  #isProductionDeployed: boolean | undefined;
+
+  /** `paths` are all files of the audit's folders. */
+  constructor(paths: readonly string[], disk: Disk) {
+    this.#disk = disk;
+    this.#paths = paths;
+  }
+
+  /** Returns the common files among those of one folder, and then those of each active profile. */
+  activeAmong(files: readonly NamedText[]): NamedText[] {
+    const own = files.filter(({ file }) => SPRING_FILE.test(baseName(file)));
+    const active =
+      this.#disk.environment["SPRING_PROFILES_ACTIVE"]?.split(",") ??
+      (own[0] && this.#statedBeside(own[0].file)) ??
+      PRODUCTION;
+    return [undefined, ...new Set(active)].flatMap((profile) =>
+      own.filter((one) => profileOf(one) === profile),
+    );
+  }
+
+  /** Returns the warnings about the files of inactive profiles. */
+  notesOn(inactive: readonly NamedText[]): SettingNote[] {
+    const doubtful = inactive.filter((one) => this.#mayMatter(one));
+    const others = inactive.filter((one) => !doubtful.includes(one)).map(({ file }) => file);
+    const warning = (files: readonly string[]): string =>
+      files.length > 1
+        ? `${listed(files)} are not applied. To apply one, name it`
+        : `${files[0]} is not applied. To apply it, name it`;
+    return [
+      ...doubtful.map(({ file }) => unreadNote(file, warning([file]))),
+      ...(others.length > 0 ? [warningNote("file", warning(others))] : []),
+    ];
+  }
+
+  /** Where a file selects the profiles, only an unsafe one for production casts doubt on that choice. */
+  #mayMatter(inactive: NamedText): boolean {
+    const mentions = mentionsIn(inactive.text.split("\n"));
+    if (this.#statedBeside(inactive.file) === null) return mentions.length > 0;
+    return /prod/.test(profileOf(inactive) ?? "") && unknownsOf(mentions).length > 1;
+  }
+
+  /** A deployment's variable takes precedence over the application's own files. */
+  #statedBeside(file: string): readonly string[] | null {
+    const folder = folderOf(file);
+    if (!this.#stated.has(folder)) this.#stated.set(folder, this.#read(file));
+    const stated = this.#stated.get(folder) ?? null;
+    if (stated === null || stated.some((profile) => PRODUCTION.includes(profile))) return stated;
+    this.#isProductionDeployed ??=
+      searcherOf(this.#disk)(deploymentsIn(this.#paths), SELECTS_PRODUCTION).length > 0;
+    return this.#isProductionDeployed ? null : stated;
+  }
+
+  #read(file: string): string[] | null {
+    const neighbors = this.#disk.neighborsOf(file);
+    const documents = COMMON_FILES.flatMap((name) => {
+      const text = neighbors.read(name)?.replace(/\r\n?/g, "\n");
+      const part = text && { file: pathFrom(file, name), text, before: 0 };
+      // A malformed file is reported when it is read.
+      return part ? orElse(() => documentsOf(part), []) : [];
+    });
+    return profilesIn(documents, withEnvFile(neighbors.read(".env") ?? "", this.#disk.environment));
+  }
+}
