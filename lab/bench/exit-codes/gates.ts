@@ -9,7 +9,7 @@ import { declarationOf, FOLDER, scenarioOf } from "../../services/generated/verd
 type Files = { readonly [name: string]: string };
 
 export interface Gate {
-  readonly kind: "cluster" | "service" | "property";
+  readonly kind: "cluster" | "leftover" | "variant" | "service" | "property";
   readonly files: Files;
   /** Node's arguments. */
   readonly words: readonly string[];
@@ -26,13 +26,42 @@ const NEIGHBORS: readonly Files[] = [
   { "monitoring/alerts.yaml": "groups:\n- name: kafka\n  rules:\n  - expr: kafka_isr < 2\n" },
 ];
 
+/** Settings of ZooKeeper's time that a KRaft broker ignores. */
+const LEFTOVERS = [
+  "inter.broker.protocol.version=3.7",
+  "log.message.format.version=3.0",
+  "zookeeper.connection.timeout.ms=18000",
+  "zookeeper.session.timeout.ms=18000",
+  "zookeeper.set.acl=false",
+];
+
+/** Each gives a variant the type `Options`, and no value. */
+const TYPE_IMPORTS = [
+  'import { type Options } from "./shared.js";',
+  'import type { Options } from "./shared.js";',
+  'import { type Options as Own } from "./shared.js";\ntype Options = Own;',
+  'import * as shared from "./shared.js";\ntype Options = shared.Options;',
+  'import { type Options } from "./types.js";',
+];
+
+/** Code that a test may have beside its types, and that cannot run in a variant. */
+const TEST_CODE = [
+  'import { clusters } from "kafka-trial/fast-check";\nexport const cluster = clusters();',
+  "export const ready = await Promise.resolve(true);",
+  'import { fixture } from "a-package-for-tests";\nexport const data = fixture();',
+];
+
 /** An audit costs as much as several of the others, so a tenth of the gates are audits. */
 export function generatedGates(count: number, seed: number): Gate[] {
-  const others = Math.floor(0.45 * count);
+  const others = Math.floor(0.4 * count);
+  const variants = Math.floor(0.1 * count);
+  const leftovers = Math.floor(0.04 * count);
   return [
     ...correctServices(others, seed),
     ...fc.sample(trueProperties(), { numRuns: others, seed }),
-    ...fc.sample(safeClusters(), { numRuns: count - 2 * others, seed }),
+    ...fc.sample(typedVariants(), { numRuns: variants, seed }),
+    ...fc.sample(migratedBrokers(), { numRuns: leftovers, seed }),
+    ...fc.sample(safeClusters(), { numRuns: count - 2 * others - variants - leftovers, seed }),
   ];
 }
 
@@ -73,6 +102,57 @@ function safeClusters(): fc.Arbitrary<Gate> {
         words: [TRIAL, ...`audit kafka --seeds 1 --workers 0 --fail-on ${harm}`.split(" ")],
       };
     });
+}
+
+/** The file of a KRaft broker that gets its roles and voters from the environment. */
+function migratedBrokers(): fc.Arbitrary<Gate> {
+  const own = [
+    "node.id=1",
+    "controller.listener.names=CONTROLLER",
+    "default.replication.factor=3",
+    "min.insync.replicas=2",
+  ];
+  return fc
+    .tuple(fc.subarray(LEFTOVERS, { minLength: 1 }), fc.boolean())
+    .map(([leftovers, hasAddress]) => {
+      const quorum = hasAddress ? ["controller.quorum.bootstrap.servers=controllers:9093"] : [];
+      return {
+        kind: "leftover",
+        files: { "kafka/server.properties": [...own, ...quorum, ...leftovers, ""].join("\n") },
+        words: [TRIAL, ..."audit kafka --seeds 1 --workers 0 --fail-on loss".split(" ")],
+      };
+    });
+}
+
+/** A harmless variant that takes a type from a file of its tests. */
+function typedVariants(): fc.Arbitrary<Gate> {
+  const scenario = { name: "flush", duration: "1s", timeouts: "fast", topics: [{ name: "a" }] };
+  return fc
+    .record({
+      statement: fc.constantFrom(...TYPE_IMPORTS),
+      code: fc.constantFrom(...TEST_CODE),
+      option: fc.constantFrom("verbatimModuleSyntax", "verbatimModuleSyntax", "isolatedModules"),
+    })
+    .map(({ statement, code, option }) => ({
+      kind: "variant",
+      words: [TRIAL, ..."run flush.yaml --seed 1 --variant ./variant.ts".split(" ")],
+      files: {
+        "package.json": '{ "type": "module" }',
+        "tsconfig.json": JSON.stringify({ compilerOptions: { [option]: true } }),
+        "flush.yaml": JSON.stringify({ ...scenario, producers: [{ rate: 5 }] }),
+        "shared.ts": `${code}\nexport interface Options { followersFlush: boolean }\n`,
+        "types.ts": 'export { type Options } from "./shared.js";\n',
+        "variant.ts": `
+import { defineVariant } from "kafka-trial";
+${statement}
+const options: Options = { followersFlush: true };
+export default defineVariant({
+  name: "flush",
+  flush: ({ isLeader }, kafka) => (options.followersFlush && !isLeader) || kafka(),
+});
+`,
+      },
+    }));
 }
 
 function correctServices(count: number, seed: number): Gate[] {

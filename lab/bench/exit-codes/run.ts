@@ -3,9 +3,10 @@
  *
  *     npm run bench -- exit-codes COMMIT... [--count 100] [--seed 1]
  *
- * It generates safe clusters, correct services and true properties, and runs each on this build and on each of
- * the commits. It lists every exit code that differs, keeps those inputs, and then exits with 1. Each commit
- * is built once, with `npm ci`, in the system's temporary folder.
+ * It generates safe clusters, brokers with leftover settings, variants that import a type, correct services and
+ * true properties, and runs each on this build and on each of the commits. It lists every exit code that differs,
+ * keeps those inputs, and then exits with 1. Each commit is built once, with `npm ci`, in the system's temporary
+ * folder.
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
