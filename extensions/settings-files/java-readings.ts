@@ -1,4 +1,6 @@
 /** Warns where Kafka, which uses `java.util.Properties`, would not get the value that was read. */
+
+import { anyOf } from "../../src/scenario/settings/names/patterns.ts";
 import {
   isSimulated,
   isVariable,
@@ -14,8 +16,10 @@ export const JAVA_FILE = /\.properties$|(^|[/\\])zoo\.cfg$/;
 /** Shells and other programs read these, and may well drop quotes. */
 const OTHER_FILE = /\.(env|ini|conf|toml)$|(^|[/\\])\.env\./;
 /** These shape the cluster, although they are not simulated. Other values may be secrets, and are not shown. */
-const OF_TOPOLOGY =
-  /^(broker\.(id|rack)|node\.id|process\.roles|zookeeper\.connect|controller\.(quorum\..*|listener\.names))$/;
+const OF_TOPOLOGY = anyOf(
+  String.raw`^(broker\.(id|rack)|node\.id|process\.roles|zookeeper\.connect)$
+  ^controller\.(quorum\..*|listener\.names)$`,
+);
 
 type Encoding = "Latin-1" | "UTF-8" | "UTF-8 with a byte order mark" | "UTF-16";
 

@@ -157,8 +157,8 @@ function setupsOf(nodes: readonly Reading[], depth = 0): (readonly Reading[])[] 
 }
 
 /**
- * True if the brokers have one address of ZooKeeper, which leaves the size of the ensemble open, and `files` deploy
- * a server of that name. The names of one tool mean nothing to another.
+ * True if the brokers have one address of ZooKeeper, which leaves the size of the ensemble open, and `files`
+ * deploy a server of that name. The names of one tool mean nothing to another.
  */
 function isConnectedTo(brokers: readonly Reading[], files: readonly Reading[]): boolean {
   const [host, other] = new Set(

@@ -1,4 +1,5 @@
 /** Reports the files of a folder that could not be read, unless they cannot be about Kafka. */
+import { anyOf } from "../../../src/scenario/settings/names/patterns.ts";
 import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { MalformedYaml } from "../../../src/scenario/validation/yaml-errors.ts";
 import { baseName, folderOf } from "../../settings-files/contents.ts";
@@ -17,8 +18,11 @@ export const KAFKA_SETTING = new RegExp(
   ),
   "i",
 );
-const NAMES_KAFKA =
-  /kafka|msk|strimzi|zookeeper|kraft|topic|PartitionCount|num.partitions|group.id|tickTime|broker[._:]|controller:/i;
+const NAMES_KAFKA = anyOf(
+  `kafka msk strimzi zookeeper kraft topic PartitionCount num.partitions group.id tickTime
+  broker[._:] controller:`,
+  "i",
+);
 const VALUES = /values|^Chart\.yaml$/;
 /** A tool merges the files of each kind, so one of them can change Kafka without naming it. */
 const FAMILIES = [/\.tf$/, VALUES, /compose/];
@@ -42,7 +46,7 @@ export function relevanceIn(paths: readonly string[], disk: Disk): (file: string
   };
 }
 
-/** The names are ASCII, so they can be found in any encoding. A file that cannot be opened may have anything. */
+/** The names can be found in any encoding. A file that cannot be opened may contain anything. */
 function mentionsKafka(file: string, disk: Disk): boolean {
   const bytes = disk.neighborsOf(file).bytesOf?.(file);
   if (bytes === null) return true;

@@ -117,7 +117,7 @@ export function auditReading(
   };
 }
 
-/** Returns one line for each reason. The files that cannot configure Kafka are named only as far as they fit. */
+/** Returns one line for each reason. Files without settings are named only as far as they fit. */
 function leftOutLines(skipped: readonly Skipped[]): string[] {
   const groups = groupBy(skipped, ({ reason }) =>
     reason === UNRELATED_PATCH ? NO_SETTINGS : reason,

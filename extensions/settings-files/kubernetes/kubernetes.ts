@@ -62,7 +62,7 @@ function mapsIn(resources: readonly Tree[]): Maps {
   return new Map(maps.map((one) => [textAt(one, "metadata", "name"), at(one, "data")]));
 }
 
-/** Returns the workloads that run brokers or their quorum, with their ConfigMaps. Without a broker, it returns none. */
+/** If a workload runs brokers, returns those of the brokers and their quorum, with their ConfigMaps. */
 export function serverResources(resources: readonly Tree[]): Tree[] {
   const maps = mapsIn(resources);
   const servers = resources

@@ -1,4 +1,4 @@
-/** Keeps apart the clusters that an operator, a workload and a Helm release create from one set of resources. */
+/** Keeps apart the clusters that operators, workloads and Helm releases create from one set of resources. */
 import { groupBy } from "../../../src/util/group-by.ts";
 import type { FileContents } from "../contents.ts";
 import { at, leavesOf, type Tree, textAt } from "../text/tree.ts";
@@ -26,7 +26,7 @@ function isRelease(resource: Tree, file: string): boolean {
 
 /**
  * Returns the resources without those of other clusters, and names these in a warning. The cluster about
- * which most can be read is kept. Resources of one kind and name, such as a release and its patch, stay merged.
+ * which most can be read is kept. A release and a patch with its name stay merged.
  */
 export function withOneCluster(resources: readonly Tree[], contents: FileContents): Tree[] {
   const operated = resources.filter((one) => kindOf(one) === "Kafka" && at(one, "spec"));
