@@ -137,6 +137,7 @@ it("has complete declarations, against which programs for earlier releases compi
     "8caa64f1/exports.ts",
     "9590d62a/exports.ts",
     "5d95ce3b/exports.ts",
+    "c6742e60/exports.ts",
   ];
   const files = programs.flatMap((program, i) =>
     ["mts", "cts"].map((extension) => {

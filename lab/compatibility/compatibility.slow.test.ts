@@ -1,7 +1,7 @@
 /**
  * What worked with build 3677d361 works: its commands with their exit codes and the fields of their JSON, its
  * scenario files, failure files and journals, and programs that were written against its library. So do the commands
- * and flags of 8caa64f1, 9590d62a and 5d95ce3b. The stored files were made with those builds,
+ * and flags of 8caa64f1, 9590d62a, 5d95ce3b and c6742e60. The stored files were made with those builds,
  * and are not to be changed.
  */
 
@@ -17,7 +17,7 @@ import testing from "./programs/testing.ts";
 import { missingFrom, type Shape, shapeOf } from "./shape.ts";
 
 const HERE = import.meta.dirname;
-const RELEASES = ["8caa64f1", "9590d62a", "5d95ce3b"];
+const RELEASES = ["8caa64f1", "9590d62a", "5d95ce3b", "c6742e60"];
 
 let folder: TestFolder;
 beforeEach(() => {

@@ -40,6 +40,7 @@ describe("journals", () => {
     [["8caa64f1/journal.ndjson"], 3],
     [["9590d62a/journal.ndjson"], 3],
     [["5d95ce3b/journal.ndjson"], 3],
+    [["c6742e60/journal.ndjson"], 3],
   ])("%j merge into a summary of %i trials", async (names, trials) => {
     const paths = names.map(fixture);
     expect(await json("merge", ...paths)).toMatchObject({ code: 0, trials, held: trials });
@@ -54,6 +55,7 @@ describe("journals", () => {
     ["8caa64f1/journal.ndjson", 3],
     ["9590d62a/journal.ndjson", 3],
     ["5d95ce3b/journal.ndjson", 3],
+    ["c6742e60/journal.ndjson", 3],
   ])("%s resumes although the scenarios were reworded", async (name, trials) => {
     folder.write("cut.ndjson", `${read(name).split("\n").slice(0, 2).join("\n")}\n`);
     const summary = await json("campaign", "--resume", "cut.ndjson", "--workers", "0");
@@ -89,6 +91,7 @@ describe("failure files and histories", () => {
     ["8caa64f1/fail-on.json", 1],
     ["9590d62a/fail-on.json", 1],
     ["5d95ce3b/steps.json", 1],
+    ["c6742e60/shrunk.json", 1],
   ])("%s replays with the same verdict", async (name, code) => {
     const replayed = await json("replay", fixture(name));
     expect(replayed).toMatchObject({ code, replay: { sameVerdict: true } });
@@ -100,6 +103,7 @@ describe("failure files and histories", () => {
     ...["rollout", "grid-cell", "fail-on"].map((name) => `8caa64f1/${name}.json`),
     ...["fail-on", "predicate/failure", "variant/failure"].map((name) => `9590d62a/${name}.json`),
     "5d95ce3b/steps.json",
+    "c6742e60/claim.json",
   ])("%s opens whole", (name) => {
     const text = read(name);
     const reread = library.formatFailureFile(library.parseFailureFile(text, name));
@@ -211,7 +215,7 @@ test("an audit reads the release, nodes, replicas and settings in a cluster's sn
   });
 });
 
-test.each(["92f3d104", "f60f75c6", "c79291e0", "8caa64f1", "9590d62a", "5d95ce3b"])(
+test.each(["92f3d104", "f60f75c6", "c79291e0", "8caa64f1", "9590d62a", "5d95ce3b", "c6742e60"])(
   "every value that %s exported has the same kind",
   (release) => {
     const kinds = (module: object) =>
