@@ -1,15 +1,25 @@
 /**
  * Does a gate that passed on a release still pass? Run `npm run build`, then
  *
- *     npm run bench -- exit-codes COMMIT... [--count 100] [--seed 1]
+ *     npm run bench -- exit-codes COMMIT... [--count 100] [--seed 1] [--jobs 1]
  *
  * It generates safe clusters, brokers with leftover settings, variants that import a type, correct services and
  * true properties, and runs each on this build and on each of the commits. It lists every exit code that differs,
  * keeps those inputs, and then exits with 1. Each commit is built once, with `npm ci`, in the system's temporary
  * folder.
  */
-import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -17,7 +27,11 @@ import { type Gate, generatedGates } from "./gates.ts";
 
 const { values, positionals: commits } = parseArgs({
   allowPositionals: true,
-  options: { count: { type: "string", default: "100" }, seed: { type: "string", default: "1" } },
+  options: {
+    count: { type: "string", default: "100" },
+    seed: { type: "string", default: "1" },
+    jobs: { type: "string", default: "1" },
+  },
 });
 if (commits.length === 0) throw new Error("expected the commit of a release");
 
@@ -45,24 +59,28 @@ function projectOf({ files }: Gate, build: string): string {
   return folder;
 }
 
-function run(gate: Gate, build: string): { code: number | null; folder: string } {
+async function run(gate: Gate, build: string): Promise<{ code: number | null; folder: string }> {
   const cwd = projectOf(gate, build);
-  const { status, stdout, stderr } = spawnSync(process.execPath, gate.words, { cwd });
-  writeFileSync(join(cwd, "output.txt"), Buffer.concat([stdout, stderr]));
-  return { code: status, folder: cwd };
+  const output = openSync(join(cwd, "output.txt"), "w");
+  const child = spawn(process.execPath, gate.words, { cwd, stdio: ["ignore", output, output] });
+  const [code] = await once(child, "exit");
+  closeSync(output);
+  return { code, folder: cwd };
 }
 
 const builds = [resolve("."), ...commits.map(buildOf)];
 const gates = generatedGates(Number(values.count), Number(values.seed));
 let [passed, differing] = [0, 0];
-for (const [i, gate] of gates.entries()) {
-  const runs = builds.map((build) => run(gate, build));
+
+async function compare(gate: Gate, i: number): Promise<void> {
+  const runs: Awaited<ReturnType<typeof run>>[] = [];
+  for (const build of builds) runs.push(await run(gate, build));
   const codes = runs.map(({ code }) => code);
   if (codes[0] === 0) passed++;
   if (new Set(codes).size === 1) {
     console.log(`${i + 1} ${gate.kind}: every build exits with ${codes[0]}`);
     for (const { folder } of runs) rmSync(folder, { recursive: true });
-    continue;
+    return;
   }
   differing++;
   const results = runs.map(
@@ -70,6 +88,13 @@ for (const [i, gate] of gates.entries()) {
   );
   console.log(`${i + 1} ${gate.kind} DIFFERS: ${results.join(", ")}`);
 }
+
+// The audits come last in the list and take longest, so they start first.
+const queue = [...gates.entries()].reverse().values();
+const job = async (): Promise<void> => {
+  for (const [i, gate] of queue) await compare(gate, i);
+};
+await Promise.all(Array.from({ length: Number(values.jobs) }, job));
 console.log(
   `${gates.length} gates, of which ${passed} pass on this build, and ${differing} have another exit code on a release`,
 );
