@@ -15,7 +15,7 @@ import { type Entry, trimmedByKafka } from "./text/properties.ts";
 export const JAVA_FILE = /\.properties$|(^|[/\\])zoo\.cfg$/;
 /** Shells and other programs read these, and may well drop quotes. */
 const OTHER_FILE = /\.(env|ini|conf|toml)$|(^|[/\\])\.env\./;
-/** These shape the cluster, although they are not simulated. Other values may be secrets, and are not shown. */
+/** These shape the cluster, although they are not simulated. Any other value may be a secret. */
 const OF_TOPOLOGY = anyOf(
   String.raw`^(broker\.(id|rack)|node\.id|process\.roles|zookeeper\.connect)$
   ^controller\.(quorum\..*|listener\.names)$`,

@@ -192,7 +192,7 @@ function isQuorumOf(brokers: readonly Reading[], files: readonly Reading[]): boo
   return !states("cluster.controllers") && !own.includes(LOCALHOST);
 }
 
-/** A file of variables without an ID completes the nodes beside it that name no quorum. It is no node itself. */
+/** A file of variables without an ID is no node. It completes those beside it that name no quorum. */
 function asPartOfNodes(reading: Reading, all: readonly Reading[]): Reading {
   const { source, pools } = reading;
   const isFragment =
