@@ -55,7 +55,10 @@ export function readReplayRequest(path: string, flags: ReplayChanges, io: Io): R
   const given = readReplayVariant(flags.variant, io.cwd);
   const isReplaced = flags.variant !== undefined;
   const gate = gateOf(io);
-  const ignores = (["variant", "patch"] as const).filter((flag) => flags[flag] !== undefined);
+  const replacedBy = { variant: flags.variant, patch: patch ?? kafka, base: kafka, zookeeper };
+  const ignores = (["variant", "patch", "base", "zookeeper"] as const).filter(
+    (field) => replacedBy[field] !== undefined,
+  );
   const stored = readFailureFile(path, io.cwd, gate, { ignores, acceptsFewerChecks: true });
   if (given !== null && stored.real !== undefined)
     throw new UsageError(`--variant ${given}: changes the model, but ${path} ran on real Kafka`);
