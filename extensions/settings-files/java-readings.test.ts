@@ -38,6 +38,7 @@ test.each([
   ["a.properties", "client.rack=z\u00fcrich", "z\u00fcrich", "would get z\u00c3\u00bcrich"],
   ["a.properties", "acks=1\nssl.truststore.location=C:\\users\\a", "1", ":2: Kafka cannot load"],
   ["application.properties", 'spring.kafka.producer.acks="1"', "1", 'would get "1"'],
+  ["a.properties", 'acks=1\nbootstrap.servers="a:1"', "1", 'would get "a:1"'],
   ["zoo.cfg", 'tickTime="500"', "500", 'ZooKeeper would get "500"'],
   ["map.yaml", CONFIG_MAP, "1", 'map.yaml:5: acks is read as 1, but Kafka would get "1"'],
 ])("%s with %j", (file, text, value, warning) => {
@@ -51,7 +52,7 @@ test.each([
   ["a.properties", "min\\.insync\\u002ereplicas : 2 \t", "2"],
   ["a.properties", "\\\n# a comment\nacks=\\\n  1\\", "1"],
   ["a.properties", "client.rack=z\\u00fcrich", "z\u00fcrich"],
-  ["a.properties", 'acks=1\nssl.key.password="secret"', "1"],
+  ["a.properties", 'acks=1\nmy.plugin="secret"', "1"],
   ["a.env", 'KAFKA_MIN_INSYNC_REPLICAS="2"', "2"],
   ["a.ini", '[kafka]\nacks = "1"', "1"],
 ])("%s with %j needs no warning", (file, text, value) => {
@@ -66,4 +67,10 @@ test.each([
   const { values, warnings } = read("a.properties", text, Buffer.from(`\ufeff${text}`, encoding));
   expect(values).toEqual(["1"]);
   expect(warnings).toEqual(warning && expect.stringContaining(warning));
+});
+
+test("a secret is not shown", () => {
+  const { warnings } = read("a.properties", 'acks=1\nssl.key.password="hunter2"');
+  expect(warnings).toContain("Kafka would read ssl.key.password differently");
+  expect(warnings).not.toContain("hunter2");
 });

@@ -1,25 +1,18 @@
 /** Warns where Kafka, which uses `java.util.Properties`, would not get the value that was read. */
 
-import { anyOf } from "../../src/scenario/settings/names/patterns.ts";
-import {
-  isSimulated,
-  isVariable,
-  lenientKeyOf,
-  settingOf,
-} from "../../src/scenario/settings/names/spelling.ts";
+import { isVariable, meaningOf } from "../../src/scenario/settings/names/spelling.ts";
 import type { FileContents } from "./contents.ts";
 import type { Placed } from "./names/owners.ts";
 import { type Entry, trimmedByKafka } from "./text/properties.ts";
 
 /** Java reads such a file as Latin-1. */
-export const JAVA_FILE = /\.properties$|(^|[/\\])zoo\.cfg$/;
+export const JAVA_FILE = /\.properties$|(^|[/\\])zoo\.cfg$/i;
 /** Shells and other programs read these, and may well drop quotes. */
 const OTHER_FILE = /\.(env|ini|conf|toml)$|(^|[/\\])\.env\./;
-/** These shape the cluster, although they are not simulated. Any other value may be a secret. */
-const OF_TOPOLOGY = anyOf(
-  String.raw`^(broker\.(id|rack)|node\.id|process\.roles|zookeeper\.connect)$
-  ^controller\.(quorum\..*|listener\.names)$`,
-);
+/** The value of such a setting is never shown. */
+const SECRET = /pass|secret|jaas|token|credential|key|user|auth|cert|url/i;
+
+const PLACES = ["producer", "consumer", "topic", "broker"] as const;
 
 type Encoding = "Latin-1" | "UTF-8" | "UTF-8 with a byte order mark" | "UTF-16";
 
@@ -36,16 +29,12 @@ export function encodingOf(bytes: Uint8Array): Encoding {
   }
 }
 
-/** Returns null if Kafka gets the entry as it was read. A value that may be a secret is not shown. */
-function javaDifference(
-  { name, value, inJava }: Entry,
-  isShown: boolean,
-  owner = "Kafka",
-): string | null {
+/** Returns null if Kafka gets the entry as it was read. */
+function javaDifference({ name, value, inJava }: Entry, owner = "Kafka"): string | null {
   if (inJava === undefined) return null;
   if (inJava?.isMalformed)
     return `${owner} cannot load this file, because \\u needs four hexadecimal digits. Write a backslash as \\\\`;
-  if (!isShown)
+  if (SECRET.test(name))
     return `${owner} would read ${name} differently, because it keeps quotes and unusual spaces`;
   const read = `${name} is read as ${shown(value)}`;
   if (inJava === null) return `${read}, but ${owner} would take it for a part of the line before`;
@@ -82,7 +71,7 @@ function withEncoding(entry: Entry, encoding: Encoding, row: string, line: numbe
   return value === inJava.value ? entry : { ...entry, inJava: { ...inJava, value } };
 }
 
-/** Only an entry that `matters` has its value shown. */
+/** An entry that does not matter gets a warning only if it keeps the file from loading. */
 export function warnOfJavaReadings<Read extends Entry>(
   entries: readonly Read[],
   contents: FileContents,
@@ -108,32 +97,20 @@ export function warnOfJavaReadings<Read extends Entry>(
     const read = withEncoding(entry, encoding, row, line);
     if (read.inJava === undefined || !(read.inJava?.isMalformed || matters(entry))) continue;
     const hint = read === entry ? "" : `. It reads this file as Latin-1, and not as ${encoding}`;
-    contents.warn(entry.line, `${javaDifference(read, true, owner)}${hint}`);
+    contents.warn(entry.line, `${javaDifference(read, owner)}${hint}`);
   }
 }
 
-/** True for a setting of a client or a topic that is known not to be a secret. */
-function isPublic({ name }: Entry): boolean {
-  const isKnown = (["producer", "consumer", "topic"] as const).some((place) =>
-    isSimulated(name, place),
-  );
-  return (
-    isKnown || /^(bootstrap\.servers|client\.id|security\.protocol|sasl\.mechanism)$/.test(name)
-  );
-}
-
-export function isApplied({ name, place }: Placed): boolean {
-  return (
-    isSimulated(name, place) ||
-    lenientKeyOf(name, place) !== null ||
-    OF_TOPOLOGY.test(settingOf(name))
-  );
+/** Kafka ignores any other name, whatever its value. */
+export function isOfKafka({ name, place }: Placed): boolean {
+  return meaningOf(name, place) !== null;
 }
 
 /** Returns the warnings about the file of a command-line client. */
 export function clientFileWarnings(entries: readonly Entry[], file: string): string[] {
   return entries.flatMap((entry) => {
-    const difference = javaDifference(entry, isPublic(entry));
+    const isKnown = PLACES.some((place) => isOfKafka({ ...entry, place }));
+    const difference = isKnown ? javaDifference(entry) : null;
     return difference === null ? [] : `warning: ${file}:${entry.line}: ${difference}\n`;
   });
 }

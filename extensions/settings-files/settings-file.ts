@@ -56,7 +56,7 @@ import { controlPlane, zooKeeperSigns } from "./control-plane.ts";
 import type { Deployment } from "./deployment.ts";
 import { formatOf, isYaml } from "./formats.ts";
 import { addressesIn, addressOfNode } from "./hosts.ts";
-import { isApplied, warnOfJavaReadings } from "./java-readings.ts";
+import { isOfKafka, warnOfJavaReadings } from "./java-readings.ts";
 import { addUnreadMentions } from "./mentions.ts";
 import { kafkaEntries } from "./mixed-files.ts";
 import { ownedBy, type Placed, type SettingsPlace } from "./names/owners.ts";
@@ -155,7 +155,7 @@ export function readSettingsFile(
   }
 
   const known = knownVariables(contents);
-  warnOfJavaReadings(written, contents, isApplied);
+  warnOfJavaReadings(written, contents, isOfKafka);
   const meant = recognized(written, options.isDeployed === true, contents).flatMap((entry) =>
     withVariables(entry, known, options.isDeployed === true, contents),
   );

@@ -1,7 +1,10 @@
 /** Reports the files of a folder that could not be read, unless they cannot be about Kafka. */
+
+import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
 import { anyOf } from "../../../src/scenario/settings/names/patterns.ts";
 import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { MalformedYaml } from "../../../src/scenario/validation/yaml-errors.ts";
+import { groupBy } from "../../../src/util/group-by.ts";
 import { baseName, folderOf } from "../../settings-files/contents.ts";
 import { mentionsIn } from "../../settings-files/mentions.ts";
 import { DISTINCTIVE } from "../../settings-files/mixed-files.ts";
@@ -51,26 +54,25 @@ function mentionsKafka(file: string, disk: Disk): boolean {
   const bytes = disk.neighborsOf(file).bytesOf?.(file);
   if (bytes === null) return true;
   const text = bytes ? new TextDecoder().decode(bytes).replaceAll("\0", "") : textOf(file, disk);
-  const name = file.split("/").slice(-2).join("/");
   return (
-    /kafka/i.test(name) ||
+    /kafka/i.test(baseName(file)) ||
     [NAMES_KAFKA, KAFKA_SETTING, DISTINCTIVE].some((pattern) => pattern.test(text)) ||
     mentionsIn(text.split("\n")).length > 0
   );
 }
 
-/** Many malformed files are usually templates, so they share a warning. Any other error keeps its own. */
+/** Many malformed files are usually templates or notes, so they share a warning for each kind. */
 export function failureNotes(failures: ReadonlyMap<string, Error>): SettingNote[] {
-  const all = [...failures].map(([file, { message }]) => ({ file, text: message.split("\n")[0] }));
-  const malformed = all.filter(({ file }) => failures.get(file) instanceof MalformedYaml);
-  const summarized = malformed.length > MALFORMED_MAX ? malformed : [];
-  const warnings = all
-    .filter((one) => !summarized.includes(one))
-    .map(({ text }) => `a file is not read: ${text}`);
-  if (summarized[0] !== undefined) {
-    warnings.push(
-      `${summarized.length} files with malformed YAML are not read, and --json lists them. The first is ${summarized[0].text}`,
-    );
-  }
+  const warnings = [...groupBy([...failures.values()], kindOf)].flatMap(([kind, errors]) => {
+    const texts = errors.map(({ message }) => message.split("\n")[0]);
+    return kind === null || texts.length <= MALFORMED_MAX
+      ? texts.map((text) => `a file is not read: ${text}`)
+      : `${texts.length} files ${kind} are not read, and --json lists them. The first is ${texts[0]}`;
+  });
   return warnings.map((text) => unreadNote("unreadable files", text));
+}
+
+function kindOf(error: Error): string | null {
+  if (error instanceof MalformedYaml) return "with malformed YAML";
+  return error instanceof ScenarioError ? null : "that are not UTF-8 text or cannot be opened";
 }

@@ -42,7 +42,7 @@ export function withOneCluster(resources: readonly Tree[], contents: FileContent
   ].filter((cluster) => cluster.length > 0);
   const label = ([first]: readonly Tree[]): string => {
     const { file, line } = contents.locate(first?.line ?? 0);
-    return first ? `${nameOf(first)} (the ${kindOf(first)} at ${file}:${line})` : "";
+    return first ? `${nameOf(first)} (the ${kindOf(first)} at ${file}:${line})`.trim() : "";
   };
   contents.warnOtherClusters(label(chosen), others.map(label));
   const leftOut = others.flat();
