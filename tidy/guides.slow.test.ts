@@ -1,6 +1,7 @@
 /**
  * Follows each guide from top to bottom in an empty folder, with the built package. guide-steps.ts
- * describes what a guide may contain. `REWRITE=1` updates the output that the guides show.
+ * describes what a guide may contain. `REWRITE=1` updates the output that the guides show. The gate takes a
+ * cheaper way through some guides (see `inGate`), and the soak takes every step as written.
  */
 import { spawn, spawnSync } from "node:child_process";
 import {
@@ -17,6 +18,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { sized } from "../src/util/testing/samples.ts";
 import { type Command, edited, type Step, stepsOf } from "./guide-steps.ts";
 import { missingLine, refreshed } from "./shown-output.ts";
 
@@ -101,6 +103,34 @@ class Reader {
   }
 }
 
+/** The gate ends a long guide before the first command that has these words. */
+const LEFT_TO_SOAK: { readonly [guide: string]: string } = {
+  "auditing-a-cluster.md": "audit deploy --seeds",
+  "changing-replication.md": "--faults 2",
+  "checking-a-claim.md": "--faults 2",
+  "rehearsing-a-migration.md": "migration-revert",
+  "testing-a-change-to-kafka.md": "--assertions",
+  "testing-a-service.md": "trial run .",
+};
+
+/** Real Kafka also runs on warm JVMs. A trial has other times there, so only its exit code is compared. */
+function inGate(guide: string, steps: readonly Step[]): Step[] {
+  const words = LEFT_TO_SOAK[guide];
+  const end = words
+    ? steps.findIndex((step) => step.kind === "command" && step.line.includes(words))
+    : steps.length;
+  expect(end, `${guide} has no command with ${words}`).toBeGreaterThan(0);
+  return steps
+    .slice(0, end)
+    .map((step) =>
+      step.kind === "command" && / --(cold|patch) /.test(`${step.line} `)
+        ? { kind: "command", line: step.line.replace(" --cold", ""), exitCode: step.exitCode }
+        : step,
+    );
+}
+
+const IS_AS_WRITTEN = sized(Boolean(process.env["REWRITE"]), true);
+
 async function check(reader: Reader, { line, exitCode, shown }: Command, guide: string) {
   const result = await reader.run(line);
   const transcript = `$ ${line}\n${result.output}`;
@@ -139,7 +169,7 @@ describe.each(readdirSync(GUIDES))("%s", (name) => {
   it.skipIf(lacksTool)("works as written", { timeout: 900_000 }, async () => {
     const reader = new Reader();
     onTestFinished(() => rmSync(reader.home, { recursive: true }));
-    for (const step of steps()) {
+    for (const step of IS_AS_WRITTEN ? steps() : inGate(name, steps())) {
       if (step.kind === "command") await check(reader, step, guide);
       else if (step.kind === "write") reader.write(step.path, step.text);
       else reader.write(step.path, edited(reader.read(step.path), step.text));

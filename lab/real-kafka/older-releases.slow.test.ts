@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 import { tryRelease } from "../bench/releases/try-release.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "older-releases-"));
@@ -12,7 +13,7 @@ const lacksTool =
   spawnSync("sh", ["-c", "command -v javac && command -v mvn && command -v cc"]).status !== 0;
 
 describe.skipIf(lacksTool)("a leader crash passes and repeats", { timeout: 900_000 }, () => {
-  test.each(["2.8.2", "3.4.1"])("on cold JVMs of Kafka %s", (release) => {
+  test.each(["2.8.2", ...soakOnly("3.4.1")])("on cold JVMs of Kafka %s", (release) => {
     const { status, coverage } = tryRelease(release, cwd, ["--cold"]).result;
     expect(status).toBe("passed");
     // These need the probe to read the Scala classes of settings, leader epochs and producers.

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { TestFolder } from "../../../entries/testing/captured.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
+import { soakOnly } from "../../../src/util/testing/samples.ts";
 import { missingTools } from "../../real-kafka/install/required-tools.ts";
 import { KafkaClient } from "../../serve/client/client.ts";
 import { reassign } from "../../serve/client/placement.ts";
@@ -88,10 +89,9 @@ const KEY = `ssl.key.password=${KEY_PASSWORD}\n`;
 const login = (mechanism: string, user = "reader", password = PASSWORD): string =>
   `${TRUST}sasl.mechanism=${mechanism}\nsasl.jaas.config=Module required \\\n  username='${user}' \\\n  password="${password}";`;
 
-describe.skipIf(lacksTools).each([
-  ["3.9.2", []],
-  ["4.4.0", [7]],
-])("Kafka %s", (release, voters) => {
+const CLUSTERS = [["4.4.0", [7]], ...soakOnly(["3.9.2", []])];
+
+describe.skipIf(lacksTools).each(CLUSTERS)("Kafka %s", (release, voters) => {
   const configured = configuration(release, voters);
   const isKRaft = voters.length > 0;
   let cluster: RealCluster;

@@ -7,6 +7,7 @@ import { stepScenario } from "../../../src/explore/partition/step-trial.ts";
 import { questionWith } from "../../../src/explore/testing/questions.ts";
 import { parseStep } from "../../../src/scenario/steps/steps.ts";
 import { scenarioText } from "../../../src/trial/shrink/regression.ts";
+import { soakOnly } from "../../../src/util/testing/samples.ts";
 import { missing } from "../../runtime/jvm/testing/missing.ts";
 import { missingTools } from "../install/required-tools.ts";
 
@@ -19,8 +20,10 @@ test
   .skipIf(!hasImages)
   .each([
     "--set acks=1",
-    "--set enable.idempotence=false --faults 1",
-    "--set min.insync.replicas=1 --also wipe-disk --faults 2",
+    ...soakOnly(
+      "--set enable.idempotence=false --faults 1",
+      "--set min.insync.replicas=1 --also wipe-disk --faults 2",
+    ),
   ])(
   "real Kafka confirms the counterexample for %s",
   async (flags) => {

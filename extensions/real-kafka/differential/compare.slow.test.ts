@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { CannotRunKafka } from "../../../src/cluster/errors.ts";
+import { sized, soakSeed } from "../../../src/util/testing/samples.ts";
 import { compareByRandom, type RandomComparisonOptions } from "./compare.ts";
 import { SUBJECTS } from "./subjects.ts";
 
@@ -9,7 +10,7 @@ const compare = (
   options: Pick<RandomComparisonOptions, "subject" | "release"> & Partial<RandomComparisonOptions>,
 ) =>
   compareByRandom({
-    ...{ seed: "test", steps: 1_600, variant: null, all: false },
+    ...{ seed: `${soakSeed ?? "test"}`, steps: sized(1_600, 20_000), variant: null, all: false },
     helpers: join(import.meta.dirname, "java"),
     say: () => {},
     ...options,

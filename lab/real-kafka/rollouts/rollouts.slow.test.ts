@@ -1,10 +1,11 @@
-/** Rollouts and settings on real Kafka. ROLLOUTS=all repeats ten seeds of the search instead of one. */
+/** Rollouts and settings on real Kafka. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { withoutCase } from "../../../extensions/real-kafka/watchers/testing/wrong-data.ts";
+import { seeds, sized, soakOnly } from "../../../src/util/testing/samples.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "rollouts-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -142,13 +143,16 @@ rollout: { controllers: 1, patience: 4s, steps: [${start}, ${steps}] }`,
   });
 
   test.each([
-    ["migration-write-unanswered", ""],
-    ["controller-never-registers", ""],
-    ["migration-event-dropped", ""],
-    ["unfencing-rolled-back", ""],
     ["epoch-ahead-after-revert", ""],
     ["version-behind-after-revert", ""],
-    ["empty-migration-znode", " --kafka 3.9.1 --cold"],
+    // The next test shows the first four too. The last needs cold JVMs of another release.
+    ...soakOnly(
+      ["migration-write-unanswered", ""],
+      ["controller-never-registers", ""],
+      ["migration-event-dropped", ""],
+      ["unfencing-rolled-back", ""],
+      ["empty-migration-znode", " --kafka 3.9.1 --cold"],
+    ),
   ])("shows the bug %s", (name, flags) => {
     expect(run(name + flags)).toMatchObject({ status: "known-bug", knownBugs: [{ name }] });
   });
@@ -159,14 +163,14 @@ rollout: { controllers: 1, patience: 4s, steps: [${start}, ${steps}] }`,
     "migration-event-dropped",
     "unfencing-rolled-back",
   ])("works around %s, and completes", (name) => {
-    const { status, steps } = run(`${name} --set rollout.workarounds=true`);
+    const { status, steps, knownBugs } = run(`${name} --set rollout.workarounds=true`);
+    expect(knownBugs.map((bug) => bug.name)).toContain(name);
     expect([status, steps.at(-1).to]).toEqual(["known-bug", expect.any(Number)]);
   });
 
-  const seeds = process.env["ROLLOUTS"] === "all" ? [1, 2, 3, 4, 5, 6, 7, 8, 9, 10] : [1];
-
-  test.each(seeds)("repeats seed %i of the search", (seed) => {
-    const line = "migration --set rollout.search=true --set timeouts=fast";
+  test.each(seeds(1, 5))("repeats seed %i of the search", (seed) => {
+    const size = sized(" --set zookeeper=1 --set rollout.controllers=1", "");
+    const line = `migration --set rollout.search=true --set timeouts=fast${size}`;
     expect(run(line, seed).fingerprint).toBe(run(line, seed).fingerprint);
   });
 });
