@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
+import { sized } from "../../src/util/testing/samples.ts";
 import { applyChanges, CHANGES } from "./changes.ts";
 import { plainSystems } from "./testing/generated.ts";
 import { systemIn } from "./testing/memory-disk.ts";
@@ -96,6 +97,6 @@ test.each(Object.entries(CLUSTER_WRITERS))("an edit to %s takes effect", (format
     );
   fc.assert(
     fc.property(forms, (files) => check(format, files)),
-    { numRuns: 12, seed: 1, endOnFailure: true },
+    { numRuns: sized(12, 100), endOnFailure: true },
   );
 });

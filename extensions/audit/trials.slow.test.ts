@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { inlineRunner } from "../../src/campaign/workers/runners.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 import { runAudit } from "./audit.ts";
 import { gateOf } from "./gate.ts";
 import { INCIDENTS } from "./incidents.ts";
@@ -86,7 +87,7 @@ test.each([
   },
 );
 
-test.each(["power-loss", "lost-disk", "network-partition"])(
+test.each(["power-loss", ...soakOnly("lost-disk", "network-partition")])(
   "%s stops the writes if the leader's machine has two of three ZooKeeper servers",
   async (name) => {
     const broker = (host, id) => [
@@ -102,8 +103,8 @@ test.each(["power-loss", "lost-disk", "network-partition"])(
 );
 
 test.each([
-  "broker.id=1\nzookeeper.connect=a:1,b:1,c:1\nmin.insync.replicas=2",
   "node.id=1\nprocess.roles=broker,controller\ncontroller.quorum.voters=1@a:1,2@b:1,3@c:1\nmin.insync.replicas=2",
+  ...soakOnly("broker.id=1\nzookeeper.connect=a:1,b:1,c:1\nmin.insync.replicas=2"),
 ])("an optional timeout has the figures of an audit with that timeout (%#)", async (text) => {
   const rate = { key: "rate", value: "2" };
   const read = (...overrides) =>

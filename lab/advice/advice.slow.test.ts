@@ -1,13 +1,14 @@
-/** Tests a small sample of printed advice. The benchmarks `advice` and `why-advice` run larger ones. */
+/** Tests a small sample of printed advice. The soak and the benchmarks `advice` and `why-advice` run larger ones. */
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
+import { withFresh } from "../../src/util/testing/samples.ts";
 import { followAdvice, unsoundClusters } from "./printed-advice.ts";
 import { followRemedies, weakScenarios } from "./printed-remedies.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 
-test.each(unsoundClusters(2, 1))(
+test.each(withFresh(unsoundClusters(1, 1), (seed) => unsoundClusters(5, seed)))(
   "the changes on the screen do what it says (%#)",
   async (cluster) => {
     const { screen, changes, promises, problems } = await followAdvice(cluster, [

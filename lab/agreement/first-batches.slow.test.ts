@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseScenarioFile, resolveScenario, runTrial } from "../../entries/index.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 import { compareWithSearch, reproductionOf } from "./compare.ts";
 import { harmsOf } from "./harms.ts";
 import { SETTINGS } from "./settings.ts";
@@ -37,7 +38,7 @@ function expectReorderingBefore(kind, trial, leadMs = 200) {
 const IDEMPOTENT = { acks: "all", "enable.idempotence": true };
 const ONCE = { numRuns: 1, maxSkipsPerRun: 10, endOnFailure: true };
 
-test.each(["stop", "kill"])(
+test.each(["kill", ...soakOnly("stop")])(
   "the search has the reordering of a follower that returns from a %s",
   (kind) => {
     const clusters = SETTINGS.filter(({ replicas }) => replicas > 1);
@@ -55,7 +56,7 @@ test.each(["stop", "kill"])(
   },
 );
 
-test.each(["kraft", "zookeeper"])(
+test.each(["kraft", ...soakOnly("zookeeper")])(
   "with only stops, the search has the reordering of a distant leader that hands over, with %s",
   (mode) => {
     const clusters = SETTINGS.filter((cluster) => cluster.mode === mode && cluster.replicas > 1);

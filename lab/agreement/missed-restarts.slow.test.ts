@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseScenarioFile, resolveScenario, runTrial } from "../../entries/index.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 import { compareWithSearch, reproductionOf } from "./compare.ts";
 import { harmsOf } from "./harms.ts";
 import { isSafe, SETTINGS } from "./settings.ts";
@@ -25,7 +26,7 @@ function msUntilSessionEnds(trial) {
   return ends.has(1) ? Math.round((ends.get(1) - crashedAt) / 1000) : null;
 }
 
-test.each(["power-off", "wipe-disk"])(
+test.each(["power-off", ...soakOnly("wipe-disk")])(
   "the search has the loss of a %s that ends together with the controller's session",
   (kind) => {
     const clusters = SETTINGS.filter(

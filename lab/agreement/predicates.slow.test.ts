@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseScenarioFile, resolveScenario, runTrial } from "../../entries/index.ts";
 import { explore } from "../../entries/testing.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 import { scenarioOf } from "./trials.ts";
 
 /** In microseconds. A ZooKeeper-based controller needs a few milliseconds for a change that is one step. */
@@ -79,32 +80,31 @@ test.each([
   expect(seen.filter((situation) => !searched.has(situation))).toEqual([]);
 });
 
-test.each([
-  ["3.9", 2],
-  ["3.9", 3],
-  ["4.4", 3],
-])("a predicate sees the largest ISR of a move on Kafka %s with %i replicas", (kafka, count) => {
-  const replicas = [1, 2, 3].slice(0, count);
-  const text = `kafka: "${kafka}"
+test.each([["3.9", 2], ["4.4", 3], ...soakOnly(["3.9", 3])])(
+  "a predicate sees the largest ISR of a move on Kafka %s with %i replicas",
+  (kafka, count) => {
+    const replicas = [1, 2, 3].slice(0, count);
+    const text = `kafka: "${kafka}"
 duration: 5s
 cluster: { brokers: 4 }
 topics: [{ name: orders, replicas: [[${replicas}]] }]
 producers: [{ rate: 2 }]
 admin: [{ at: 1s, reassign: orders-0, to: [${replicas.with(-1, 4)}] }]`;
-  let ofTrial = 0;
-  runTrial({
-    scenario: resolveScenario(parseScenarioFile(text, "move.yaml"), "1"),
-    seed: "1",
-    onWorld({ world, view }) {
-      world.observers.onAny(() => {
-        ofTrial = Math.max(ofTrial, view.partition("orders", 0).state?.isr.length ?? 0);
-      });
-    },
-  });
-  const verdicts = [ofTrial - 1, ofTrial].map((most) => {
-    const property = ({ isr }) => isr.length <= most;
-    const set = { replicationFactor: count };
-    return explore({ kafka, set, property, also: ["reassign"], faults: 0 }).verdict;
-  });
-  expect(verdicts).toEqual(["violated", "held"]);
-});
+    let ofTrial = 0;
+    runTrial({
+      scenario: resolveScenario(parseScenarioFile(text, "move.yaml"), "1"),
+      seed: "1",
+      onWorld({ world, view }) {
+        world.observers.onAny(() => {
+          ofTrial = Math.max(ofTrial, view.partition("orders", 0).state?.isr.length ?? 0);
+        });
+      },
+    });
+    const verdicts = [ofTrial - 1, ofTrial].map((most) => {
+      const property = ({ isr }) => isr.length <= most;
+      const set = { replicationFactor: count };
+      return explore({ kafka, set, property, also: ["reassign"], faults: 0 }).verdict;
+    });
+    expect(verdicts).toEqual(["violated", "held"]);
+  },
+);

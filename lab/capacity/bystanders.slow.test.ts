@@ -1,5 +1,6 @@
 /** A limit or a throttle that changes nothing must not get the blame. The oracle is the same trial without it. */
 import { describe, expect, it } from "vitest";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 import { runFields } from "./scenarios.ts";
 
 // With ZooKeeper, reordering the replicas starts an epoch, in which the follower does not know its lag.
@@ -30,37 +31,42 @@ const CAUSES = {
   "a tight throttle": throttled(500),
 };
 
-describe.each(["3.9", "4.4"])("on Kafka %s, a leader that another topic saturates", (kafka) => {
-  it.each(Object.keys(CAUSES).filter((name) => (CAUSES[name].kafka ?? kafka) === kafka))(
-    "is not blamed for %s",
-    (name) => {
-      const [busy, unlimited] = [{ b1: { out: 200_000 } }, undefined].map((capacity) => {
-        const { outcome, narrative } = runFields({
-          kafka,
-          capacity,
-          timeouts: "fast",
-          duration: "11s",
-          topics: [
-            { name: "orders", replicas: [[1, 3]] },
-            { name: "bulk", replicas: [[1]] },
-          ],
-          producers: [
-            { topics: ["orders"], rate: 5, padding: 2_000 },
-            { topics: ["bulk"], rate: 4, padding: 55_000 },
-          ],
-          consumers: [{ topics: ["bulk"], config: { "max.partition.fetch.bytes": 50_000 } }],
-          ...CAUSES[name],
+describe.each(["3.9", ...soakOnly("4.4")])(
+  "on Kafka %s, a leader that another topic saturates",
+  (kafka) => {
+    it.each(Object.keys(CAUSES).filter((name) => (CAUSES[name].kafka ?? kafka) === kafka))(
+      "is not blamed for %s",
+      (name) => {
+        const [busy, unlimited] = [{ b1: { out: 200_000 } }, undefined].map((capacity) => {
+          const { outcome, narrative } = runFields({
+            kafka,
+            capacity,
+            timeouts: "fast",
+            duration: "11s",
+            topics: [
+              { name: "orders", replicas: [[1, 3]] },
+              { name: "bulk", replicas: [[1]] },
+            ],
+            producers: [
+              { topics: ["orders"], rate: 5, padding: 2_000 },
+              { topics: ["bulk"], rate: 4, padding: 55_000 },
+            ],
+            consumers: [{ topics: ["bulk"], config: { "max.partition.fetch.bytes": 50_000 } }],
+            ...CAUSES[name],
+          });
+          const outages = outcome.outages.filter(({ partition }) => partition === "orders-0");
+          const shrinks = narrative.filter(({ description }) =>
+            /orders-0 shrinks/.test(description),
+          );
+          return { outages, text: JSON.stringify([outages, shrinks]) };
         });
-        const outages = outcome.outages.filter(({ partition }) => partition === "orders-0");
-        const shrinks = narrative.filter(({ description }) => /orders-0 shrinks/.test(description));
-        return { outages, text: JSON.stringify([outages, shrinks]) };
-      });
-      expect([busy.outages.length > 0, unlimited.outages.length > 0]).toEqual([true, true]);
-      expect(busy.text).not.toContain("saturated");
-      if (name.includes("throttle")) expect(busy.text).toContain("paused by its throttle");
-    },
-  );
-});
+        expect([busy.outages.length > 0, unlimited.outages.length > 0]).toEqual([true, true]);
+        expect(busy.text).not.toContain("saturated");
+        if (name.includes("throttle")) expect(busy.text).toContain("paused by its throttle");
+      },
+    );
+  },
+);
 
 const BOTTLENECKS = {
   "the follower's network": { capacity: { b3: { in: 15_000 } } },

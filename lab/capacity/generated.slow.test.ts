@@ -6,6 +6,7 @@ import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../src/scenario/scenario-file.ts";
 import { SECOND } from "../../src/sim/index.ts";
 import { Trial } from "../../src/trial/trial.ts";
+import { seeds, soakOnly } from "../../src/util/testing/samples.ts";
 import { runGenerated } from "./scenarios.ts";
 
 function resolved(fields, overrides = []) {
@@ -17,8 +18,8 @@ const run = (fields) => new Trial({ scenario: resolved(fields), seed: "1" }).run
 
 it("finds no violation in generated trials with limits, throttles and reads from followers", () => {
   // In the last two, the high watermark waits for a throttled replica that was recently caught up.
-  const seeds = [...Array.from({ length: 50 }, (_, i) => i + 51), 5209, 7950];
-  const results = seeds.map((seed) => runGenerated(`${seed}`));
+  const fixed = [...Array.from({ length: 20 }, (_, i) => i + 51), 5209, 7950];
+  const results = seeds(fixed, 300).map((seed) => runGenerated(`${seed}`));
   expect(
     results.flatMap(({ seed, violations }) =>
       violations.map(({ observed }) => `${seed}: ${observed}`),
@@ -81,11 +82,7 @@ it.each(["RackAwareReplicaSelector", "com.example.Nearest"])(
 const CLUSTERS = ["3.9", "4.4"].map((kafka) => ({ kafka, timeouts: "fast", converge: "15s" }));
 
 describe.each(CLUSTERS)("on Kafka $kafka", (cluster) => {
-  it.each([
-    [[], 50],
-    [[{}], 50],
-    [[{}], 9_000],
-  ])(
+  it.each([[[], 50], [[{}], 9_000], ...soakOnly([[{}], 50])])(
     "expects what waits for a throttled replica, with the consumers %j and the rate %i",
     (consumers, rate) => {
       const config = { "min.insync.replicas": 2, "follower.replication.throttled.replicas": "*" };
@@ -107,7 +104,7 @@ describe.each(CLUSTERS)("on Kafka $kafka", (cluster) => {
     },
   );
 
-  it.each([{ c1: { in: 20 } }, { c1: { in: 900 } }])(
+  it.each([{ c1: { in: 900 } }, ...soakOnly({ c1: { in: 20 } })])(
     "never passes a reader that %j starves",
     (capacity) => {
       const load = { producers: [{ rate: 20, padding: 3_000 }], consumers: [{}] };

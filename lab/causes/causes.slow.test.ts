@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { formatSummary, summarize } from "../../src/trial/summary/summary.ts";
 import { runTrial } from "../../src/trial/trial.ts";
+import { withFresh } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
 import { sampleCases } from "./cases.ts";
 import { gradeCauses } from "./oracle.ts";
@@ -14,7 +15,9 @@ function run(fields: string, kafka = "4.4") {
 const SHORT = "timeouts: fast\nduration: 14s";
 
 test("losses and outages name the fault without which they do not occur, and no other", () => {
-  const grades = sampleCases("model", 25, 1).flatMap(gradeCauses);
+  const grades = withFresh(sampleCases("model", 25, 1), (seed) =>
+    sampleCases("model", 100, seed),
+  ).flatMap(gradeCauses);
   expect(grades.filter(({ grade }) => grade !== "named")).toEqual([]);
   expect(grades.filter(({ harm }) => harm === "loss").length).toBeGreaterThan(2);
   expect(grades.length).toBeGreaterThan(15);

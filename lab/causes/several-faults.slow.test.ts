@@ -1,11 +1,12 @@
 /** With two or three harmful faults, each cause stands next to its amount, and no kind of harm is left out. */
 import { expect, test } from "vitest";
+import { withFresh } from "../../src/util/testing/samples.ts";
 import { compareHealth } from "../recount/health.ts";
 import { resolved } from "../recount/scenarios.ts";
 import { prolongingFaults, runCase, screenOf, screenProblems } from "./screen-oracle.ts";
 import { sampleSeveralFaults, textOf } from "./several-faults.ts";
 
-const TRIALS = sampleSeveralFaults(Number(process.env.PROPERTY_RUNS ?? 60), 1);
+const TRIALS = withFresh(sampleSeveralFaults(30, 1), (seed) => sampleSeveralFaults(200, seed));
 
 test("screens agree with their outcomes, and health with a recount", () => {
   const figures = new Set();
@@ -26,7 +27,7 @@ test("screens agree with their outcomes, and health with a recount", () => {
   expect([...figures]).toEqual(
     expect.arrayContaining(["lost", "duplicated", "skipped", "reprocessed"]),
   );
-  expect(prolonging).toBeGreaterThan(10);
+  expect(prolonging).toBeGreaterThan(5);
 }, 600_000);
 
 const TWO_CAUSES = {

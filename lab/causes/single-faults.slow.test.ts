@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { damagePhrases } from "../../src/trial/summary/format-outcome.ts";
 import { runTrial } from "../../src/trial/trial.ts";
+import { seeds, soakOnly } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
 import { gradeOutages } from "./single-fault-oracle.ts";
 import { singleFaultScenario } from "./single-faults.ts";
@@ -19,11 +20,14 @@ const ORDERS =
   "topics: [{ name: orders, replicas: [[2, 3, 1]], config: { min.insync.replicas: 2 } }]";
 
 test("with one fault or operation, every outage has a true cause", () => {
-  const seeds = Array.from({ length: 50 }, (_, i) => `${i + 348}`);
-  const grades = seeds.map((seed) => gradeOutages(singleFaultScenario(seed), seed));
+  const sample = seeds(
+    Array.from({ length: 30 }, (_, i) => i + 348),
+    300,
+  ).map(String);
+  const grades = sample.map((seed) => gradeOutages(singleFaultScenario(seed), seed));
   expect(grades.flatMap(({ problems }) => problems)).toEqual([]);
-  const disturbed = seeds.filter((_, i) => grades[i].outages > 0).map(singleFaultScenario);
-  expect(disturbed.length).toBeGreaterThan(10);
+  const disturbed = sample.filter((_, i) => grades[i].outages > 0).map(singleFaultScenario);
+  expect(disturbed.length).toBeGreaterThan(6);
   for (const part of ['"loss"', '"zookeeper":3', '"controllers"', '"transfers"', '"group"'])
     expect(disturbed.join()).toContain(part);
 });
@@ -159,10 +163,10 @@ test.each(
 });
 
 test.each([
-  "slow-disk: zookeeper, by: 900ms, for: 12s",
   "slow-disk: zookeeper, by: 600ms, for: 12s",
   "latency: b3, peers: zookeeper, by: 300ms, for: 12s",
   "partition: zookeeper, peers: zookeeper, for: 6s",
+  ...soakOnly("slow-disk: zookeeper, by: 900ms, for: 12s"),
 ])("{ %s } is blamed for the time that it adds to a failover", (fault) => {
   const failover = (others) =>
     run(`topics: [{ name: orders, replicas: [[1, 2, 3]], config: { min.insync.replicas: 2 } }]

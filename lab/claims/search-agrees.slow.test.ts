@@ -7,6 +7,7 @@ import { exploreWith } from "../../src/api/explore/explore.ts";
 import { packageRoot } from "../../src/campaign/library.ts";
 import { waiversOf } from "../../src/checks/waivers/table.ts";
 import { isKnownBug } from "../../src/explore/engine/answer.ts";
+import { sized } from "../../src/util/testing/samples.ts";
 import { CLAIMS } from "../../src/validate/claims/catalogue.ts";
 import { questionOf } from "../../src/validate/claims/cell-question.ts";
 import { exploreCells } from "../../src/validate/claims/explore-cells.ts";
@@ -34,8 +35,8 @@ describe.each([
     expect(applicable.filter(({ name }) => stored[name].explored === undefined)).toEqual([]);
   });
 
-  // A cell takes a second or two, so only PROPERTY_RUNS repeats all of them.
-  const stride = process.env.PROPERTY_RUNS === undefined ? 20 : 1;
+  // A cell takes a second or two, so only the soak repeats all of them.
+  const stride = sized(40, 1);
   it.each(searched.filter((_, index) => (index + 1) % stride === 0))(
     "matches the search for $name",
     async (cell) => {

@@ -4,6 +4,7 @@ import { findScenario } from "../../src/campaign/library.ts";
 import { Disk, SECOND } from "../../src/sim/index.ts";
 import { missedInputs } from "../../src/trial/judge/warnings.ts";
 import { runTrial, Trial } from "../../src/trial/trial.ts";
+import { sized } from "../../src/util/testing/samples.ts";
 import { sampleCases } from "../causes/cases.ts";
 import { gradeCauses } from "../causes/oracle.ts";
 import { resolved } from "../recount/scenarios.ts";
@@ -30,11 +31,12 @@ test("overlapping faults lose nothing, write nothing to a hung disk, and replay"
   onTestFinished(() => {
     Disk.prototype.checkWritable = checkWritable;
   });
-  for (const [i, trial] of fc.sample(BROKER_FAULT_TRIALS, { seed: 1, numRuns: 6 }).entries()) {
+  for (const [i, trial] of fc.sample(BROKER_FAULT_TRIALS, sized(3, 60)).entries()) {
     const options = { scenario: resolved(trial), seed: trial.seed };
     const { verdict, outcome, plan, fingerprint } = runTrial(options);
     expect([verdict, outcome.lost, written], trial.text).toEqual(["held", 0, []]);
-    if (i < 3) expect(runTrial({ ...options, plan }).fingerprint, trial.text).toBe(fingerprint);
+    if (i < sized(1, 10))
+      expect(runTrial({ ...options, plan }).fingerprint, trial.text).toBe(fingerprint);
   }
 });
 

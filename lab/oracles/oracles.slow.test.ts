@@ -5,6 +5,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { runTrial, Trial } from "../../src/trial/trial.ts";
+import { sized, withFresh } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
 import counterexamples from "./counterexamples.json";
 import { countOnDisks } from "./disks.ts";
@@ -27,7 +28,12 @@ describe("one fault on one server harms no record", () => {
   const cells = envelopeCells();
 
   test("in a sample of the envelope", () => {
-    expectWithinEnvelope(cells.filter((_, i) => i % 199 === 0));
+    expectWithinEnvelope(
+      withFresh(
+        cells.filter((_, i) => i % 398 === 0),
+        (seed) => cells.filter((_, i) => (i + seed) % 29 === 0),
+      ),
+    );
   });
 
   test("when a quiet leader comes back without its log, just before the end", () => {
@@ -56,7 +62,8 @@ describe("one fault on one server harms no record", () => {
 });
 
 describe("disks, readers, waivers and a longer wait agree with the result", () => {
-  const small = fc.sample(SMALL_SCENARIOS, { seed: 1, numRuns: 40 });
+  const sampleOf = (seed, numRuns) => fc.sample(SMALL_SCENARIOS, { seed, numRuns });
+  const small = withFresh(sampleOf(1, 24), (seed) => sampleOf(seed, 200));
 
   test("of small trials", () => {
     const outcomes = small.map((trial) => {
@@ -75,9 +82,10 @@ describe("disks, readers, waivers and a longer wait agree with the result", () =
   test("of shrunk trials", () => {
     const cwd = mkdtempSync(join(tmpdir(), "oracles-"));
     onTestFinished(() => rmSync(cwd, { recursive: true }));
-    const shrunk = [...small.slice(0, 20).map(shrunkTrial), shrunkCounterexample(1, cwd)].filter(
-      Boolean,
-    );
+    const shrunk = [
+      ...small.slice(0, sized(20, 60)).map(shrunkTrial),
+      shrunkCounterexample(1, cwd),
+    ].filter(Boolean);
     expect(shrunk.length).toBeGreaterThan(1);
     for (const options of shrunk) expect(examine(options).differences).toEqual([]);
   });

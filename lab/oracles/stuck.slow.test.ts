@@ -5,6 +5,7 @@
 import { expect, test } from "vitest";
 import { headlineOf } from "../../src/trial/summary/headline.ts";
 import { runTrial } from "../../src/trial/trial.ts";
+import { subset } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
 
 const slow = { processing: "3s", config: { "max.poll.interval.ms": 1500 } };
@@ -74,19 +75,23 @@ function run({ partitions, broker, results, second, ...fields }, duration) {
   return runTrial({ scenario: resolved({ text, seed: "1" }), seed: "1" });
 }
 
-test.each(CASES)("%s is named if it keeps failing: %j", (client, fields) => {
-  const { history } = run(fields, "12s");
-  const isFailure = ({ type }) => type === "fail" || type === "info";
-  const commits = history.filter(({ f, type }) => f === "commit-offsets" && type !== "invoke");
-  const keepsFailing =
-    history.some((op) => isFailure(op) && op.time > 9e6) ||
-    (commits.length > 0 && commits.every(isFailure));
-  const result = run(fields, "3s");
-  expect(result.status, headlineOf(result)).toMatch(
-    keepsFailing ? /expected|inconclusive/ : /passed/,
-  );
-  if (keepsFailing) expect(headlineOf(result)).toMatch(client);
-});
+// The gate has each way to commit with each kind of trouble in turn, and all the other clients.
+test.each(subset(CASES, (_, i) => i >= 16 || i % 5 === 0))(
+  "%s is named if it keeps failing: %j",
+  (client, fields) => {
+    const { history } = run(fields, "12s");
+    const isFailure = ({ type }) => type === "fail" || type === "info";
+    const commits = history.filter(({ f, type }) => f === "commit-offsets" && type !== "invoke");
+    const keepsFailing =
+      history.some((op) => isFailure(op) && op.time > 9e6) ||
+      (commits.length > 0 && commits.every(isFailure));
+    const result = run(fields, "3s");
+    expect(result.status, headlineOf(result)).toMatch(
+      keepsFailing ? /expected|inconclusive/ : /passed/,
+    );
+    if (keepsFailing) expect(headlineOf(result)).toMatch(client);
+  },
+);
 
 test.each([
   ["session.timeout.ms", { faults: [{ kill: "c1", at: "2s", for: "500ms" }] }],

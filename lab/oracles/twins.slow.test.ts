@@ -1,6 +1,7 @@
 /** A deletion, an operator action or an idle setting neither hides nor invents the damage of a fault. */
 import { describe, expect, test } from "vitest";
 import { runTrial } from "../../src/trial/trial.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
 
 const LEADER = "leader(orders-0)";
@@ -20,7 +21,7 @@ const INCIDENTS = {
   },
 };
 
-describe.each(["3.9", "4.4"])("on Kafka %s", (kafka) => {
+describe.each(["4.4", ...soakOnly("3.9")])("on Kafka %s", (kafka) => {
   function run({ config, faults, replicationFactor }, admin = [], topicConfig = {}) {
     const text = JSON.stringify({
       ...{ name: "deleting", description: "A fault and a deletion.", kafka, faults, admin },

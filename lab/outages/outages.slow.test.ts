@@ -5,6 +5,7 @@ import { unmetDemands } from "../../src/trial/failure/requirements.ts";
 import { formatShrink } from "../../src/trial/story/partition-sentences.ts";
 import { formatAvailability } from "../../src/trial/summary/format-outcome.ts";
 import { runTrial } from "../../src/trial/trial.ts";
+import { seeds } from "../../src/util/testing/samples.ts";
 import { screenOf } from "../causes/screen-oracle.ts";
 import { resolved } from "../recount/scenarios.ts";
 import { overlookedObstacles, spanProblems } from "./confirm.ts";
@@ -47,7 +48,7 @@ ${more}`),
 
 test("each span, and each figure of health, agrees with the plain facts", () => {
   const times = new Map();
-  for (let seed = 1; seed <= Number(process.env.PROPERTY_RUNS ?? 50); seed++) {
+  for (const seed of seeds(25, 300)) {
     const text = outageScenario(String(seed));
     const options = optionsOf(text, String(seed));
     const result = runTrial(options);

@@ -4,6 +4,7 @@ import { runTrial } from "../../entries/trials.ts";
 import { resolved } from "../../lab/recount/scenarios.ts";
 import { formatStreamAccount } from "../../src/trial/summary/format-streams.ts";
 import type { TrialResult } from "../../src/trial/trial.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 
 function run(fields: object): TrialResult {
   const config = {
@@ -29,9 +30,8 @@ describe.each([
 
   test.each([
     ["exactly_once_v2", "2s"],
-    ["exactly_once_v2", undefined],
-    ["at_least_once", "2s"],
     ["at_least_once", undefined],
+    ...soakOnly(["exactly_once_v2", undefined], ["at_least_once", "2s"]),
   ])("every input of a stream application counts (%s, window %s)", (guarantee, window) => {
     const streams = { ...STREAMS, window, config: { "processing.guarantee": guarantee } };
     const result = run({ topics: [{ name: "in" }, out], admin, producers, streams });

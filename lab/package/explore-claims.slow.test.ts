@@ -5,6 +5,7 @@ import { TestFolder } from "../../entries/testing/captured.ts";
 import { explore as exploreInTest } from "../../entries/testing.ts";
 import { exploreIn, variantIn } from "../../src/cli/testing/explore.ts";
 import { REPLICATION_PROPERTIES } from "../../src/trial/steps/checks/replication-properties.ts";
+import { sized, soakOnly } from "../../src/util/testing/samples.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -17,17 +18,19 @@ const foundIn = ([{ rows }]) => rows.at(-1).counterexamples;
 describe("a known bug that needs a timeout", () => {
   it.each([
     ["", 0],
-    [" --fail-on loss", 0],
     [" --fail-on proposal-forgotten", 0],
     [" --fail-on reorder", 1],
     [" --fail-on known-bug", 1],
     [" --fail-on renumbered-after-timeout", 1],
-    [" --fail-on reorder,duplicate --set max.in.flight.requests.per.connection=1", 0],
+    ...soakOnly(
+      [" --fail-on loss", 0],
+      [" --fail-on reorder,duplicate --set max.in.flight.requests.per.connection=1", 0],
+    ),
   ])("with the flags%s exits with %i", async (flags, expected) => {
     expect((await explore(`--faults 1${flags}`)).code).toBe(expected);
   });
 
-  it.each(["timeouts=fast", "kafka=4.4", "delivery.timeout.ms=2147483647"])(
+  it.each(["kafka=4.4", ...soakOnly("timeouts=fast", "delivery.timeout.ms=2147483647")])(
     "is in the headline with %s, and replays",
     async (setting) => {
       const { screen, answers } = await explore(`--faults 1 --set ${setting}`);
@@ -40,18 +43,20 @@ describe("a known bug that needs a timeout", () => {
 });
 
 it.each([
-  ["acks=0 --set replicationFactor=1", "loss"],
   ["acks=0 --set replicationFactor=1 --only stop", "loss"],
-  ["acks=0 --set replicationFactor=1 --only stop --kafka 4.4", "loss"],
   ["acks=0 --fail-on reorder", "reorder"],
   ["enable.idempotence=false --set retries=0", "reorder"],
+  ...soakOnly(
+    ["acks=0 --set replicationFactor=1", "loss"],
+    ["acks=0 --set replicationFactor=1 --only stop --kafka 4.4", "loss"],
+  ),
 ])("other harm that needs a timeout is a violation, with %s", async (flags, harm) => {
   const { code, answers } = await explore(`--faults 1 --set ${flags}`);
   const [found] = answers[0].rows[0].counterexamples;
   expect([code, found.harm, await replay(found)]).toEqual([1, harm, 1]);
 });
 
-it.each(["kill", "stop", "power-off"])(
+it.each(["kill", ...soakOnly("stop", "power-off")])(
   "a %s can come between an append and its response",
   async (fault) => {
     const settings =
@@ -80,7 +85,7 @@ describe("a variant", () => {
     );
   });
 
-  it.each(["at(0)", "at(-1)"])(
+  it.each(["at(-1)", ...soakOnly("at(0)")])(
     "is not blamed for electing the replica %s once no copy is left",
     async (choice) => {
       const rule = `electLeader({ candidates, isr, elr, logEndOf }, kafka) {
@@ -120,9 +125,11 @@ it.each([
   ["--faults 1 --set min.insync.replicas=3 --kafka 3.6", ["write-outage"]],
   ["--set replicationFactor=1", ["write-outage", "read-outage"]],
   ["--set replicationFactor=1 --down 0", []],
-  ["--down 2 --only stop --set min.insync.replicas=1", []],
-  ["--faults 1 --only rack --set cluster.racks=[a,b,c]", []],
   ["--faults 1 --only rack --set cluster.racks=[a,b] --kafka 3.6", ["write-outage"]],
+  ...soakOnly(
+    ["--down 2 --only stop --set min.insync.replicas=1", []],
+    ["--faults 1 --only rack --set cluster.racks=[a,b,c]", []],
+  ),
 ])("availability with %s has the outages %j", async (flags, expected) => {
   const { code, answers } = await explore(`--fail-on unavailable ${flags}`);
   expect([code, foundIn(answers).map(({ harm }) => harm)]).toEqual([
@@ -132,12 +139,15 @@ it.each([
   for (const found of foundIn(answers)) expect(await replay(found)).toBe(1);
 });
 
-it.each(["a,a,b", "[a,a,b]", "[b,a,a]", `["a",'a',b]`])("reads %s as two racks", async (racks) => {
-  const { code, answers } = await explore(
-    `--fail-on unavailable --faults 1 --only rack --set cluster.racks=${racks}`,
-  );
-  expect([code, new Set(answers[0].racks)]).toEqual([1, new Set(["a", "b"])]);
-});
+it.each(["a,a,b", `["a",'a',b]`, ...soakOnly("[a,a,b]", "[b,a,a]")])(
+  "reads %s as two racks",
+  async (racks) => {
+    const { code, answers } = await explore(
+      `--fail-on unavailable --faults 1 --only rack --set cluster.racks=${racks}`,
+    );
+    expect([code, new Set(answers[0].racks)]).toEqual([1, new Set(["a", "b"])]);
+  },
+);
 
 it("claims a recovery with no more brokers down than the topic can spare", async () => {
   const premises = [
@@ -164,11 +174,11 @@ it("claims a recovery with no more brokers down than the topic can spare", async
       expect(count).toBeLessThanOrEqual(spare);
     },
   );
-  await fc.assert(property, { seed: 1, numRuns: 20, endOnFailure: true });
+  await fc.assert(property, { numRuns: sized(20, 60), endOnFailure: true });
   expect(claimed).toEqual(new Set([0, 1]));
 }, 600_000);
 
-it.each([2, 3])(
+it.each([2, ...soakOnly(3)])(
   "blames a variant only for the part of an outage that Kafka lacks, with %i replicas",
   async (count) => {
     const flag = variantIn(folder, "no-elections", "electLeader: () => null");
@@ -287,9 +297,8 @@ describe("a property", () => {
 it.each([
   ["--kafka 4.4 --set replicationFactor=2 --also power-off", 1],
   ["--kafka 4.4 --set replicationFactor=2 --only stall --at-most power-off=1", 0],
-  ["--also power-off", 1],
   ["--only kill,power-off --mode kraft", 0],
-  ["--only kill --set replicationFactor=5 --faults 1", 0],
+  ...soakOnly(["--also power-off", 1], ["--only kill --set replicationFactor=5 --faults 1", 0]),
 ])("the premise %s exits with %i", async (flags, expected) => {
   expect((await explore(`--faults 2 ${flags} --fail-on loss`)).code).toBe(expected);
 });
@@ -305,11 +314,14 @@ it.each([
   expect(await explore(line)).toMatchObject({ code: 64, screen: expect.stringContaining(message) });
 });
 
-it.each(["stall", "block-fetches"])("--only %s takes that fault in every search", async (word) => {
-  const topic = "--set replicationFactor=2 --set min.insync.replicas=1";
-  const line = `${topic} --fail-on unavailable --only ${word} --at-most stop=1`;
-  expect((await exploreIn(folder, line)).code).toBe(1);
-});
+it.each(["stall", ...soakOnly("block-fetches")])(
+  "--only %s takes that fault in every search",
+  async (word) => {
+    const topic = "--set replicationFactor=2 --set min.insync.replicas=1";
+    const line = `${topic} --fail-on unavailable --only ${word} --at-most stop=1`;
+    expect((await exploreIn(folder, line)).code).toBe(1);
+  },
+);
 
 it.each([
   [
@@ -349,10 +361,12 @@ it("a pass says that it has searched a variant for only one of several partition
 describe("settings that the search does not read", () => {
   it.each([
     ["max.request.size=1", 2],
-    ["max.message.bytes=10", 2],
-    ["buffer.memory=100", 2],
     ["max.request.size=5000", 0],
-    ["cleanup.policy=compact", 0],
+    ...soakOnly(
+      ["max.message.bytes=10", 2],
+      ["buffer.memory=100", 2],
+      ["cleanup.policy=compact", 0],
+    ),
   ])("with %s, it exits with %i, as a trial does", async (setting, expected) => {
     const flags = `--set ${setting} --fail-on loss`;
     const trial = await folder.trial(
@@ -362,7 +376,7 @@ describe("settings that the search does not read", () => {
     expect([(await explore(`--faults 0 ${flags}`)).code, trial.code]).toEqual([expected, expected]);
   });
 
-  it.each(["max.request.size=10", "max.message.bytes=10"])(
+  it.each(["max.request.size=10", ...soakOnly("max.message.bytes=10")])(
     "names %s before any unconfirmed harm",
     async (setting) => {
       const { screen } = await explore(
@@ -374,9 +388,11 @@ describe("settings that the search does not read", () => {
 
   it.each([
     ["consumers: [{ group: billing }]", true],
-    ["transfers: {}", true],
-    ["cluster: { config: { offsets.topic.replication.factor: 1 } }", true],
     ["consumers: [{}]", false],
+    ...soakOnly(
+      ["transfers: {}", true],
+      ["cluster: { config: { offsets.topic.replication.factor: 1 } }", true],
+    ),
   ])("with %s, a pass about outages needs the coordinators: %s", async (line, isNeeded) => {
     folder.write("own.yaml", `topics: [{ name: orders }]\n${line}\n`);
     const { screen } = await explore("own.yaml --faults 1 --fail-on unavailable");

@@ -9,6 +9,7 @@ import { Store } from "../../src/campaign/files/store.ts";
 import { packageRoot } from "../../src/campaign/library.ts";
 import { exploreIn, variantIn } from "../../src/cli/testing/explore.ts";
 import { Exploration } from "../../src/explore/exploration.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 
 const TRIAL = join(packageRoot(), "bin/trial.js");
 const folder = new TestFolder();
@@ -16,7 +17,6 @@ folder.searchThreads = 2;
 afterAll(() => folder.remove());
 
 it.each([
-  ["safe", "flush: () => true", 1, 1],
   ["unsafe", "joinIsr: () => true", 2, 2],
   [
     "large",
@@ -24,6 +24,7 @@ it.each([
     2,
     3,
   ],
+  ...soakOnly(["safe", "flush: () => true", 1, 1]),
 ])(
   "gives the variant %s the same answer on any number of threads",
   (name, decisions, faults, count) => {
@@ -98,7 +99,7 @@ console.log(explore({ variant: "./hasty.js", faults: 1, only: ["kill"] }).verdic
   expect(stdout, stderr).toBe("violated\n");
 });
 
-it.runIf(process.platform === "linux").each([8, 20])(
+it.runIf(process.platform === "linux").each([8, ...soakOnly(20)])(
   "searches a variant with %i GB of addresses, and exits although it has left a timer",
   (gigabytes) => {
     folder.write(
@@ -120,7 +121,7 @@ it("reports a variant that ends its thread", async () => {
   expect([code, screen]).toEqual([64, expect.stringContaining("process.exit")]);
 });
 
-it.runIf(process.platform === "linux").each(["--kafka 4.4", "zookeeper-search"])(
+it.runIf(process.platform === "linux").each(["--kafka 4.4", ...soakOnly("zookeeper-search")])(
   "gives the finished bound of %s under ulimit",
   (question) => {
     // Node 20 starts with 50 MB of data, and Node 24 with over 500 MB.
@@ -140,9 +141,15 @@ it.runIf(process.platform === "linux").each(["--kafka 4.4", "zookeeper-search"])
 
 it.each([
   ["fills an array", "", "const all = []; for (;;) all.push(1);", 2, "limit on memory"],
-  ["fills a map", "", "const all = new Map(); for (;;) all.set({}, [1]);", 2, "limit on memory"],
   ["loops while it loads", "for (;;);", "", 64, "still loading"],
   ["needs the main thread", "process.chdir('.');", "return logEndOffset;", 1, "is lost"],
+  ...soakOnly([
+    "fills a map",
+    "",
+    "const all = new Map(); for (;;) all.set({}, [1]);",
+    2,
+    "limit on memory",
+  ]),
 ])("answers for a variant that %s", (_, top, body, code, words) => {
   folder.write(
     "odd.js",

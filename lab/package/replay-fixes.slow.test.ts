@@ -7,6 +7,7 @@ import { clusters, trialProperty, workloads } from "../../entries/fast-check.ts"
 import { TestFolder } from "../../entries/testing/captured.ts";
 import { assertChecksHeld, testFailureFiles } from "../../entries/testing.ts";
 import { variantIn } from "../../src/cli/testing/explore.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -62,7 +63,7 @@ describe("a change of settings", () => {
     await expectReplay("store/latest", 1, /lost/);
   });
 
-  test.each(["", "--clause acks-1", "--check loss"])(
+  test.each(["", "--clause acks-1", ...soakOnly("--check loss")])(
     "turns an allowed loss green that was shrunk with the flags '%s'",
     async (flags) => {
       await folder.trial(
@@ -157,11 +158,7 @@ test("no setting passes by keeping the clients or the leader away from the fault
     await expectReplay(`${line} --variations 0`, 2, /^INCONCLUSIVE.*with these settings/);
 });
 
-test.each([
-  ["partition", "b1", 3],
-  ["partition", "b1", 4],
-  ["kill", "b1", 5],
-])(
+test.each([["partition", "b1", 3], ["kill", "b1", 5], ...soakOnly(["partition", "b1", 4])])(
   "a %s of %s just after a send stays red if settings only move that send (seed %i)",
   async (kind, target, seed) => {
     const sends = ["1s", "1100ms", "2s"].map((time) => ({ at: time, to: "orders-0" }));
@@ -183,10 +180,7 @@ test.each([
   },
 );
 
-test.each([
-  ["kill", "3.9"],
-  ["power-off", "3.6"],
-])(
+test.each([["kill", "3.9"], ...soakOnly(["power-off", "3.6"])])(
   "two sends that a %s reorders on Kafka %s stay red if they become one batch",
   async (kind, kafka) => {
     const sends = ["100ms", "110ms"].map((time) => ({ at: time, to: "orders-0" }));
@@ -249,26 +243,28 @@ test("the story of a counterexample has each of its faults", async () => {
   );
 });
 
-test.each([
-  ["kill", "unavailable>5s"],
-  ["pause", "under-min-isr>500ms"],
-])("no setting passes by sparing the topic a %s of its follower", async (kind, condition) => {
-  const topics = [{ name: "orders", replicas: [[1, 2, 3]], config: { "min.insync.replicas": 3 } }];
-  const own = {
-    ...scenario,
-    duration: "8s",
-    topics,
-    faults: [{ [kind]: "b2", at: "1s", for: "6s" }],
-  };
-  folder.write("own.yaml", JSON.stringify(own));
-  await folder.trial(...`run own.yaml --seed 1 --fail-on ${condition} --out own.json`.split(" "));
-  await expectReplay("own.json", 1, /^FAILED/);
-  for (const millis of fc.sample(fc.integer({ min: 1100, max: 1600 }), 2))
-    await expectReplay(`own.json --variations 0 --set duration=${millis}ms`, 2, "healed earlier");
-  const moved = "--set cluster.brokers=4 --set topics[0].replicas=[[1,3,4]]";
-  await expectReplay(`own.json --variations 0 ${moved}`, 2, "hits no replica");
-  await expectReplay("own.json --variations 0 --set min.insync.replicas=1", 0, /^PASSED/);
-});
+test.each([["kill", "unavailable>5s"], ...soakOnly(["pause", "under-min-isr>500ms"])])(
+  "no setting passes by sparing the topic a %s of its follower",
+  async (kind, condition) => {
+    const topics = [
+      { name: "orders", replicas: [[1, 2, 3]], config: { "min.insync.replicas": 3 } },
+    ];
+    const own = {
+      ...scenario,
+      duration: "8s",
+      topics,
+      faults: [{ [kind]: "b2", at: "1s", for: "6s" }],
+    };
+    folder.write("own.yaml", JSON.stringify(own));
+    await folder.trial(...`run own.yaml --seed 1 --fail-on ${condition} --out own.json`.split(" "));
+    await expectReplay("own.json", 1, /^FAILED/);
+    for (const millis of fc.sample(fc.integer({ min: 1100, max: 1600 }), 2))
+      await expectReplay(`own.json --variations 0 --set duration=${millis}ms`, 2, "healed earlier");
+    const moved = "--set cluster.brokers=4 --set topics[0].replicas=[[1,3,4]]";
+    await expectReplay(`own.json --variations 0 ${moved}`, 2, "hits no replica");
+    await expectReplay("own.json --variations 0 --set min.insync.replicas=1", 0, /^PASSED/);
+  },
+);
 
 describe("however a loss was recorded", () => {
   const own = {
@@ -306,7 +302,7 @@ describe("however a loss was recorded", () => {
       );
   });
 
-  test.each(["leader-crash", "healthy"])(
+  test.each(["leader-crash", ...soakOnly("healthy")])(
     "a scenario is not shipped for being named %s",
     async (name) => {
       await save({ name }, "--fail-on loss");
@@ -365,22 +361,25 @@ describe("a property", () => {
   const limit = 0;
   const attach = (observers, fail) => observers.on("NodeKilled", () => fail("a node died"));
 
-  test.each([0, 1])("whose check is ruled out by acks=%i passes once it applies", async (acks) => {
-    const parts = {
-      cluster: clusters({ mode: "zookeeper", brokers: 3, quorum: 1, partitions: 1 }),
-      workload: workloads({ kind: "records", rate: 4, duration: "3s" }),
-      settings: { acks, "min.insync.replicas": 2 },
-      faults: [{ kill: "followers(orders-0)", at: "1s", for: "1s" }],
-    };
-    const predicate = (result) => assertChecksHeld(result, "NoAcknowledgedWriteLost");
-    fc.check(trialProperty(parts, predicate, { cwd: folder.path }), {
-      seed: 1,
-      numRuns: 1,
-      endOnFailure: true,
-    });
-    await expectReplay("store/latest --set linger.ms=9", 2, "not evaluated");
-    await expectReplay("store/latest --set acks=all", 0, /^PASSED/);
-  });
+  test.each([1, ...soakOnly(0)])(
+    "whose check is ruled out by acks=%i passes once it applies",
+    async (acks) => {
+      const parts = {
+        cluster: clusters({ mode: "zookeeper", brokers: 3, quorum: 1, partitions: 1 }),
+        workload: workloads({ kind: "records", rate: 4, duration: "3s" }),
+        settings: { acks, "min.insync.replicas": 2 },
+        faults: [{ kill: "followers(orders-0)", at: "1s", for: "1s" }],
+      };
+      const predicate = (result) => assertChecksHeld(result, "NoAcknowledgedWriteLost");
+      fc.check(trialProperty(parts, predicate, { cwd: folder.path }), {
+        seed: 1,
+        numRuns: 1,
+        endOnFailure: true,
+      });
+      await expectReplay("store/latest --set linger.ms=9", 2, "not evaluated");
+      await expectReplay("store/latest --set acks=all", 0, /^PASSED/);
+    },
+  );
 
   test.each([
     [

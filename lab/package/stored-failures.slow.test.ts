@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
 import { packageRoot } from "../../src/campaign/library.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 
 let folder: TestFolder;
 beforeEach(() => {
@@ -33,7 +34,7 @@ const journals = () => readdirSync(at("store/campaigns")).map((name) => `store/c
 const BUG = "--variant acknowledge-before-commit";
 const FILE = "store/s/1+acknowledge-before-commit/failure.json";
 
-test.each(["loss", "unavailable>100ms"])(
+test.each(["unavailable>100ms", ...soakOnly("loss")])(
   "--fail-on %s leaves a file that replays and shrinks",
   async (condition) => {
     folder.write("s.yaml", scenario(condition === "loss" ? "1" : "all"));

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
 import { SMALL_CLUSTER } from "../../extensions/services/testing/small-cluster.ts";
 import { packageRoot } from "../../src/campaign/library.ts";
+import { subset } from "../../src/util/testing/samples.ts";
 
 const ROOT = packageRoot();
 const folder = new TestFolder();
@@ -95,9 +96,12 @@ function replayInNewProcess(file) {
 
 const REPLAY = ["replay", "failure.json", "--workers", "0", "--budget", "10m"];
 
+// Every bug is caught in the gate. The later parts, which take 20 variations each, have one bug there.
+const WHOLE = subset(Object.keys(BUGS), (_, i) => i === 0);
+
 test.each(Object.entries(BUGS))(
   "%s",
-  async (_, [step, buggy, fixed]) => {
+  async (name, [step, buggy, fixed]) => {
     folder.write("trial.yaml", scenario({ at: "2s", when: `app(service1) ${step}` }));
     const recorded = await trial(buggy, "run", "trial.yaml", "--seed", "1");
     expect(recorded.code, recorded.screen).toBe(1);
@@ -113,6 +117,7 @@ test.each(Object.entries(BUGS))(
     expect([moved.code, moved.verdict], moved.screen).toEqual([1, "held"]);
     const again = replayInNewProcess(moved.variations.failed.file);
     expect([again.verdict, again.replay.sameFingerprint]).toEqual(["violated", true]);
+    if (!WHOLE.includes(name)) return;
 
     const cured = await trial(fixed, ...REPLAY);
     expect(cured.code, cured.screen).toBe(0);

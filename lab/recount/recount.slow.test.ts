@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { headlineOf } from "../../src/trial/summary/headline.ts";
+import { sized } from "../../src/util/testing/samples.ts";
 import { compareWithRecount } from "./compare.ts";
 import { resolved, SCENARIOS } from "./scenarios.ts";
 
@@ -9,7 +10,7 @@ test("the figures and reasons of generated trials survive a recount", () => {
   const agrees = fc.property(SCENARIOS, (generated) => {
     expect(compareWithRecount(resolved(generated), generated.seed).differences).toEqual([]);
   });
-  fc.assert(agrees, { seed: 1, numRuns: 20, endOnFailure: true });
+  fc.assert(agrees, { numRuns: sized(8, 200), endOnFailure: true });
 });
 
 /** Runs a scenario, which must agree with the recount. */

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
 import { runTrial } from "../../src/trial/trial.ts";
+import { sized } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
 import { checkSentence, recordTrace } from "./evidence.ts";
 
@@ -96,7 +97,7 @@ test.each([
 ])(
   "on Kafka %s, every screen is short and its story is true",
   async (...cluster) => {
-    const numRuns = Number(process.env.PROPERTY_RUNS ?? 12);
+    const numRuns = sized(5, 100);
     let checked = 0;
     const property = fc.asyncProperty(scenariosOn(...cluster), async (fields) => {
       const screen = await run(fields, "--fail-on", "loss");

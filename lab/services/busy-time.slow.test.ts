@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
 import { SMALL_CLUSTER } from "../../extensions/services/testing/small-cluster.ts";
 import { packageRoot } from "../../src/campaign/library.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 
 const scenarioWith = (strict) => `
 name: shop
@@ -41,8 +42,8 @@ test.each([
   ["Date.now() - message.timestamp", false, 0],
   ["Date.now() % 100000", false, 1],
   ["slept - began, Date.now() - slept", false, 0],
-  ["Date.now() - began, slept - began, Date.now() - slept", false, 0],
   ["Math.ceil(Math.random() * 999), Date.now() % 100000", false, 1],
+  ...soakOnly(["Date.now() - began, slept - began, Date.now() - slept", false, 0]),
 ])("a repeat that adds %s, with strict: %s, exits with %i", async (amount, strict, expected) => {
   const folder = new TestFolder();
   onTestFinished(() => folder.remove());

@@ -10,6 +10,7 @@ import { CrashResults } from "../../extensions/services/twins/crash-results.ts";
 import { packageRoot } from "../../src/campaign/library.ts";
 import { crashesOf } from "../../src/scenario/applications/crashes.ts";
 import { failureFile, formatFailureFile } from "../../src/trial/replay/failure-file.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 import { Shop } from "../bench/services/matrix.ts";
 
 const folder = temporaryFolder("services");
@@ -82,10 +83,10 @@ describe("a consumer that stores no input's ID", () => {
     ["loses an update", `await commit(); ${set(1)}; await take()`, {}, "violated"],
     ["is hit after its work", ONCE, {}, "passed"],
     ["stores a constant", `${set(1)}; await commit()`, {}, "inconclusive"],
-    ["stores the time", `${set("new Date()")}; await commit()`, {}, "inconclusive"],
     ["has its total ignored", ONCE, { compare: { ignore: ["stock"] } }, "inconclusive"],
     ["is not compared", ONCE, { compare: false }, "inconclusive"],
     ["has no fault", ONCE, { faults: [] }, "inconclusive"],
+    ...soakOnly(["stores the time", `${set("new Date()")}; await commit()`, {}, "inconclusive"]),
   ])("and %s", (_, work, fields, status) => {
     expect(learn(work, fields).status).toBe(status);
   });
@@ -157,10 +158,13 @@ describe("the moment of a crash", () => {
     });
   });
 
-  test.each(["send-done", "send-elsewhere"])("%s is no pass if no input takes it", (step) => {
-    const { status, overlap } = run("await commit()", `shop.${step}.after`);
-    expect([status, overlap.reached]).toEqual(["inconclusive", false]);
-  });
+  test.each(["send-done", ...soakOnly("send-elsewhere")])(
+    "%s is no pass if no input takes it",
+    (step) => {
+      const { status, overlap } = run("await commit()", `shop.${step}.after`);
+      expect([status, overlap.reached]).toEqual(["inconclusive", false]);
+    },
+  );
 });
 
 describe("the comparison with a twin", () => {
@@ -209,15 +213,17 @@ describe("the comparison with a twin", () => {
     ["inconclusive", "await send({ id, cents: 1.5e9 + Math.floor(Math.random() * 1e9) })"],
     [
       "passed",
-      "await send({ id, event: 'e-' + Date.now() + '-' + Math.floor(Math.random() * 99) })",
-    ],
-    [
-      "passed",
       "const from = Date.now(); await new Promise((done) => setTimeout(done, Math.random() * 90)); await send({ id, took: Date.now() - from })",
     ],
-    ["passed", update("{ $set: { price: Math.random() } }")],
-    ["passed", update(`{ $setOnInsert: { owed: ${CLOCK} } }`)],
     ["passed", update("{ $set: { at: new Date(), attempt: crypto.randomUUID() } }")],
+    ...soakOnly(
+      [
+        "passed",
+        "await send({ id, event: 'e-' + Date.now() + '-' + Math.floor(Math.random() * 99) })",
+      ],
+      ["passed", update("{ $set: { price: Math.random() } }")],
+      ["passed", update(`{ $setOnInsert: { owed: ${CLOCK} } }`)],
+    ),
   ])("is %s if an amount or a stamp varies in %s", (status, work) => {
     const result = compare(work);
     expect(result.status, result.why).toBe(status);
@@ -231,7 +237,7 @@ describe("the comparison with a twin", () => {
     ["violated", "due = bills.due + interval '30 days'"],
     ["passed", "owed = excluded.owed, due = now()"],
     ["inconclusive", "due = greatest(bills.due, now()) + interval '1 hour'"],
-    ["passed", "owed = bills.owed + excluded.owed where false"],
+    ...soakOnly(["passed", "owed = bills.owed + excluded.owed where false"]),
   ])("is %s if Postgres handles a repeat with %s", (status, change) => {
     const schema = join(folder.path, "bills.sql");
     writeFileSync(schema, "create table bills (id text primary key, owed float, due timestamptz);");
@@ -315,7 +321,11 @@ describe("the comparison with a twin", () => {
 
   test.for([
     ["postgres", "embedded", 'new (require("pg").Pool)({ host: "postgres", user: "postgres" })'],
-    ["mysql", "real", 'require("mysql2/promise").createPool("mysql://root@mysql/shop")'],
+    ...soakOnly([
+      "mysql",
+      "real",
+      'require("mysql2/promise").createPool("mysql://root@mysql/shop")',
+    ]),
   ])("allows a gap in a sequence of %s", { timeout: 400_000 }, ([kind, engine, pool], { skip }) => {
     skip(engine === "real" && isMissing(kind));
     const schema = join(folder.path, "numbered.sql");
@@ -371,9 +381,9 @@ describe("the comparison with a twin", () => {
 
   test.each([
     ["dlq.orders", true, undefined],
-    ["orders.dead-letters.v1", true, undefined],
     ["parked", false, undefined],
     ["parked", true, expect.stringContaining('ignore: ["topic parked"]')],
+    ...soakOnly(["orders.dead-letters.v1", true, undefined]),
   ])("judges an input that is set aside in %s, with strict: %s", (name, strict, description) => {
     const work = `const { ok } = await fetch("http://bank/pay", { method: "POST", body: id, headers: { order: id } });
       if (!ok) await producer.send({ topic: "${name}", messages: [{ value: id }] });
@@ -391,12 +401,7 @@ describe("the comparison with a twin", () => {
 
   test.each([
     ["passed", onRepeat('{ note: "again", repeats: 1 }')],
-    ["passed", 'if (isRepeat) await db.collection("repeats").insertOne({ id }); await send(id)'],
     ["passed", "await send({ id, ...(isRepeat && { isRepeat }) })"],
-    [
-      "passed",
-      'await producer.send({ topic: "done", messages: [{ value: id, headers: { again: String(isRepeat) } }] })',
-    ],
     ["violated", onRepeat("{ refund: -60 }")],
     [
       "violated",
@@ -406,6 +411,13 @@ describe("the comparison with a twin", () => {
       "violated",
       'if (isRepeat) await fetch("http://bank/pay", { method: "POST", body: id }); await send(id)',
     ],
+    ...soakOnly(
+      ["passed", 'if (isRepeat) await db.collection("repeats").insertOne({ id }); await send(id)'],
+      [
+        "passed",
+        'await producer.send({ topic: "done", messages: [{ value: id, headers: { again: String(isRepeat) } }] })',
+      ],
+    ),
   ])("is %s by default if a repeat runs %s", (status, work) => {
     const result = compare(IS_REPEAT + work);
     expect(result.status, result.why).toBe(status);
@@ -444,7 +456,7 @@ describe("the comparison with a twin", () => {
     expect(violations[0].description).toContain('ignore: ["POST http://bank/pay"]');
   });
 
-  test.each(["{}", "{ amount: Math.random() }"])(
+  test.each(["{ amount: Math.random() }", ...soakOnly("{}")])(
     "offers no declaration for a call that each input makes with %s",
     (body) => {
       const { violations, warnings } = compare(
@@ -492,7 +504,9 @@ describe("the comparison with a twin", () => {
   });
 });
 
-describe.each(["embedded", ...(isMissing("redis") ? [] : ["real"])])("%s Redis", (engine) => {
+const REDIS_ENGINES = ["embedded", ...(isMissing("redis") ? [] : soakOnly("real"))];
+
+describe.each(REDIS_ENGINES)("%s Redis", (engine) => {
   const compare = (work: string, seed = "shop.send-done.after", fields: object = {}) =>
     run(
       `const redis = globalThis.redis ??= new (require("ioredis"))("redis://redis/2").on("error", () => {});
@@ -581,7 +595,7 @@ describe.each(["embedded", ...(isMissing("redis") ? [] : ["real"])])("%s Redis",
   });
 });
 
-describe.each([[[]], [[{ kill: "shop1", at: "1s", for: "2s" }]]])(
+describe.each([[[{ kill: "shop1", at: "1s", for: "2s" }]], ...soakOnly([[]])])(
   "two applications in one group, with faults %j",
   (faults) => {
     test.each([
@@ -669,7 +683,7 @@ describe("what a result reports", () => {
     expect(violations[0].observed).toMatch(/shop1 exited with code 0.*bad format/);
   });
 
-  test.each([0, 1, 3])(
+  test.each([0, 1, ...soakOnly(3)])(
     "the exit code %i and last error of a program that quits as it starts",
     (code) => {
       const module = join(folder.path, `quits${code}.cjs`);

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { expectTrial } from "kafka-trial/testing";
 import { describe, expect, test } from "vitest";
+import { sized } from "../../src/util/testing/samples.ts";
 
 describe.each([
   ["examples/python/confluent", "examples/python/.venv"],
@@ -20,7 +21,7 @@ describe.each([
   test.runIf(existsSync(installed))(
     "the fixed service charges each order once",
     () => {
-      expectTrial(`${scenario}-fixed.yaml`, { seeds: 2 }).toHold();
+      expectTrial(`${scenario}-fixed.yaml`, { seeds: sized(1, 3) }).toHold();
     },
     120_000,
   );

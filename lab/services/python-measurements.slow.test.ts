@@ -7,6 +7,7 @@ import { resolve } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
 import { canCompile } from "../../extensions/runtime/native/testing/run-program.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 
 const PYTHON = resolve("examples/python/.venv/bin/python");
 
@@ -50,9 +51,9 @@ while True:
 describe.skipIf(!canCompile || !existsSync(PYTHON))("a repeated record", () => {
   test.each([
     ["time.monotonic() - started", 0],
-    ["round((time.time() - started_at) * 1000, 2)", 0],
     ["random.randint(1, 9999)", 2],
     ["int(time.time() * 1000) % 977", 2],
+    ...soakOnly(["round((time.time() - started_at) * 1000, 2)", 0]),
   ])("with the number %s exits with %i", async (number, expected) => {
     const folder = new TestFolder();
     onTestFinished(() => folder.remove());

@@ -4,6 +4,7 @@ import { findScenario, parseSource } from "../../src/campaign/library.ts";
 import { WAIVERS } from "../../src/checks/waivers/table.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { Trial } from "../../src/trial/trial.ts";
+import { seeds } from "../../src/util/testing/samples.ts";
 import { claimSource } from "../../src/validate/claims/exhibit.ts";
 import { readMeasured } from "../../src/validate/claims/measured.ts";
 import { resolved, SCENARIOS } from "../recount/scenarios.ts";
@@ -29,8 +30,8 @@ ${fields}`;
 
 const LEADER_LOSES_POWER = "faults: [{ power-off: b1, at: 5s, for: 1s, unsynced: lost }]";
 
-function falseInSamples(scenarios, seeds) {
-  return seeds.flatMap((seed) => {
+function falseInSamples(scenarios, sampleSeeds) {
+  return sampleSeeds.flatMap((seed) => {
     const [generated] = fc.sample(scenarios, { seed, numRuns: 1 });
     const { result, falseIn } = watched(resolved(generated), generated.seed);
     expect(result.violations).toEqual([]);
@@ -40,11 +41,13 @@ function falseInSamples(scenarios, seeds) {
 
 describe("every printed waiver is true", () => {
   test("in generated workloads", () => {
-    expect(falseInSamples(SCENARIOS, [1, 2, 3, 10, 43, 90])).toEqual([]);
+    expect(falseInSamples(SCENARIOS, seeds([1, 10, 43, 90], 30))).toEqual([]);
   });
 
   test("under generated disk failures", () => {
-    expect(falseInSamples(DISK_FAILURES, [...Array(40).keys(), 403, 720, 734])).toEqual([]);
+    expect(falseInSamples(DISK_FAILURES, seeds([...Array(15).keys(), 403, 720, 734], 200))).toEqual(
+      [],
+    );
   });
 
   test.each([

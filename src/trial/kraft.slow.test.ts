@@ -10,6 +10,7 @@ import type { VariantId } from "../model/variants/registry.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { type Micros, SECOND } from "../sim/index.ts";
+import { soakOnly } from "../util/testing/samples.ts";
 import { runTrial } from "./trial.ts";
 
 const REST = `
@@ -145,7 +146,7 @@ it("recovers from a metadata snapshot when the rest of the log is gone [KRA-25]"
 it.each([
   ["{ controllers: 3, combined: true, brokers: 3 }", "brokers"],
   ["{ controllers: 3, brokers: 3 }", "controllers"],
-  ["{ controllers: 5, brokers: 3 }", "controllers"],
+  ...soakOnly(["{ controllers: 5, brokers: 3 }", "controllers"]),
 ])("blames no vote on a quorum that has lost every disk: %s", (cluster, target) => {
   const scenario = resolve(cluster, `{ wipe-disk: ${target}, at: 1s, for: 2s }`);
   for (const seed of ["1", "2", "3"]) {

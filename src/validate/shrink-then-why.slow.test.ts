@@ -1,9 +1,10 @@
-/** Shrinks generated failures, and explains the files that shrinking wrote. `PROPERTY_RUNS` tries more. */
+/** Shrinks generated failures, and explains the files that shrinking wrote. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../cli/testing/captured.ts";
+import { sized } from "../util/testing/samples.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -24,7 +25,7 @@ const choices = fc.record({
   fromScenario: fc.boolean(),
 });
 const cases = fc
-  .sample(fc.noBias(choices), Number(process.env.PROPERTY_RUNS ?? 2 * BUGS.length))
+  .sample(fc.noBias(choices), sized(1, 10) * BUGS.length)
   .map((chosen, i) => [BUGS[i % BUGS.length], chosen]);
 
 async function trial(...argv) {

@@ -1,6 +1,7 @@
 /** `explain --why` on trials whose causes are known from how they were built. */
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../cli/testing/captured.ts";
+import { soakOnly } from "../util/testing/samples.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -84,7 +85,7 @@ test("an outage is blamed on its own fault, not on that of a shorter one", async
   expect(after.at - before.at).toBeLessThan(1_500_000);
 });
 
-test.each([0, 7])(
+test.each([7, ...soakOnly(0)])(
   "more replicas are tried if the brokers are numbered from %i",
   async (firstBroker) => {
     const found = await why({
@@ -114,22 +115,22 @@ test.each([
   expect(remedies[0].settings.map(({ setting }) => setting).join()).toBe(counts);
 });
 
-test.each([
-  [{ zookeeper: 3 }, "zookeeper"],
-  [{ controllers: 3 }, "controllers"],
-])("more voters than %j are no remedy for the loss of a majority", async (cluster, voters) => {
-  const { remedies } = await why({
-    duration: "6s",
-    cluster,
-    topics: [{ name: "orders" }],
-    faults: [
-      { kill: `majority(${voters})`, at: "1s", for: "4s" },
-      { kill: "leader(orders-0)", at: "1500ms", for: "4s" },
-    ],
-  });
-  const { harm } = remedies.find(({ settings }) => settings[0].setting === voters);
-  expect(harm.after).toBeGreaterThan(harm.before / 2);
-});
+test.each([[{ zookeeper: 3 }, "zookeeper"], ...soakOnly([{ controllers: 3 }, "controllers"])])(
+  "more voters than %j are no remedy for the loss of a majority",
+  async (cluster, voters) => {
+    const { remedies } = await why({
+      duration: "6s",
+      cluster,
+      topics: [{ name: "orders" }],
+      faults: [
+        { kill: `majority(${voters})`, at: "1s", for: "4s" },
+        { kill: "leader(orders-0)", at: "1500ms", for: "4s" },
+      ],
+    });
+    const { harm } = remedies.find(({ settings }) => settings[0].setting === voters);
+    expect(harm.after).toBeGreaterThan(harm.before / 2);
+  },
+);
 
 test("a bug that Kafka has fixed is answered with a newer release", async () => {
   const ran = await folder.trial(
@@ -188,7 +189,10 @@ test.each([
   ],
   ["max.request.size", { producers: [{ rate: 4, config: { "max.request.size": 20 } }] }],
   ["max.message.bytes", { topics: [{ ...BASE.topics[0], config: { "max.message.bytes": 20 } }] }],
-  ["message.max.bytes", { cluster: { zookeeper: 1, config: { "message.max.bytes": 20 } } }],
+  ...soakOnly([
+    "message.max.bytes",
+    { cluster: { zookeeper: 1, config: { "message.max.bytes": 20 } } },
+  ]),
 ])("an outage that %s causes is prevented by its default", async (setting, fields) => {
   expect(cures(await why({ ...fields, duration: "6s" }, "outage"))).toContain(setting);
 });
@@ -230,21 +234,24 @@ test("the screen gives the value that a default stands for", async () => {
   expect(err).toContain("fetch.min.bytes=1 (consumer)");
 });
 
-test.each(["disk-stall", "pause", "clog"])("ending a %s early ends its outage", async (kind) => {
-  const topics = [{ ...BASE.topics[0], config: { "flush.messages": 1 } }];
-  const found = await why({
-    kafka: "3.9",
-    duration: "5s",
-    topics,
-    faults: [{ [kind]: "b2", at: "1s", for: "3s" }],
-  });
-  const harmed = found.curves[1].points.filter(({ harmed }) => harmed > 0);
-  expect(harmed[0].at - found.faults[0].at).toBeGreaterThan(1_000_000);
-  const resets = found.remedies
-    .flatMap(({ settings }) => settings)
-    .filter(({ value }) => value === "default");
-  expect(resets.filter(({ setting }) => setting !== "flush.messages")).toEqual([]);
-});
+test.each(["disk-stall", ...soakOnly("pause", "clog")])(
+  "ending a %s early ends its outage",
+  async (kind) => {
+    const topics = [{ ...BASE.topics[0], config: { "flush.messages": 1 } }];
+    const found = await why({
+      kafka: "3.9",
+      duration: "5s",
+      topics,
+      faults: [{ [kind]: "b2", at: "1s", for: "3s" }],
+    });
+    const harmed = found.curves[1].points.filter(({ harmed }) => harmed > 0);
+    expect(harmed[0].at - found.faults[0].at).toBeGreaterThan(1_000_000);
+    const resets = found.remedies
+      .flatMap(({ settings }) => settings)
+      .filter(({ value }) => value === "default");
+    expect(resets.filter(({ setting }) => setting !== "flush.messages")).toEqual([]);
+  },
+);
 
 test("ZooKeeper's limit is tried if it keeps a broker from getting its session timeout", async () => {
   const { remedies, err } = await why({
@@ -263,7 +270,7 @@ test("ZooKeeper's limit is tried if it keeps a broker from getting its session t
 
 test.each([
   { rate: 4, config: { "delivery.timeout.ms": 3_500 } },
-  { rate: 8, config: { "delivery.timeout.ms": 3_200, "enable.idempotence": false } },
+  ...soakOnly({ rate: 8, config: { "delivery.timeout.ms": 3_200, "enable.idempotence": false } }),
 ])(
   "a change that makes sends fail with %j is recommended with a producer that waits",
   async (producer) => {

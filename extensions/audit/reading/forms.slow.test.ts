@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { UNCLEAN } from "../../../src/advice/settings.ts";
+import { sized } from "../../../src/util/testing/samples.ts";
 import { minIsrOf, offsetsFactorOf } from "../system.ts";
 import { plainSystems } from "../testing/generated.ts";
 import { systemIn } from "../testing/memory-disk.ts";
@@ -69,5 +70,5 @@ test.each(Object.entries(CLUSTER_WRITERS))("a system reads back from %s", (_, wr
     expect(actual(systemIn(files, order))).toEqual(expected(plain));
     expect(actual(systemIn(files, ["."]))).toEqual(expected(plain));
   });
-  fc.assert(readsBack, { numRuns: 20, seed: 1, endOnFailure: true });
+  fc.assert(readsBack, { numRuns: sized(20, 200), endOnFailure: true });
 });

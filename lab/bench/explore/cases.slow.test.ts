@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { explore } from "../../../entries/testing.ts";
 import { mainCounterexample } from "../../../src/explore/partition/partition-text.ts";
+import { subset } from "../../../src/util/testing/samples.ts";
 import { SAFE, UNSAFE } from "./cases.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "explore-"));
@@ -31,7 +32,8 @@ it.each([
   600_000,
 );
 
-it.each(Object.keys(SAFE))(
+// Other tests of the gate search both releases of Kafka.
+it.each(subset(Object.keys(SAFE), (name) => name === "longest-in-isr"))(
   "%s holds for two faults",
   (name) => {
     const { verdict, answers } = explore({ ...SAFE[name], faults: 2, cwd });

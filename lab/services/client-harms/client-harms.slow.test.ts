@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { missing } from "../../../extensions/runtime/jvm/testing/missing.ts";
 import { RandomStream } from "../../../src/sim/index.ts";
+import { withFresh } from "../../../src/util/testing/samples.ts";
 import { isAccepted } from "../../recount/scenarios.ts";
 import { cellsOf } from "./cells.ts";
 import { differencesFrom, FORMER_MODEL, harmsOf, JAVA } from "./compare.ts";
@@ -42,7 +43,9 @@ test("every generated scenario is valid", () => {
 describe.skipIf(missing !== "")("the model's clients come to the same harm as Java's", () => {
   const harmful = CELLS.filter(({ kind }) => ["kill", "stop", "pause"].includes(kind));
 
-  test.each(new RandomStream("sample", "1").sample(harmful, 3))(
+  const sampleOf = (seed, count) => new RandomStream("sample", `${seed}`).sample(harmful, count);
+
+  test.each(withFresh(sampleOf(1, 3).slice(0, 1), (seed) => sampleOf(seed, 10)))(
     "$kind, $cluster: $choices",
     (cell) => {
       expect(differencesFrom(harmsOf(cell, JAVA), cell)).toEqual([]);

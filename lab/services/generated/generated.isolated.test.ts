@@ -1,8 +1,9 @@
 /**
  * A seeded sample of the services of `npm run bench -- generated-services`. A broken service gets crashes
- * until one shows its defect. A correct one gets a sample of them, or all if `PROPERTY_RUNS` is set.
+ * until one shows its defect. A correct one gets a sample of them, and all of them in the soak.
  */
 import { expect, test } from "vitest";
+import { sized, withFresh } from "../../../src/util/testing/samples.ts";
 import { generate } from "./choices.ts";
 import { rightStatuses, verdictOf } from "./verdict.ts";
 
@@ -75,8 +76,12 @@ const RARE_LEDGERS = [
   { marker: "atomic", output: "anonymous-record" },
 ].map((choices) => ({ ...LEDGER, ...choices }));
 
-const SERVICES = [...generate("1", 2), ...RARE, ...RARE_LEDGERS];
-const STRIDE = process.env.PROPERTY_RUNS === undefined ? 12 : 1;
+const SERVICES = [
+  ...withFresh(generate("1", 2), (seed) => generate(`${seed}`, 10)),
+  ...RARE,
+  ...RARE_LEDGERS,
+];
+const STRIDE = sized(36, 1);
 
 /** This crash repeats all of an input's work, so it shows most defects and most false alarms. */
 const repeatsAll = ({ step, kind }) => step.kind === "commit" && kind === "before";

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/protocol/errors.ts";
 import { headlineOf } from "../../../src/trial/summary/headline.ts";
 import { summarize } from "../../../src/trial/summary/summary.ts";
+import { sized } from "../../../src/util/testing/samples.ts";
 import { VirtualClient } from "./testing/virtual-client.ts";
 import { scenarioWith } from "./testing/ways.ts";
 
@@ -13,7 +14,7 @@ const CALLS = fc.array(fc.constantFrom("sent", "sent twice", "timed out", "rejec
   maxLength: 4,
 });
 
-test.each(fc.sample(fc.record({ calls: CALLS }), { numRuns: 25, seed: 1, unbiased: true }))(
+test.each(fc.sample(fc.record({ calls: CALLS }), { numRuns: sized(25, 200), unbiased: true }))(
   "the result claims only what the wire shows of $calls",
   ({ calls }) => {
     const client = new VirtualClient(

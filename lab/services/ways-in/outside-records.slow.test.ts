@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { headlineOf } from "../../../src/trial/summary/headline.ts";
+import { soakOnly } from "../../../src/util/testing/samples.ts";
 import { miscountsOf, TRAFFIC } from "./testing/random-traffic.ts";
 import { VirtualClient } from "./testing/virtual-client.ts";
 import { replayed, scenarioWith } from "./testing/ways.ts";
@@ -74,7 +75,7 @@ function transactional(
   };
 }
 
-describe.each(["3.9", "4.4"])("on Kafka %s", (kafka) => {
+describe.each(["4.4", ...soakOnly("3.9")])("on Kafka %s", (kafka) => {
   function serve(topic: object = {}, fields: object = {}, options: object = {}): VirtualClient {
     const config = {
       "log.retention.check.interval.ms": 500,

@@ -10,6 +10,7 @@ import { knownBugsBeyond } from "../../explore/partition/reach.ts";
 import { SmallPartition } from "../../explore/partition/small-partition.ts";
 import { questionWith } from "../../explore/testing/questions.ts";
 import { parseStep } from "../../scenario/steps/steps.ts";
+import { sized, soakOnly } from "../../util/testing/samples.ts";
 import { exploreWith } from "./explore.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "explore-"));
@@ -60,7 +61,7 @@ it("reports only counterexamples that need their faults, whatever the timeouts",
       expect(logs.filter((log) => !"abc".startsWith(log))).toEqual([]);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 8, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(4, 30), endOnFailure: true });
 }, 600_000);
 
 it.each([
@@ -109,8 +110,7 @@ it("explains the paths to a known bug by its fix, and other paths by their rules
 /** Each of these only waits longer, shows less or keeps more than Kafka does. */
 it.each([
   ["readLimit", (_, kafka) => Math.max(0, kafka() - 1)],
-  ["readLimit", () => 0],
-  ["followerHighWatermark", () => 0],
+  ...soakOnly(["readLimit", () => 0], ["followerHighWatermark", () => 0]),
   ["acceptWrite", ({ isr }, kafka) => isr.length === 3 && kafka()],
 ])(
   "does not blame a stricter %s for Kafka's own losses",
@@ -201,7 +201,7 @@ it("passes the default producer and names its known bugs, whatever the timeouts"
     { kafka, "delivery.timeout.ms": 2 ** 31 - 1 },
   ]);
   examples.push([{ kafka: "4.0", timeouts: "fast" }], [{ kafka: "4.1", timeouts: "medium" }]);
-  fc.assert(property, { seed: 1, numRuns: 10, examples, endOnFailure: true });
+  fc.assert(property, { numRuns: examples.length + sized(1, 30), examples, endOnFailure: true });
 }, 600_000);
 
 it.each([10, 100, 1000])(

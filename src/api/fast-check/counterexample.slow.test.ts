@@ -6,6 +6,7 @@ import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { parseFailureFile } from "../../trial/replay/failure-file.ts";
 import { recordedOptions } from "../../trial/replay/recorded-options.ts";
+import { seeds } from "../../util/testing/samples.ts";
 import { runTrial, shrink } from "../index.ts";
 import { clusters, faultPlans, settings, trialProperty, workloads } from "./index.ts";
 
@@ -113,7 +114,7 @@ test.each([
     workload: { duration: "6s", converge: "30s", producers: [{ rate: 10 }] },
   };
   const property = trialProperty(parts, () => true, { cwd });
-  for (let seed = 1; seed <= 8; seed++) {
+  for (const seed of seeds(3, 20)) {
     const { errorInstance } = fc.check(property, {
       seed,
       numRuns: 1,

@@ -1,6 +1,7 @@
 /** A pass is worth only as much as its runs have reached, so each rate has a floor. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { sized, soakSeed } from "../../util/testing/samples.ts";
 import { clusters, faultPlans, settings, TrialStatistics, trialProperty } from "./index.ts";
 
 const RUNS = 30;
@@ -71,7 +72,7 @@ test("mixed faults raise no false alarm on a compacted topic", () => {
     { settings: compacted, faults: faultPlans({ mixed: true }) },
     () => true,
   );
-  fc.assert(property, { seed: 2, numRuns: 20, endOnFailure: true });
+  fc.assert(property, { seed: soakSeed ?? 2, numRuns: sized(8, 200), endOnFailure: true });
 });
 
 test("shortened sessions survive the death of one ZooKeeper server, as Kafka's own do", () => {

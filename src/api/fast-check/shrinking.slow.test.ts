@@ -6,6 +6,7 @@ import fc from "fast-check";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { parseDuration } from "../../sim/index.ts";
 import { Trial } from "../../trial/trial.ts";
+import { sized } from "../../util/testing/samples.ts";
 import { clusters, faultPlans, settings, trialProperty, workloads } from "./index.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "shrinking-"));
@@ -57,7 +58,7 @@ test.each(Object.keys(CLAIMS))("a path repeats a counterexample with %s", (claim
   };
   const plans = fc.constantFrom(...Object.keys(PLANS));
   fc.assert(fc.property(plans, fc.noBias(fc.nat()), fc.nat(), repeats), {
-    numRuns: 3,
+    numRuns: sized(1, 6),
     endOnFailure: true,
   });
 });
@@ -181,7 +182,7 @@ test("shrinking never shortens what the user wrote, and warns of nothing that it
   const seconds = (max) => fc.noBias(fc.integer({ min: 1, max }));
   const parameters = fc.constantFrom({}, { ignoreEqualValues: true }, { skipEqualValues: true });
   fc.assert(fc.property(seconds(3), seconds(4), seconds(7), fc.boolean(), parameters, keeps), {
-    numRuns: 6,
+    numRuns: sized(4, 30),
     endOnFailure: true,
   });
   expect(warnings.flatMap(({ mock }) => mock.calls).join()).not.toMatch(/never|Raise/);

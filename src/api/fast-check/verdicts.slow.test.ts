@@ -5,6 +5,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { parseFailureFile } from "../../trial/replay/failure-file.ts";
+import { sized, subset } from "../../util/testing/samples.ts";
 import { defineVariant } from "../index.ts";
 import {
   assertChecksHeld,
@@ -218,7 +219,8 @@ describe("a run does not refute a variant", () => {
   };
 
   describe.each([unchanged, harmless])("that is $name", (variant) => {
-    test.each(Object.entries(claims))("by %s that Kafka has too", (_, [predicate, options]) => {
+    const rows = subset(Object.entries(claims), (_, i) => variant === harmless || i === 1);
+    test.each(rows)("by %s that Kafka has too", (_, [predicate, options]) => {
       const cut = [...isolated, { kill: "brokers", at: "4s", for: "1500ms" }];
       const parts = { ...SMALL, settings: { acks: 1 }, faults: cut };
       const { headline } = check(parts, predicate, { options: { ...options, variant } });
@@ -351,7 +353,7 @@ describe("assertProperty", () => {
       vi.restoreAllMocks();
       return text.includes("lost record") === text.includes("without some committed records");
     };
-    fc.assert(fc.property(losses, agrees), { numRuns: 20 });
+    fc.assert(fc.property(losses, agrees), { numRuns: sized(20, 100) });
   });
 
   test("fails if no run counted", () => {

@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it } from "vitest";
+import { soakOnly } from "../../util/testing/samples.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";
 
@@ -54,9 +55,13 @@ describe("the availability of an unmodified ensemble", { timeout: 300_000 }, () 
 
   it.each([
     ["--faults 1", 0, /HOLDS 3 .* after up to 1 fault, with up to 1 server down/],
-    ["--faults 1 --down 2", 0, /HOLDS 3 .* after up to 1 fault, with up to 1 server down/],
     ["--down 2", 1, /VIOLATED .* zk1 and zk2 are down/],
     ["--down 2 --set cluster.zookeeper=5", 0, /HOLDS 5 .* up to 2 servers down and no other fault/],
+    ...soakOnly([
+      "--faults 1 --down 2",
+      0,
+      /HOLDS 3 .* after up to 1 fault, with up to 1 server down/,
+    ]),
   ])("with %s has the exit code %i", async (flags, expected, headline) => {
     const { code, screen, answers } = await explore(
       `zookeeper-search --fail-on unavailable ${flags}`,

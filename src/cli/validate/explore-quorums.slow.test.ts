@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { SEARCHED } from "../../explore/partition/question.ts";
 import { ALL_RELEASES } from "../../scenario/cluster/kafka-release.ts";
+import { soakOnly } from "../../util/testing/samples.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";
 
@@ -91,8 +92,8 @@ describe("a change to a quorum", { timeout: 300_000 }, () => {
   });
 
   it.each([
-    "zabCommit: ({ acks, ensembleSize }) => acks === ensembleSize",
     "zabVote: ({ offered: a, current: b }, kafka) => (a.zxid === b.zxid && a.epoch === b.epoch ? a.server < b.server : kafka())",
+    ...soakOnly("zabCommit: ({ acks, ensembleSize }) => acks === ensembleSize"),
   ])(
     "%s has ZooKeeper's bug within the bound, although it differs on the way",
     async (decisions) => {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { storedExamples, trialProperty } from "../../api/fast-check/index.ts";
+import { soakOnly } from "../../util/testing/samples.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";
 
@@ -25,7 +26,7 @@ describe("settings", { timeout: 300_000 }, () => {
     expect((await explore("--faults 2 --also wipe-disk")).code).toBe(1);
   });
 
-  it.each(["power-off", "wipe-disk"])(
+  it.each(["power-off", ...soakOnly("wipe-disk")])(
     "say that a loss with %s takes two faults only without timeouts, since it takes one with them",
     async (fault) => {
       const { screen } = await explore("--faults 2 --fail-on loss");
@@ -48,9 +49,9 @@ describe("settings", { timeout: 300_000 }, () => {
 
   it.each([
     ["acks=1", "loss", 1],
-    ["acks=0", "loss", 1],
     ["enable.idempotence=false", "duplicate", 1],
     ["enable.idempotence=false", "reorder", 2],
+    ...soakOnly(["acks=0", "loss", 1]),
   ])("with %s have a %s", async (setting, harm, faults) => {
     const { code, answers } = await explore(
       `--set ${setting} --faults ${faults} --fail-on ${harm}`,
@@ -76,7 +77,7 @@ describe("settings", { timeout: 300_000 }, () => {
     expect(answers).toMatchObject([{ replicas: 2, warnings: [] }]);
   });
 
-  it.each(["2.8", "3.9", "4.0", "4.4"])(
+  it.each(["3.9", ...soakOnly("2.8", "4.0", "4.4")])(
     "of Kafka %s are named only if you gave them",
     async (kafka) => {
       const warningsWith = async (more) =>
@@ -192,9 +193,9 @@ describe("a variant", { timeout: 300_000 }, () => {
   });
 
   it.each([
-    ["brokers: 3, racks: [a, a, b]", "replicas: [[3, 2, 1]]", ["b, a, a"]],
     ["brokers: 3, racks: [a, b, c]", "partitions: 2, replicas: [[1, 2], [3, 1]]", ["a, b", "c, a"]],
     ["brokers: 6, racks: [a, a, a, b, b, b]", "replicationFactor: 3", ["a, b, a"]],
+    ...soakOnly(["brokers: 3, racks: [a, a, b]", "replicas: [[3, 2, 1]]", ["b, a, a"]]),
   ])("sees the racks of the replicas with %s and %s", async (cluster, topic, expected) => {
     folder.write("racks.yaml", `cluster: { ${cluster} }\ntopics: [{ name: t, ${topic} }]\n`);
     const flag = variant("local", "acceptWrite: ({ replicas }) => replicas[0].rack !== null");

@@ -1,18 +1,15 @@
-/**
- * Compares the small partition with the full model after every step. `PATHS=20` runs 20 times as many
- * paths.
- */
+/** Compares the small partition with the full model after every step. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatStep, isTimeoutStep, parseStep, STEP_KINDS } from "../../scenario/steps/steps.ts";
 import { RandomStreams } from "../../sim/index.ts";
+import { sized } from "../../util/testing/samples.ts";
 import { ALL_CHANGES, questionWith, settingsArbitrary } from "../testing/questions.ts";
 import { Conformance } from "./conformance.ts";
 import { withTimeouts } from "./question.ts";
 import { allowsKind, USUAL_PREMISE } from "./rules/premise.ts";
 import { describeState } from "./small-states.ts";
 
-const SCALE = Number(process.env["PATHS"] ?? 1);
 const USUAL = { "min.insync.replicas": 2 };
 /** The steps that seldom or never change anything on Kafka, by the change that makes them matter. */
 const OF_VARIANTS = { "fenceFetch 0": "late-fetch", "leaveIsr 2": "check-isr" };
@@ -38,7 +35,7 @@ it("agrees for generated clusters and settings", () => {
     const question = questionWith({ ...settings, "auto.leader.rebalance.enable": false });
     for (const kind of compare(new Conformance(question), seed, 2)) kinds.add(kind);
   });
-  fc.assert(property, { seed: 1, numRuns: 60 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(40, 300), endOnFailure: true });
   const expected = STEP_KINDS.filter(
     (kind) =>
       !isTimeoutStep(kind) &&
@@ -74,7 +71,7 @@ it("agrees when writes time out, for generated settings and variants", () => {
       for (const kind of compare(conformance, seed, 1, 2, start)) kinds.add(kind);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 150 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(150, 750), endOnFailure: true });
   expect(STEP_KINDS.filter((kind) => isTimeoutStep(kind) && !kinds.has(kind))).toEqual([]);
 }, 3_600_000);
 
@@ -84,7 +81,7 @@ it("agrees when writes time out and brokers shut down", () => {
     const question = withTimeouts(questionWith(settings, [], { only: ["stop", "stall"] }));
     for (const kind of compare(new Conformance(question), seed, 1, 2)) kinds.add(kind);
   });
-  fc.assert(property, { seed: 1, numRuns: 40 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(20, 200), endOnFailure: true });
   expect(kinds).toContain("stop");
 }, 3_600_000);
 
@@ -94,7 +91,7 @@ it("agrees when the controller moves the leadership back", () => {
     const question = questionWith(settings, [], { only: ["isolate", "stop"] });
     for (const kind of compare(new Conformance(question, true), seed, 1, 2)) kinds.add(kind);
   });
-  fc.assert(property, { seed: 1, numRuns: 20 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(10, 100), endOnFailure: true });
   expect(kinds).toContain("rebalance");
 }, 3_600_000);
 
@@ -116,7 +113,7 @@ it("agrees when the only member of an ISR restarts within its KRaft session", ()
       expect(describeState(partition, state)).toContain("b1 follows HW 2 [ab]");
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 12 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(8, 60), endOnFailure: true });
 }, 3_600_000);
 
 it("agrees for up to five replicas whose racks fail", () => {
@@ -131,7 +128,7 @@ it("agrees for up to five replicas whose racks fail", () => {
     const question = questionWith({ ...settings, ...cluster }, [], { added: ["rack"] });
     for (const kind of compare(new Conformance(question), seed, 1)) kinds.add(kind);
   });
-  fc.assert(property, { seed: 1, numRuns: 30 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(10, 150), endOnFailure: true });
   expect([...kinds]).toEqual(expect.arrayContaining(["kill-rack", "power-off-rack"]));
 }, 3_600_000);
 
@@ -150,7 +147,7 @@ it("agrees on reassignments, for generated settings and variants", () => {
     expect(found?.full, found?.steps.map(formatStep).join(", ")).toBe(found?.small);
     for (const { kind } of path) kinds.add(kind);
   });
-  fc.assert(property, { seed: 1, numRuns: 40 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(15, 200), endOnFailure: true });
   expect([...kinds]).toEqual(expect.arrayContaining(["reassign", "cancel-reassignment"]));
 }, 3_600_000);
 
@@ -158,7 +155,7 @@ it.each(ALL_CHANGES)(
   "agrees with another %s (%i), on ZooKeeper and on KRaft",
   (...change) => {
     const kinds = ["3.9", "4.4"].flatMap((kafka) =>
-      compare(new Conformance(questionWith({ kafka, ...USUAL }, [change])), change, 3 * SCALE),
+      compare(new Conformance(questionWith({ kafka, ...USUAL }, [change])), change, sized(3, 15)),
     );
     const kind = OF_VARIANTS[change.join(" ")];
     if (kind !== undefined) expect(kinds).toContain(kind);
@@ -176,7 +173,7 @@ it.each([
   (kafka, mode) => {
     const conformance = new Conformance(questionWith({ kafka, mode, ...USUAL }));
     const random = new RandomStreams(kafka).stream("paths");
-    const kinds = Array.from({ length: 12 * SCALE }, () => {
+    const kinds = Array.from({ length: sized(12, 60) }, () => {
       const start = conformance.randomPath(random, 4, 1, [], keepsDelay);
       const delay = { kind: "delay-metadata", brokers: [random.pick([1, 2, 3])] };
       const missed = conformance.randomPath(random, 8, 4, [...start, delay], keepsDelay);

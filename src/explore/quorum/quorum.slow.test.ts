@@ -5,6 +5,7 @@ import { kafkaDecisions } from "../../model/kafka/releases.ts";
 import { replacedBy } from "../../model/variants/registry.ts";
 import { formatQuorumStep, QUORUMS } from "../../scenario/steps/quorum-steps.ts";
 import { RandomStreams } from "../../sim/index.ts";
+import { sized } from "../../util/testing/samples.ts";
 import { quorumQuestions } from "../testing/quorum-questions.ts";
 import { KNOWN_BUG, PackedQuorum } from "./packed-quorum.ts";
 import { QuorumConformance } from "./quorum-conformance.ts";
@@ -37,7 +38,7 @@ describe.each(QUORUMS)("the small quorum of %s", { timeout: 600_000 }, (quorum) 
         disagreement && { ...disagreement, steps: disagreement.steps.map(formatQuorumStep) },
       ).toBeNull();
     });
-    fc.assert(property, { seed: 1, numRuns: 30, endOnFailure: true });
+    fc.assert(property, { numRuns: sized(15, 300), endOnFailure: true });
   });
 
   it("has only conflicts that fail a trial of the full model", () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { seeds } from "../../util/testing/samples.ts";
 import { type ChaosResult, chaos } from "./testing/chaos.ts";
 import type { EnsembleOptions } from "./testing/ensemble.ts";
 
@@ -17,21 +18,19 @@ function lostWrites({ ensemble, acknowledged }: ChaosResult): string[] {
 }
 
 describe("random kills, power losses, partitions, pauses and resets [I-15] [ZFS-3]", () => {
-  for (let first = 0; first < 100; first += 20) {
-    it(`seeds ${first} to ${first + 19}: one history, nothing lost, progress after healing`, () => {
-      for (let seed = first; seed < first + 20; seed++) {
-        const result = chaos(options(seed));
-        const { ensemble, ghost, progressed } = result;
-        expect(ghost.violations, `seed ${seed}`).toEqual([]);
-        expect(progressed, `seed ${seed}`).toBe(true);
-        expect(lostWrites(result), `seed ${seed}`).toEqual([]);
-        const hashes = ensemble.servers.map(
-          ({ id }) => ensemble.server(id + 1).database.lastLoggedHash,
-        );
-        expect(new Set(hashes).size, `seed ${seed}`).toBe(1);
-      }
-    }, 60_000);
-  }
+  it("one history, nothing lost, progress after healing", () => {
+    for (const seed of seeds(25, 500)) {
+      const result = chaos(options(seed));
+      const { ensemble, ghost, progressed } = result;
+      expect(ghost.violations, `seed ${seed}`).toEqual([]);
+      expect(progressed, `seed ${seed}`).toBe(true);
+      expect(lostWrites(result), `seed ${seed}`).toEqual([]);
+      const hashes = ensemble.servers.map(
+        ({ id }) => ensemble.server(id + 1).database.lastLoggedHash,
+      );
+      expect(new Set(hashes).size, `seed ${seed}`).toBe(1);
+    }
+  });
 
   it("is deterministic for a seed", () => {
     const once = () => chaos(options(4)).ensemble.world.fingerprint.toString();

@@ -1,19 +1,18 @@
 /**
  * Checks over swarm trials that an outage is never blamed on a healthy node. What was really faulty is
  * read from the simulator's nodes, disks and links after each event, not from what the chains use.
- *
- * `SWARM_SEEDS=200 npx vitest run src/trial/outcome/root-causes-chaos.slow.test.ts` runs more seeds.
  */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { type Micros, SECOND, type SimNode, type World } from "../../sim/index.ts";
+import { seeds } from "../../util/testing/samples.ts";
 import { Trial } from "../trial.ts";
 import type { Cause } from "./outcome.ts";
 import type { RootCause } from "./root-causes.ts";
 
-const SEEDS = Number(process.env["SWARM_SEEDS"] ?? 12);
+const SEEDS = seeds(12, 200);
 const SWARM = new URL("../../../scenarios/swarm.yaml", import.meta.url);
 /** These faults leave no lasting state on a node or link, so the injector's record stands in for it. */
 const STATELESS = /^(half-open|stop|slow|.*-messages)$/;
@@ -87,11 +86,11 @@ function observed(seed: string) {
   return { outages, wasFaulty, hadClockFault };
 }
 
-test(`a root cause was really faulty at the time, in ${SEEDS} swarm seeds`, () => {
+test(`a root cause was really faulty at the time, in ${SEEDS.length} swarm seeds`, () => {
   const wronglyBlamed: string[] = [];
   const time = { all: 0, unknown: 0 };
   let roots = 0;
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const { outages, wasFaulty, hadClockFault } = observed(String(seed));
     const check = ({ from, to, root, reason }: Cause, start: Micros) => {
       time.all += to - from;
@@ -110,6 +109,6 @@ test(`a root cause was really faulty at the time, in ${SEEDS} swarm seeds`, () =
   const share = ((100 * time.unknown) / time.all).toFixed(1);
   console.log(`${roots} root causes; ${share}% of the outage time has an unknown cause`);
   expect(wronglyBlamed).toEqual([]);
-  expect(roots).toBeGreaterThan(SEEDS);
+  expect(roots).toBeGreaterThan(SEEDS.length);
   expect(time.unknown / time.all).toBeLessThan(0.15);
 }, 1_200_000);

@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { contradictions } from "../../scenario/validation/contradictions.ts";
+import { sized } from "../../util/testing/samples.ts";
 import { runTrial } from "../trial.ts";
 import { NotReproduced, Shrinker, type ShrinkRequest, shrink } from "./shrink.ts";
 
@@ -74,16 +75,18 @@ describe("a violation found by the swarm", () => {
   });
 
   test("the same request gives the same result", () => {
-    const few = { ...requested, budget: { attempts: 10 } };
+    const few = { ...requested, budget: { attempts: sized(3, 10) } };
     expect(shrink(few)).toEqual(shrink(few));
   });
 
   test("also shrinks the plan from a failure file", () => {
     const { plan } = runTrial({ ...requested, variant });
     const shrinker = new Shrinker({ ...requested, plan });
-    expect(shrinker.smallest.scenario.faults.length).toBeGreaterThan(4);
-    while (shrinker.smallest.scenario.faults.length > 4 && shrinker.step());
-    expect(shrinker.smallest.scenario.faults.length).toBeLessThanOrEqual(4);
+    const left = () => shrinker.smallest.scenario.faults.length;
+    expect(left()).toBeGreaterThan(4);
+    const goal = sized(left() - 1, 4);
+    while (left() > goal && shrinker.step());
+    expect(left()).toBeLessThanOrEqual(goal);
   });
 });
 

@@ -8,15 +8,16 @@ import { inflateRawSync } from "node:zlib";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../../cli/testing/captured.ts";
+import { sized, soakSeed } from "../../util/testing/samples.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 
-const LONG_RUNS = Number(process.env["PROPERTY_RUNS"] ?? 0);
-const runs = (numRuns: number) =>
-  LONG_RUNS > 0
-    ? { numRuns: LONG_RUNS, endOnFailure: true }
-    : { numRuns, seed: 7, endOnFailure: true };
+const runs = (numRuns: number) => ({
+  numRuns: sized(Math.ceil(numRuns / 2), 10 * numRuns),
+  seed: soakSeed ?? 7,
+  endOnFailure: true,
+});
 
 const LEADER = "leader(orders-0)";
 const FAULTS = [

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { soakOnly } from "../../util/testing/samples.ts";
 import { compareDecisions } from "./agreement.ts";
 import { explore } from "./explore.ts";
 import { AS_KAFKA_HAS_IT, hasDecreasingEpochs, MODEL } from "./model-protocols.ts";
@@ -22,8 +23,9 @@ function shortest(protocol: Protocol, sizes: Sizes, property = strongIsr): numbe
 
 // The expected numbers come from running TLC on the modules.
 describe.each([
-  ["the modules", MODULES],
   ["the model's own decisions", MODEL],
+  // The gate has a test below that the two agree in every state.
+  ...soakOnly(["the modules", MODULES]),
 ])("distinct state counts match TLC, using %s", (_, protocols) => {
   it("2 replicas, 2 records, 3 epochs: 5,973, 9,027 and 8,429", () => {
     expect(all(protocols.Kip320, TWO)).toEqual({ states: 5973, depth: 18 });

@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { formatStep, MAX_REPLICAS } from "../../../scenario/steps/steps.ts";
 import { RandomStreams } from "../../../sim/index.ts";
 import { Trial } from "../../../trial/trial.ts";
+import { sized } from "../../../util/testing/samples.ts";
 import { DAMAGES } from "../../engine/answer.ts";
 import { Search } from "../../engine/search.ts";
 import { ALL_CHANGES, questionWith, settingsArbitrary } from "../../testing/questions.ts";
@@ -15,8 +16,6 @@ import { boundOf, searchOf } from "../row-search.ts";
 import { SmallPartition } from "../small-partition.ts";
 import { stepScenario } from "../step-trial.ts";
 import { untimedSettings } from "../untimed-settings.ts";
-
-const SCALE = Number(process.env["QUESTIONS"] ?? 1);
 
 const sumOf =
   (figure) =>
@@ -91,7 +90,7 @@ it("refutes a random predicate with as few faults and steps as a search without 
       );
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 24 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(10, 100), endOnFailure: true });
   expect(results.size).toBe(2);
 }, 3_600_000);
 
@@ -107,7 +106,7 @@ it("finds an outage with as few faults and steps as a search without shortcuts",
       results.add(compare(questionWith(settings, changed), outageHarms(down)[access], damage));
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 16 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(10, 60), endOnFailure: true });
   expect(results.size).toBe(2);
 }, 3_600_000);
 
@@ -119,7 +118,7 @@ it("gives a property the same snapshots as the full model does", () => {
     );
     expect(found?.full, found?.steps.map(formatStep).join(", ")).toBe(found?.small);
   });
-  fc.assert(property, { seed: 1, numRuns: 60 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(30, 250), endOnFailure: true });
 }, 3_600_000);
 
 it("says that clients recover after a random path exactly if they do on the full model", () => {
@@ -151,6 +150,6 @@ it("says that clients recover after a random path exactly if they do on the full
     );
     results.add(isBlocked);
   });
-  fc.assert(property, { seed: 1, numRuns: 20 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(20, 80), endOnFailure: true });
   expect(results.size).toBe(2);
 }, 3_600_000);

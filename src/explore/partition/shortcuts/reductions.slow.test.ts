@@ -1,8 +1,9 @@
-/** Compares each reduction with a search that has none. `QUESTIONS=2` asks twice as many, with more faults. */
+/** Compares each reduction with a search that has none. The soak allows more faults. */
 import fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { faultsIn, formatStep } from "../../../scenario/steps/steps.ts";
 import { RandomStreams } from "../../../sim/index.ts";
+import { sized } from "../../../util/testing/samples.ts";
 import { DAMAGES } from "../../engine/answer.ts";
 import { Search } from "../../engine/search.ts";
 import { ALL_CHANGES, PREMISES, questionWith, settingsArbitrary } from "../../testing/questions.ts";
@@ -11,8 +12,6 @@ import { REDUCTIONS } from "../harms/harm-rule.ts";
 import { boundOf, searchOf } from "../row-search.ts";
 import { SmallPartition } from "../small-partition.ts";
 import { Reducer } from "./reducer.ts";
-
-const SCALE = Number(process.env["QUESTIONS"] ?? 1);
 
 /** The deep searches have the fault `elect` instead, which changes a state in the same way. */
 const NO_REBALANCES = { "auto.leader.rebalance.enable": false };
@@ -43,7 +42,7 @@ it("keeps every kind of harm, with its fewest faults and steps, under each reduc
       const { claim } = questionWith({ ...set, ...NO_REBALANCES }, changes);
       const partition = new SmallPartition(claim);
       fc.pre(partition.acknowledges);
-      const faults = (SCALE > 1 ? [4, 3, 2] : [3, 2, 2])[set.replicationFactor - 1];
+      const faults = sized([3, 2, 2], [4, 3, 2])[set.replicationFactor - 1];
       const plain = searchesWith(partition, [], damage, faults);
       const expected = shortest(plain);
       for (const harm of Object.keys(expected)) harms.add(harm);
@@ -54,7 +53,7 @@ it("keeps every kind of harm, with its fewest faults and steps, under each reduc
       }
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 16 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(16, 32), endOnFailure: true });
   expect([...harms].sort()).toEqual(["duplicate", "loss", "reorder"]);
   expect([...effective].sort()).toEqual([...REDUCTIONS].sort());
 }, 3_600_000);
@@ -116,8 +115,7 @@ it.each(PREMISES)(
       },
     );
     fc.assert(property, {
-      seed: 1,
-      numRuns: (premise.added ? 20 : 100) * SCALE,
+      numRuns: premise.added ? sized(8, 100) : sized(40, 500),
       endOnFailure: true,
     });
   },
@@ -138,7 +136,7 @@ it("packs every field of a replica", () => {
         expect(states.at(numbered.id)).toEqual(numbered.value);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 20 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(8, 100), endOnFailure: true });
 }, 3_600_000);
 
 it.each([

@@ -1,11 +1,9 @@
-/**
- * Compares the search of each row with one that skips nothing. `QUESTIONS=2` asks twice as many, with
- * one more fault.
- */
+/** Compares the search of each row with one that skips nothing. The soak allows more faults. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatStep } from "../../../scenario/steps/steps.ts";
 import { RandomStreams } from "../../../sim/index.ts";
+import { sized } from "../../../util/testing/samples.ts";
 import { DAMAGES } from "../../engine/answer.ts";
 import { Search } from "../../engine/search.ts";
 import { ALL_CHANGES, PREMISES, questionWith, settingsArbitrary } from "../../testing/questions.ts";
@@ -16,8 +14,6 @@ import { destroysData } from "../reasons.ts";
 import { mostFaultsWithRebalances, searchOf } from "../row-search.ts";
 import { damageOf, FAULT_WORDS } from "../rules/premise.ts";
 import { SmallPartition } from "../small-partition.ts";
-
-const SCALE = Number(process.env["QUESTIONS"] ?? 1);
 
 function compare(question, damage, faults, harms = RECORD_HARMS) {
   const partition = new SmallPartition(question.claim, harms);
@@ -48,12 +44,12 @@ it("finds every kind of harm with as few faults and steps as a search that skips
     fc.uniqueArray(fc.constantFrom(...ALL_CHANGES), { maxLength: 3, selector: ([name]) => name }),
     fc.constantFrom(...DAMAGES),
     (settings, changes, damage) => {
-      const faults = Math.min(2, 4 - settings.replicationFactor) + Number(SCALE > 1);
+      const faults = Math.min(2, 4 - settings.replicationFactor) + sized(0, 1);
       const found = compare(questionWith(settings, changes), damage, faults);
       for (const harm of Object.keys(found)) harms.add(harm);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 30 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(30, 60), endOnFailure: true });
   expect([...harms].sort()).toEqual(["duplicate", "loss", "reorder"]);
 }, 3_600_000);
 
@@ -74,7 +70,7 @@ it("does so for any choice of harms, and for any limit on a kind of fault", () =
       );
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 40 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(20, 80), endOnFailure: true });
 }, 3_600_000);
 
 it("keeps the harm among four replicas, if an election reads the logs", () => {
@@ -96,13 +92,13 @@ it("finds the same harm as a search that skips nothing, with reassignments", () 
     (settings, changes, damage) => {
       const premise = {
         added: ["reassign"],
-        atMost: { reassign: SCALE > 1 ? 3 - settings.replicationFactor : 1 },
+        atMost: { reassign: sized(1, 3 - settings.replicationFactor) },
       };
       const found = compare(questionWith(settings, changes, premise), damage, 1);
       for (const harm of Object.keys(found)) harms.add(harm);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 12 * SCALE, endOnFailure: true });
+  fc.assert(property, { numRuns: sized(5, 24), endOnFailure: true });
   expect([...harms]).toEqual(expect.arrayContaining(["duplicate", "loss"]));
 }, 3_600_000);
 
@@ -154,11 +150,10 @@ it.each(PREMISES)(
       },
     );
     fc.assert(property, {
-      seed: 1,
-      numRuns: (premise.added ? 40 : 100) * SCALE,
+      numRuns: premise.added ? sized(20, 120) : sized(30, 300),
       endOnFailure: true,
     });
-    expect(checked).toBeGreaterThan(premise.added ? 200 : 1000);
+    expect(checked).toBeGreaterThan(premise.added ? 100 : 300);
   },
   3_600_000,
 );
