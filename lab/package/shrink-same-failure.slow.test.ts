@@ -1,6 +1,6 @@
 /** Tests that `trial shrink` does not turn an application's failure into another one. */
 import { afterAll, expect, test } from "vitest";
-import { TestFolder } from "../testing/captured.ts";
+import { TestFolder } from "../../entries/testing/captured.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

@@ -1,7 +1,7 @@
 /** Tests `trial odds` on the failure of a custom check. */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { TestFolder } from "../testing/captured.ts";
+import { TestFolder } from "../../entries/testing/captured.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
