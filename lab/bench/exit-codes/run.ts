@@ -6,9 +6,10 @@
  * It generates safe clusters, brokers with leftover settings, variants that import a type, correct services and
  * true properties, and runs each on this build and on each of the commits. It lists every exit code that differs,
  * keeps those inputs, and then exits with 1. Each commit is built once, with `npm ci`, in the system's temporary
- * folder.
+ * folder, where it keeps its results for later runs.
  */
 import { execFileSync, spawn } from "node:child_process";
+import { createHash } from "node:crypto";
 import { once } from "node:events";
 import {
   closeSync,
@@ -16,6 +17,7 @@ import {
   mkdirSync,
   mkdtempSync,
   openSync,
+  readFileSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -59,7 +61,12 @@ function projectOf({ files }: Gate, build: string): string {
   return folder;
 }
 
-async function run(gate: Gate, build: string): Promise<{ code: number | null; folder: string }> {
+interface Run {
+  readonly code: number | null;
+  readonly folder: string;
+}
+
+async function run(gate: Gate, build: string): Promise<Run> {
   const cwd = projectOf(gate, build);
   const output = openSync(join(cwd, "output.txt"), "w");
   const child = spawn(process.execPath, gate.words, { cwd, stdio: ["ignore", output, output] });
@@ -68,18 +75,29 @@ async function run(gate: Gate, build: string): Promise<{ code: number | null; fo
   return { code, folder: cwd };
 }
 
-const builds = [resolve("."), ...commits.map(buildOf)];
+/** A release never changes, so it runs each gate only once. */
+async function runOnce(gate: Gate, release: string): Promise<Run> {
+  const digest = createHash("sha256").update(JSON.stringify(gate)).digest("hex");
+  const file = join(release, `gate-${digest}.json`);
+  if (existsSync(file)) return JSON.parse(readFileSync(file, "utf8"));
+  const result = await run(gate, release);
+  if (result.code !== null) writeFileSync(file, JSON.stringify(result));
+  return result;
+}
+
+const releases = commits.map(buildOf);
 const gates = generatedGates(Number(values.count), Number(values.seed));
 let [passed, differing] = [0, 0];
 
 async function compare(gate: Gate, i: number): Promise<void> {
-  const runs: Awaited<ReturnType<typeof run>>[] = [];
-  for (const build of builds) runs.push(await run(gate, build));
+  const own = await run(gate, resolve("."));
+  const runs = [own];
+  for (const release of releases) runs.push(await runOnce(gate, release));
   const codes = runs.map(({ code }) => code);
   if (codes[0] === 0) passed++;
   if (new Set(codes).size === 1) {
     console.log(`${i + 1} ${gate.kind}: every build exits with ${codes[0]}`);
-    for (const { folder } of runs) rmSync(folder, { recursive: true });
+    rmSync(own.folder, { recursive: true });
     return;
   }
   differing++;
