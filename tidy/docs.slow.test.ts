@@ -10,6 +10,7 @@ import { waiversOf } from "../src/checks/waivers/table.ts";
 import { resolveScenario } from "../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../src/scenario/scenario-file.ts";
 import { distinctBy } from "../src/util/group-by.ts";
+import { subset } from "../src/util/testing/samples.ts";
 import { CLAIMS } from "../src/validate/claims/catalogue.ts";
 import { checkDocumentedCommand } from "./documented-commands.ts";
 import { missingLine, rewritten, shownIn } from "./shown-output.ts";
@@ -81,9 +82,16 @@ describe("commands in the documents", () => {
     ),
   );
 
-  it.each(distinctBy(commands, ({ line }) => line))("npx trial $line ($file)", async ({ line }) => {
-    await checkDocumentedCommand(folder, line);
-  });
+  // These commands run many trials, and have their own tests in the gate.
+  const isLong = /^(campaign|explore|odds|shrink) | --why/;
+  const distinct = distinctBy(commands, ({ line }) => line);
+
+  it.each(subset(distinct, ({ line }) => !isLong.test(line)))(
+    "npx trial $line ($file)",
+    async ({ line }) => {
+      await checkDocumentedCommand(folder, line);
+    },
+  );
 
   const hunts = WITHOUT_GUIDES.flatMap((file) =>
     [

@@ -18,6 +18,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { NODE_BINARIES } from "../lab/platforms/node-binaries.ts";
+import { sized } from "../src/util/testing/samples.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 /** Root ignores permissions, so it runs the package as the user `nobody`. */
@@ -98,8 +99,8 @@ describe.each(NODE_BINARIES)("a read-only install on %s", (binary) => {
     expect(codeCaches()).toEqual(recorded);
   });
 
-  // In CI, the first two are the newest release of Node and the oldest.
-  if (NODE_BINARIES.indexOf(binary) < 2)
+  // In CI, the first is the newest release of Node, and the second is the oldest.
+  if (NODE_BINARIES.indexOf(binary) < sized(1, 2))
     test("runs the README's property", () => {
       expect(runProperty(home)).toMatch(/Tests +1 passed \(1\)/);
       expect(codeCaches()).toContainEqual(expect.stringMatching(/^fast-check-\w+-warm /));

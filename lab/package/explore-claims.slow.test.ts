@@ -72,7 +72,7 @@ describe("a variant", () => {
     const rule =
       "readLimit: ({ logEndOffset }, kafka) => (logEndOffset > 8 ? logEndOffset : kafka())";
     const { code, screen, answers } = await explore(
-      variantIn(folder, "long", `${rule}, acceptWrite: () => true`),
+      `${variantIn(folder, "long", `${rule}, acceptWrite: () => true`)} --faults ${sized(1, 3)}`,
     );
     expect([code, await replay(answers[0].sample.found)]).toEqual([1, 1]);
     expect(screen).toMatch(/^VIOLATED in a trial with/);
@@ -109,7 +109,9 @@ describe("a variant", () => {
       "4.4",
     ],
   ])("that gives up availability fails only on request (%s)", async (name, rule, kafka = "3.9") => {
-    const line = `${variantIn(folder, name, rule)} --kafka ${kafka} --faults 2 --only kill,stall`;
+    // With one fault, the last rule first differs from Kafka after it, which is inconclusive.
+    const faults = name === "hates-lag" ? 2 : sized(1, 2);
+    const line = `${variantIn(folder, name, rule)} --kafka ${kafka} --faults ${faults} --only kill,stall`;
     const { code, screen } = await explore(line);
     expect([code, headlineOf(screen)]).toEqual([
       0,
@@ -174,7 +176,7 @@ it("claims a recovery with no more brokers down than the topic can spare", async
       expect(count).toBeLessThanOrEqual(spare);
     },
   );
-  await fc.assert(property, { numRuns: sized(20, 60), endOnFailure: true });
+  await fc.assert(property, { numRuns: sized(8, 60), endOnFailure: true });
   expect(claimed).toEqual(new Set([0, 1]));
 }, 600_000);
 
