@@ -147,7 +147,9 @@ describe.each(PLANTS)("$fields naming $shown", (plant) => {
   // A journal has no property. Its scenario is a scenario file, which rejects most classes in settings.
   const isOnlyInFailure =
     plant.file.property || (plant.file.real && Object.keys(plant.scenario).length > 0);
-  test.skipIf(isOnlyInFailure)("in a journal", async () => {
+  if (isOnlyInFailure) return;
+
+  test("in a journal", async () => {
     write("named.yaml", { ...SCENARIO, ...plant.scenario, name: "small" });
     write("open.ndjson", {
       ...header,
@@ -183,13 +185,21 @@ test.each(["run", "view", "shrink", "odds", "explain --at 1s", "campaign"])(
   },
 );
 
-test("a campaign names the code of a failure in its store, and cannot pass without it", async () => {
-  const { scenarioDigest: _, ...failure } = failureWith({ scenario: { checks: ["check.js"] } });
-  write("store/small/1/failure.json", failure);
-  const line = "campaign small.yaml --seeds 1..1 --workers 0";
-  expect(await expectGuarded(line, "check.js")).toBe(true);
-  expect((await trial(`${line} --no-code`)).text).toMatch(/^INCONCLUSIVE +--no-code kept/);
-});
+test.each(["--seeds 1..1", "--seeds 5..6 --shard 1/2", "--resume stored.ndjson"])(
+  "a campaign with %s names the code in its store, and leaves no result without it",
+  async (flags) => {
+    const { scenarioDigest: _, ...failure } = failureWith({ scenario: { checks: ["check.js"] } });
+    write("store/small/1/failure.json", failure);
+    write("stored.ndjson", { ...header, scenarios: ["small"], arguments: ["small.yaml"] });
+    const line = `campaign small.yaml ${flags} --workers 0`;
+    const files = () => fs.readdirSync(folder.path, { recursive: true }).sort();
+    const before = files();
+    const closed = await trial(`${line} --no-code --junit results.xml`);
+    expect(closed.text).toMatch(/^INCONCLUSIVE .+store\/small\/1\/failure\.json/s);
+    expect([closed.code, closed.before, files()]).toEqual([2, null, before]);
+    expect((await trial(line)).err).toMatch(/^note: .*check\.js/m);
+  },
+);
 
 test("a replay without a predicate still runs the built-in checks", async () => {
   const plant = PLANTS.find(({ fields }) => fields[0] === "scenario.stepCheck");

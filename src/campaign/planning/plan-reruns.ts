@@ -9,7 +9,7 @@ import {
   parseFailureFile,
 } from "../../trial/replay/failure-file.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import { type CodeGate, CodeWithheld } from "../code/code-gate.ts";
+import type { CodeGate } from "../code/code-gate.ts";
 import { readFailureFile } from "../files/read-failure.ts";
 import { contentDigest } from "../files/scenario-digest.ts";
 import { readText, type ScenarioSource } from "../library.ts";
@@ -22,9 +22,6 @@ export interface SkippedFailure {
   readonly reason: string;
 }
 
-/** The reason for a failure that a closed gate keeps from running. The campaign cannot pass then. */
-export const NEEDS_CODE = "--no-code rules out its code";
-
 interface Reruns {
   /** Includes the seeds of skipped files, which run with the present scenario instead. */
   readonly knownSeeds: readonly string[];
@@ -32,6 +29,7 @@ interface Reruns {
   readonly skipped: readonly SkippedFailure[];
 }
 
+/** Throws CodeWithheld, because a campaign that left out such a failure would leave a journal that passes. */
 export function planReruns(
   known: readonly KnownFailure[],
   source: ScenarioSource,
@@ -53,10 +51,8 @@ export function planReruns(
       const plan = planToJson(recorded.plan);
       stored.push({ file, seed, text: formatFailureFile({ ...recorded, plan }) });
     } catch (error) {
-      if (error instanceof CodeWithheld) skipped.push({ file, reason: NEEDS_CODE });
-      else if (error instanceof UsageError || error instanceof ScenarioError)
-        skipped.push({ file, reason: "it cannot be loaded" });
-      else throw error;
+      if (!(error instanceof UsageError || error instanceof ScenarioError)) throw error;
+      skipped.push({ file, reason: "it cannot be loaded" });
     }
   }
   return { knownSeeds: [...new Set(known.map(({ seed }) => seed))], stored, skipped };

@@ -17,7 +17,7 @@ import { noStatuses, type Status, type StatusCounts, worstStatus } from "../../t
 import { NEVER_DIFFERED } from "../../trial/variant/report.ts";
 import type { CampaignEnd } from "../campaign.ts";
 import type { GridResults } from "../overlaps/grid-results.ts";
-import { NEEDS_CODE, type SkippedFailure } from "../planning/plan-reruns.ts";
+import type { SkippedFailure } from "../planning/plan-reruns.ts";
 import type { Canary } from "../variants/canary.ts";
 import { ComparisonSum } from "../variants/comparison.ts";
 import { isFailure, isNondeterministic, type Rerun, type TrialSummary } from "../workers/task.ts";
@@ -191,11 +191,6 @@ export class CampaignSummary {
     return this.statuses["known-bug"] - this.demonstrations;
   }
 
-  /** True if `--no-code` has kept a stored failure from running. */
-  get hasWithheldReruns(): boolean {
-    return this.notRerun.some(({ reason }) => reason === NEEDS_CODE);
-  }
-
   /**
    * The worst status of any trial, where a demonstration counts as expected. A campaign that cannot be
    * trusted is at best inconclusive.
@@ -207,7 +202,6 @@ export class CampaignSummary {
       this.nondeterministic > 0 ||
       this.canary?.caught === false ||
       this.hasMissedChange ||
-      this.hasWithheldReruns ||
       this.variantDoubt !== null ||
       this.crashes.hasReachedTooFew ||
       this.grid?.hasReachedTooFew === true;

@@ -74,7 +74,6 @@ function statusPhrase(summary: CampaignSummary): string {
     return `${plural(nondeterministic, "trial")} ran differently the second time`;
   if (canary?.caught === false) return `the checks missed a planted bug (${canary.variant})`;
   if (summary.variantDoubt !== null) return summary.variantDoubt;
-  if (summary.hasWithheldReruns) return "--no-code kept a stored failure from running";
   if (summary.hasMissedChange) return `your change never ran in ${plural(trials, "trial")}`;
   if (summary.grid?.hasReachedTooFew) return "too few cells reached their overlap";
   const { untested, cells, hasReachedTooFew } = summary.crashes;
