@@ -106,7 +106,7 @@ class Reader {
 /** The gate ends a long guide before the first command that has these words. */
 const LEFT_TO_SOAK: { readonly [guide: string]: string } = {
   "auditing-a-cluster.md": "audit deploy --seeds",
-  "changing-replication.md": "--faults 2",
+  "changing-replication.md": "trial campaign",
   "checking-a-claim.md": "--faults 2",
   "rehearsing-a-migration.md": "migration-revert",
   "testing-a-change-to-kafka.md": "--assertions",

@@ -96,8 +96,8 @@ function replayInNewProcess(file) {
 
 const REPLAY = ["replay", "failure.json", "--workers", "0", "--budget", "10m"];
 
-// Every bug is caught in the gate. The later parts, which take 20 variations each, have one bug there.
-const WHOLE = subset(Object.keys(BUGS), (_, i) => i === 0);
+// A fix needs all of its variations to pass, so the gate tries only one fix.
+const WITH_FIX = subset(Object.keys(BUGS), (_, i) => i === 0);
 
 test.each(Object.entries(BUGS))(
   "%s",
@@ -117,11 +117,12 @@ test.each(Object.entries(BUGS))(
     expect([moved.code, moved.verdict], moved.screen).toEqual([1, "held"]);
     const again = replayInNewProcess(moved.variations.failed.file);
     expect([again.verdict, again.replay.sameFingerprint]).toEqual(["violated", true]);
-    if (!WHOLE.includes(name)) return;
 
-    const cured = await trial(fixed, ...REPLAY);
-    expect(cured.code, cured.screen).toBe(0);
-    expect(cured.variations.passed).toBeGreaterThanOrEqual(15);
+    if (WITH_FIX.includes(name)) {
+      const cured = await trial(fixed, ...REPLAY);
+      expect(cured.code, cured.screen).toBe(0);
+      expect(cured.variations.passed).toBeGreaterThanOrEqual(15);
+    }
 
     // Here the bug remains only for the first order, long before the recorded fault.
     failure.plan.faults[0].at += 2_000_000;

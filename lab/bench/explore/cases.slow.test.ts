@@ -33,7 +33,7 @@ it.each([
 );
 
 // Other tests of the gate search both releases of Kafka.
-it.each(subset(Object.keys(SAFE), (name) => name === "longest-in-isr"))(
+it.each(subset(Object.keys(SAFE), (name) => name === "followers-flush"))(
   "%s holds for two faults",
   (name) => {
     const { verdict, answers } = explore({ ...SAFE[name], faults: 2, cwd });
