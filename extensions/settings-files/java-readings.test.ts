@@ -34,6 +34,7 @@ test.each([
   ["a.properties", "min.insync.replicas='2' # safe", "2", "would get '2' # safe"],
   ["a.properties", "acks=1\u00a0", "1", "would get 1\u00c2\\u00a0"],
   ["a.properties", "\u00a0acks=1", "1", "would ignore it, because it gets the name"],
+  ["a.properties", "export min.insync.replicas=2", "2", "because it gets the name export"],
   ["a.properties", "export acks=1", "1", "would ignore it, because it gets the name export"],
   ["a.properties", "client.rack=z\u00fcrich", "z\u00fcrich", "would get z\u00c3\u00bcrich"],
   ["a.properties", "acks=1\nssl.truststore.location=C:\\users\\a", "1", ":2: Kafka cannot load"],

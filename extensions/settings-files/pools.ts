@@ -2,6 +2,7 @@
 import type { Override } from "../../src/scenario/overrides.ts";
 import { type SettingNote, warningNote } from "../../src/scenario/settings/read-settings.ts";
 import type { Address } from "./hosts.ts";
+import type { QuorumContact } from "./quorum-contact.ts";
 
 /** Nodes with the same roles. */
 export interface Pool {
@@ -19,6 +20,8 @@ export interface Pool {
   readonly minIsr?: number;
   /** Is the same for all nodes of one cluster. */
   readonly quorum?: string;
+  /** Present if the node has a file of its own. */
+  readonly contact?: QuorumContact | undefined;
 }
 
 export const POOLS_NOTE = "roles";

@@ -62,6 +62,7 @@ import { kafkaEntries } from "./mixed-files.ts";
 import { ownedBy, type Placed, type SettingsPlace } from "./names/owners.ts";
 import { identityOf } from "./node-settings.ts";
 import type { Pool } from "./pools.ts";
+import { contactOf } from "./quorum-contact.ts";
 import { releaseOf } from "./release.ts";
 import { isSnapshot } from "./snapshot/snapshot.ts";
 import { addSnapshot } from "./snapshot/snapshot-settings.ts";
@@ -330,6 +331,9 @@ function nodeIn(
     (find("controller.quorum.voters") ?? find("controller.quorum.bootstrap.servers"))?.value,
   );
   const address = isOwnFile ? addressOfNode((setting) => find(setting)?.value) : undefined;
+  const contact = isOwnFile
+    ? contactOf((setting) => find(setting)?.value, contents.values)
+    : undefined;
   const isNode = Object.keys(identity).length > 0;
   const logs = find("log.dirs") ?? find("log.dir");
   const storageDoubt = `${from}:${logs?.line}: the logs are in ${logs?.value}, which many systems empty at a reboot. The incidents keep them`;
@@ -340,7 +344,9 @@ function nodeIn(
     );
   const isWhole = isNode && isOwnFile && contents.shape.length === 0;
   return {
-    pools: isNode ? [{ name: from, replicas: 1, roles, from, line, ...identity, address }] : [],
+    pools: isNode
+      ? [{ name: from, replicas: 1, roles, from, line, ...identity, address, contact }]
+      : [],
     origins: isWhole ? [{ file: from, hasBrokers: roles.includes("broker"), origins }] : [],
     deployment: {
       ...(isWhole && { unit: "file", zookeeperUnit: "file" }),

@@ -19,8 +19,13 @@ const COMMON_FILES = ["application", "bootstrap"].flatMap((name) =>
 );
 const SELECTS_PRODUCTION = /spring[._]profiles[._]active\W+(value\W+)?prod(uction)?(?![\w,-])/i;
 
-function profileOf({ file }: NamedText): string | undefined {
+function profileOf({ file }: Pick<NamedText, "file">): string | undefined {
   return SPRING_FILE.exec(baseName(file))?.[1];
+}
+
+/** Spring looks for an application's files on its class path, in its own folder, and in `config` below each. */
+function applicationOf(file: string): string {
+  return `/${folderOf(file)}`.replace(/(\/\.)?(\/src\/main\/resources)?(\/config)?$/, "");
 }
 
 export class ActiveProfiles {
@@ -69,12 +74,17 @@ export class ActiveProfiles {
     return /prod/.test(profileOf(inactive) ?? "") && unknownsOf(mentions).length > 1;
   }
 
-  /** A deployment's variable takes precedence over the application's own files. */
+  /** An application's default is usually the developer's, so it yields to a profile for production. */
   #statedBeside(file: string): readonly string[] | null {
     const folder = folderOf(file);
     if (!this.#stated.has(folder)) this.#stated.set(folder, this.#read(file));
     const stated = this.#stated.get(folder) ?? null;
     if (stated === null || stated.some((profile) => PRODUCTION.includes(profile))) return stated;
+    const isForProduction = (path: string): boolean =>
+      PRODUCTION.includes(profileOf({ file: path }) ?? "") &&
+      applicationOf(path) === applicationOf(file);
+    if (this.#paths.some(isForProduction)) return null;
+    // The common files may be those for production, in which case that profile has no file.
     this.#isProductionDeployed ??=
       searcherOf(this.#disk)(deploymentsIn(this.#paths), SELECTS_PRODUCTION).length > 0;
     return this.#isProductionDeployed ? null : stated;

@@ -1,5 +1,6 @@
 /** Chooses the cluster to audit among those of a folder, and leaves out samples and other environments. */
 
+import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { distinctBy, groupBy } from "../../../src/util/group-by.ts";
 import { folderOf } from "../../settings-files/contents.ts";
 import { isSameHost, LOCALHOST } from "../../settings-files/hosts.ts";
@@ -7,6 +8,7 @@ import { brokersOf } from "../../settings-files/node-settings.ts";
 import { isOfQuorum } from "../../settings-files/other-plane.ts";
 import { totalOf } from "../../settings-files/pools.ts";
 import { listed } from "../../settings-files/text/listed.ts";
+import { homeOf, Quorums } from "./quorums.ts";
 import type { Reading } from "./readings.ts";
 
 const PRODUCTION = /(?<![a-z]|(non|pre).?)prod(uction)?(?![a-z])/i;
@@ -21,16 +23,14 @@ export interface Choice {
   readonly others: Reading[];
   /** The doubts about the choice. */
   readonly warnings: string[];
+  /** The doubts about whether the chosen nodes are one cluster. */
+  readonly notes: SettingNote[];
   /** The files of quorums among `others`. They describe no brokers, so they cast no doubt on the choice. */
   readonly otherQuorums: string[];
 }
 
 export function filesOf({ source }: Reading): string[] {
   return source.files.map(({ file }) => file);
-}
-
-function homeOf({ source }: Reading): string {
-  return folderOf(source.files[0].file);
 }
 
 export function isOfZooKeeper({ source }: Reading): boolean {
@@ -114,22 +114,12 @@ function withoutSamples(nodes: readonly Reading[]): readonly Reading[] {
   return nodes.filter((one) => edited.includes(one) || isNode(one));
 }
 
-/** True if both list several members of their quorum, and have none in common. */
-function haveOtherQuorums(one: Reading, other: Reading): boolean {
-  const [own = [], theirs = []] = [one, other].map(({ deployment }) =>
-    (deployment.controllerHosts ?? deployment.zookeeperHosts ?? []).flatMap((host) => host || []),
-  );
-  const isShared = own.some((host) => theirs.some((their) => isSameHost(host, their)));
-  return own.length > 1 && theirs.length > 1 && !isShared;
-}
-
-/** True if files in different folders give the same ID or different quorums. Kafka's samples do not count. */
-function mixesClusters(nodes: readonly Reading[]): boolean {
+/** True if files in different folders give the same ID. Kafka's samples do not count. */
+function repeatsNode(nodes: readonly Reading[]): boolean {
   const known = nodes.filter((one) => one.pools[0]?.id !== undefined && !isUnedited(one));
-  const conflict = (one: Reading, other: Reading): boolean =>
-    homeOf(one) !== homeOf(other) &&
-    (one.pools[0]?.id === other.pools[0]?.id || haveOtherQuorums(one, other));
-  return known.some((one, i) => known.slice(0, i).some((other) => conflict(one, other)));
+  return [...groupBy(known, ({ pools }) => pools[0]?.id).values()].some(
+    (same) => new Set(same.map(homeOf)).size > 1,
+  );
 }
 
 /**
@@ -137,7 +127,7 @@ function mixesClusters(nodes: readonly Reading[]): boolean {
  * common ID stay together, because each node may have its own. `depth` counts the folders already compared.
  */
 function setupsOf(nodes: readonly Reading[], depth = 0): (readonly Reading[])[] {
-  if (!mixesClusters(nodes)) return [nodes];
+  if (!repeatsNode(nodes)) return [nodes];
   const folders = [...groupBy(nodes, (one) => homeOf(one).split(/[/\\]/)[depth])];
   const stemOf = (name = ""): string => name.replace(/\d+/g, "");
   // Numbered folders, such as `node1` and `node2`, find each other before any other joins them.
@@ -149,7 +139,7 @@ function setupsOf(nodes: readonly Reading[], depth = 0): (readonly Reading[])[] 
     .flatMap(([name, own]) => (name === undefined ? [own] : setupsOf(own, depth + 1)));
   const setups: Reading[][] = [];
   for (const part of parts) {
-    const fitting = setups.find((one) => !mixesClusters([...one, ...part]));
+    const fitting = setups.find((one) => !repeatsNode([...one, ...part]));
     if (fitting === undefined) setups.push([...part]);
     else fitting.push(...part);
   }
@@ -213,9 +203,10 @@ export function chooseCluster(found: readonly Reading[], unread: readonly string
   const all = found.map((one) => asPartOfNodes(one, found));
   const stageOf = stages(all);
   const isLoose = ({ source }: Reading): boolean => source.format === "properties";
-  // The files of single nodes form one cluster if they name the same quorum.
+  const quorums = new Quorums(all, isUnedited);
+  // The files of single nodes can form one cluster only if they name the same kind of quorum.
   const clusterOf = (one: Reading) =>
-    isLoose(one) ? `${one.pools[0]?.quorum ?? homeOf(one)} ${stageOf([homeOf(one)])}` : one;
+    isLoose(one) ? `${one.pools[0]?.quorum} ${stageOf([homeOf(one)])}` : one;
   const rankOf = (some: readonly Reading[]): number[] => [
     Number(!some.every(isUnedited)),
     Number(!some.every(hasOnlyQuorum)),
@@ -226,6 +217,7 @@ export function chooseCluster(found: readonly Reading[], unread: readonly string
     Number(!some.some(isLoose)),
   ];
   const [best = [], ...ranked] = [...groupBy(all.filter(standsForCluster), clusterOf).values()]
+    .flatMap((nodes) => quorums.clustersOf(nodes))
     .flatMap((nodes) => setupsOf(nodes))
     .map(withoutSamples)
     .sort(
@@ -257,7 +249,8 @@ export function chooseCluster(found: readonly Reading[], unread: readonly string
   const [readings, others] = [all.filter(isKept), all.filter((one) => !isKept(one))];
   const ofKafka = others.filter((one) => !hasOnlyQuorum(one));
   const otherQuorums = others.filter(hasOnlyQuorum).flatMap(filesOf);
-  return { readings, others, warnings: warningsOf(chosen, readings, ofKafka), otherQuorums };
+  const warnings = warningsOf(chosen, readings, ofKafka);
+  return { readings, others, warnings, notes: quorums.notesOn(best), otherQuorums };
 }
 
 function warningsOf(

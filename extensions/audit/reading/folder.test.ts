@@ -86,18 +86,6 @@ describe("separate deployments", () => {
     },
   );
 
-  test("brokers in two folders are two clusters if their ensembles have no server in common", () => {
-    const brokersWith = (connect: string) => {
-      const first = "broker.id=1\nzookeeper.connect=a:2181,b:2181";
-      const files = {
-        "x/a.properties": first,
-        "y/a.properties": `broker.id=2\nzookeeper.connect=${connect}`,
-      };
-      return readFiles(["."], memoryDisk(files)).readings.length;
-    };
-    expect([brokersWith("c:2181,d:2181"), brokersWith("b:2181,c:2181")]).toEqual([1, 2]);
-  });
-
   test("a release and the values that it names stay one cluster", () => {
     const files = {
       "tf/a.tf": `resource "helm_release" "a" {\n  chart = "kafka"\n  values = [file("../helm/values.yaml")]\n}\n${TOPIC}`,
@@ -113,30 +101,110 @@ describe("separate deployments", () => {
   });
 });
 
-describe("a file wins over an assumption", () => {
-  const profiles = {
-    "application-live.properties": "spring.kafka.producer.acks=1",
-    "application-prod.properties": "spring.kafka.producer.acks=all",
+describe("the files of single nodes", () => {
+  const ids = [1, 2, 3];
+  const list = (address) => ids.map(address).join();
+  const connect = (value) => `zookeeper.connect=${value}`;
+  const zooCfg = (hosts) =>
+    `tickTime=2000\n${hosts.map((host, i) => `server.${i + 1}=${host}:2888:3888`).join("\n")}`;
+  const dynamic = (own, peers) =>
+    `process.roles=broker,controller\ncontroller.listener.names=C\nlisteners=P://${own}:9092,C://:9093\ncontroller.quorum.bootstrap.servers=${peers}`;
+  /** Each returns the quorum of node `i` in the cluster `c`, and tells two clusters apart. */
+  const distinct = {
+    servers: (c) => connect(list((n) => `${c}${n}:2181`)),
+    "overlapping servers": (c, i) => connect(`${c}${i}:2181,${c}${i + 1}`),
+    ports: (c) => connect(list((n) => `z${n}:${c === "a" ? 2181 : 2182}`)),
+    chroots: (c) => connect(`${list((n) => `z${n}:2181`)}/${c}`),
+    "chroot or root": (c, i) => connect(`z:2181${c === "a" ? "/a" : "/".repeat(i % 2)}`),
+    "members of an ensemble": (c, i) => connect(`member-${c}${i}:2181`),
+    voters: (c) =>
+      `process.roles=broker\ncontroller.quorum.voters=${list((n) => `10${n}@${c}${n}:9093`)}`,
+    "cluster IDs": (c) =>
+      `process.roles=broker\ncontroller.quorum.voters=101@localhost:9093\ncluster.id=${c}`,
+    "bootstrap servers": (c, i) =>
+      dynamic(
+        `${c}${i}`,
+        list((n) => `${c}${n}:9093`),
+      ),
+  };
+  const ensembles = Object.fromEntries(
+    ["a", "b"].map((c) => [`zk-${c}/zoo.cfg`, zooCfg(ids.map((i) => `member-${c}${i}`))]),
+  );
+  const layouts = [
+    (c, i) => `${c}-${i}.properties`,
+    (c, i) => `${c}/${i}.properties`,
+    (c, i) => `host${i}/${c}.properties`,
+    (c, i) => `${c}${i}/server.properties`,
+  ];
+  const nodesOf = (c, pathOf, quorumOf, offset = 0) =>
+    Object.fromEntries(ids.map((i) => [pathOf(c, i), `node.id=${i + offset}\n${quorumOf(c, i)}`]));
+  const choiceIn = (files) => {
+    const { readings, notes } = readFiles(["."], memoryDisk(files));
+    return {
+      nodes: readings.flatMap(({ pools }) => pools.map(({ from }) => from)).sort(),
+      holdsGate: notes.flatMap(({ unknown }) => (unknown ? unknown.holdsGate === true : [])),
+    };
   };
 
+  test.each(Object.entries(distinct))(
+    "form clusters by their %s, wherever they lie",
+    (_, quorumOf) => {
+      for (const pathOf of layouts)
+        for (const offset of [0, 10]) {
+          const [a, b] = [nodesOf("a", pathOf, quorumOf), nodesOf("b", pathOf, quorumOf, offset)];
+          const nodes = Object.keys(a);
+          expect(choiceIn({ ...ensembles, ...a })).toEqual({ nodes, holdsGate: [] });
+          expect(choiceIn({ ...ensembles, ...a, ...b })).toEqual({ nodes, holdsGate: [true] });
+        }
+    },
+  );
+
+  test("form one cluster if each bootstraps from another", () => {
+    for (const pathOf of layouts) {
+      const files = nodesOf("a", pathOf, (c, i) => dynamic(`${c}${i}`, `${c}${(i % 3) + 1}:9093`));
+      expect(choiceIn(files)).toEqual({ nodes: Object.keys(files), holdsGate: [] });
+    }
+  });
+
   test.each([
-    [{}, "all"],
-    [{ "application.yml": "spring:\n  profiles:\n    active: live" }, "1"],
-    [{ "application.properties": "spring.profiles.active=prod,live" }, "1"],
-    [{ "application.properties": "spring.profiles.default=live" }, "1"],
-    [{ "application.yml": "spring.profiles:\n  active: eu\n  group:\n    eu: [live]" }, "1"],
-    [{ ".env": "SPRING_PROFILES_ACTIVE=live" }, "1"],
-    [{ "application.properties": "spring.profiles.active=@profile@" }, "all"],
-    [
-      {
-        "application.properties": "spring.profiles.active=live",
-        Dockerfile: "ENV SPRING_PROFILES_ACTIVE=prod",
-      },
-      "all",
-    ],
-  ])("Spring's profile with %j", (files, acks) => {
-    const { producers } = systemIn({ ...profiles, ...files }, ["."]);
-    expect(producers.map(({ fields }) => String(fields.config.acks))).toEqual([acks]);
+    ["a server for each cluster", (c) => connect(`zk-${c}:2181`)],
+    ["a port for each cluster", (c) => connect(`localhost:${c === "a" ? 2181 : 2182}`)],
+    ["a server for each broker", (c, i) => connect(`${c}${i}:2181`)],
+    ["names and IP addresses", (c) => connect(list((n) => (c === "a" ? `z${n}` : `10.0.0.${n}`)))],
+  ])("with %s leave an unknown that holds no gate", (_, quorumOf) => {
+    for (const pathOf of layouts) {
+      const files = { ...nodesOf("a", pathOf, quorumOf), ...nodesOf("b", pathOf, quorumOf, 10) };
+      expect(choiceIn(files)).toEqual({ nodes: Object.keys(files).sort(), holdsGate: [false] });
+    }
+  });
+});
+
+describe("a file wins over an assumption", () => {
+  const LIVE = { "application-live.properties": "spring.kafka.producer.acks=1" };
+  const PROD = "spring.kafka.producer.acks=all";
+  const acksIn = (files) =>
+    systemIn({ ...LIVE, ...files }, ["."]).producers.map(({ fields }) => `${fields.config.acks}`);
+
+  test.each([
+    { "application.yml": "spring:\n  profiles:\n    active: live" },
+    { "application.properties": "spring.profiles.default=live" },
+    { "application.properties": `spring.profiles.active=\${PROFILE:live}` },
+    { "application.yml": "spring.profiles:\n  active: eu\n  group:\n    eu: [live]" },
+    { ".env": "SPRING_PROFILES_ACTIVE=live" },
+  ])("the profile of %j applies only without one for production", (files) => {
+    expect(acksIn(files)).toEqual(["1"]);
+    for (const name of ["application-prod", "application-production", "config/application-prod"])
+      expect(acksIn({ ...files, [`${name}.properties`]: PROD })).toEqual(["all"]);
+  });
+
+  test.each([
+    ["prod,live", { "application-prod.properties": PROD }, "1"],
+    ["@profile@", { "application-prod.properties": PROD }, "all"],
+    ["live", { "other/application-prod.properties": "server.port=80" }, "1"],
+    ["live", { Dockerfile: "ENV SPRING_PROFILES_ACTIVE=prod" }, "all"],
+  ])("the profiles %s with %j", (profiles, files, acks) => {
+    const common = `${PROD}\nspring.profiles.active=${profiles}`;
+    expect(acksIn({ "application.properties": common, ...files })).toEqual([acks]);
   });
 
   const voters = [1, 2, 3, 4, 5].map((id) => `10${id}@c${id}:9093`).join();

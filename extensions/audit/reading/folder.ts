@@ -113,12 +113,12 @@ export function readFolder(paths: readonly string[], disk: Disk): FolderReadings
       return kept;
     });
   const unread = found.flatMap(({ file, text }) => (UNREAD_CLUSTER.test(text) ? file : []));
-  const { readings, others, warnings, otherQuorums } = chooseCluster(useful, unread);
+  const { readings, others, warnings, notes: doubts, otherQuorums } = chooseCluster(useful, unread);
   const used = new Set(readings.flatMap(filesOf));
   const unused = [...new Set(others.flatMap(filesOf))].filter((file) => !used.has(file));
   for (const file of unused) reasons.set(file, "a sample, or another cluster or environment");
   notes.push(...warnings.map((text) => choiceNote(text, [...used])));
-  notes.push(...otherQuorumNotes(otherQuorums));
+  notes.push(...doubts, ...otherQuorumNotes(otherQuorums));
   const active = new Set(sources.flatMap(({ files }) => files.map(({ file }) => file)));
   const inactive = found.filter(
     ({ file, text, format }) =>

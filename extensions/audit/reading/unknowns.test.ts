@@ -142,12 +142,12 @@ test.each(["local", "[local]"])(
       "application.yml": `spring.profiles.active: ${active}${profile("qa", 1)}${profile(active, 0)}`,
     };
     expect(acksIn(inFolder(main))).toEqual(["0"]);
-    const files = { ...main, "application-prod.yml": "spring.kafka.producer.retries: 9" };
-    const { config } = inFolder(files).producers[0].fields;
-    expect([String(config.acks), config.retries]).toEqual(["0", undefined]);
-    const named = systemIn(files);
-    expect(acksIn(named)).toEqual(["all"]);
-    expect(named.guesses).not.toEqual([]);
+    const system = inFolder({
+      ...main,
+      "application-prod.yml": "spring.kafka.producer.retries: 9",
+    });
+    expect(acksIn(system)).toEqual(["all"]);
+    expect(system.guesses).not.toEqual([]);
   },
 );
 
