@@ -34,7 +34,6 @@ test.each([
   ["a.properties", "min.insync.replicas='2' # safe", "2", "would get '2' # safe"],
   ["a.properties", "acks=1\u00a0", "1", "would get 1\u00c2\\u00a0"],
   ["a.properties", "\u00a0acks=1", "1", "would ignore it, because it gets the name"],
-  ["a.properties", "export min.insync.replicas=2", "2", "because it gets the name export"],
   ["a.properties", "export acks=1", "1", "would ignore it, because it gets the name export"],
   ["a.properties", "client.rack=z\u00fcrich", "z\u00fcrich", "would get z\u00c3\u00bcrich"],
   ["a.properties", "acks=1\nssl.truststore.location=C:\\users\\a", "1", ":2: Kafka cannot load"],
@@ -74,4 +73,13 @@ test("a secret is not shown", () => {
   const { warnings } = read("a.properties", 'acks=1\nssl.key.password="hunter2"');
   expect(warnings).toContain("Kafka would read ssl.key.password differently");
   expect(warnings).not.toContain("hunter2");
+});
+
+test.each(["min.insync.replicas=2", "log.retention.ms = 2"])("export %s is ignored", (line) => {
+  expect(read("a.properties", `broker.id=1\ndefault.replication.factor=3\nexport ${line}`)).toEqual(
+    {
+      values: expect.not.arrayContaining(["2"]),
+      warnings: expect.stringMatching(/:3: Kafka ignores [a-z.]+ after export/),
+    },
+  );
 });

@@ -82,6 +82,12 @@ export function warnOfJavaReadings<Read extends Entry>(
   for (const entry of entries) {
     const { file, line } = contents.locate(entry.line);
     if (OTHER_FILE.test(file) || isVariable(entry.name)) continue;
+    const exported = entry.name === "export" && /^[\w.-]+/.exec(entry.value)?.[0];
+    if (exported && matters({ ...entry, name: exported }))
+      contents.warn(
+        entry.line,
+        `${owner} ignores ${exported} after export, and so does this trial`,
+      );
     if (!encodings.has(file)) {
       const bytes = JAVA_FILE.test(file) ? contents.neighbors.bytesOf?.(file) : null;
       encodings.set(file, bytes ? encodingOf(bytes) : null);

@@ -36,7 +36,7 @@ function grammarOf(blank: string, prefix = ""): Grammar {
 
 const JAVA = grammarOf(String.raw` \t\f`);
 /** This also skips Unicode's other spaces, and a shell's `export`. */
-const FORGIVING = grammarOf(String.raw`\s`, String.raw`(?:export\s+(?=[A-Za-z_][\w.-]*=))?`);
+const FORGIVING = grammarOf(String.raw`\s`, String.raw`(?:export\s+(?=[A-Za-z_]\w*=))?`);
 
 /**
  * Reads what the author probably meant, which also suits `.env` and INI files. It drops the quotes around a
