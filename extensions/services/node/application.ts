@@ -226,9 +226,10 @@ class Incarnation {
       this.#host.asserted(message);
     }
     if (this.#process.emit(event, error, promise ?? event)) return;
-    const own = ownFolder();
+    const own = ownFolders();
     for (const line of stack.split("\n")) {
-      if (!line.includes(own)) this.#host.print(this.#shortened(line), "err");
+      if (!own.some((folder) => line.includes(folder)))
+        this.#host.print(this.#shortened(line), "err");
     }
     const [first = ""] = message.split("\n");
     this.#host.exit(1, `${name === "" ? "" : `${name}: `}${first}`);
@@ -264,13 +265,16 @@ function performanceOf(context: ApplicationHost["context"]): object {
 }
 
 /**
- * Our own file or folder, whose frames are removed from stack traces. It is read from a real stack
+ * Our own file or folders, whose frames are removed from stack traces. They are read from a real stack
  * trace, because cached compiled code keeps the paths of the machine that compiled it.
  */
-function ownFolder(): string {
+function ownFolders(): string[] {
   const [, file = "kafka-trial"] =
     /(?:\(|at |file:\/\/)((?:kafka-trial)?\/[^()]*?):\d+:\d+/.exec(new Error().stack ?? "") ?? [];
-  return file.replace(/([/\\](?:src|dist)[/\\]).*/, "$1");
+  // Without a bundle, the frames come from the core's folder and from that of the extensions.
+  const [, root] = /^(.*\/)extensions\/services\/node\/[^/]+\.ts$/.exec(file) ?? [];
+  if (root !== undefined) return [`${root}src/`, `${root}extensions/`];
+  return [file.replace(/([/\\](?:src|dist)[/\\]).*/, "$1")];
 }
 
 /** Shortens the absolute path in a stack trace line. */
