@@ -113,7 +113,6 @@ describe("the files of single nodes", () => {
   const distinct = {
     servers: (c) => connect(list((n) => `${c}${n}:2181`)),
     "overlapping servers": (c, i) => connect(`${c}${i}:2181,${c}${i + 1}`),
-    ports: (c) => connect(list((n) => `z${n}:${c === "a" ? 2181 : 2182}`)),
     chroots: (c) => connect(`${list((n) => `z${n}:2181`)}/${c}`),
     "chroot or root": (c, i) => connect(`z:2181${c === "a" ? "/a" : "/".repeat(i % 2)}`),
     "members of an ensemble": (c, i) => connect(`member-${c}${i}:2181`),
@@ -169,6 +168,7 @@ describe("the files of single nodes", () => {
   test.each([
     ["a server for each cluster", (c) => connect(`zk-${c}:2181`)],
     ["a port for each cluster", (c) => connect(`localhost:${c === "a" ? 2181 : 2182}`)],
+    ["two ports on each server", (c) => connect(list((n) => `z${n}:${c === "a" ? 2181 : 2281}`))],
     ["a server for each broker", (c, i) => connect(`${c}${i}:2181`)],
     ["names and IP addresses", (c) => connect(list((n) => (c === "a" ? `z${n}` : `10.0.0.${n}`)))],
   ])("with %s leave an unknown that holds no gate", (_, quorumOf) => {

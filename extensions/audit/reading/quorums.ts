@@ -116,10 +116,11 @@ export class Quorums {
       this.#contactsOf(nodes).some(({ listsSeveral }) => listsSeveral),
     );
     const hasZooKeeper = a.some(({ deployment }) => deployment.zookeeperHosts);
-    const byEnsemble = hasZooKeeper ? this.#byEnsembles(ownHosts, theirHosts) : "unknown";
-    // ZooKeeper's list of servers does not tell apart two ensembles on the same hosts.
-    const shareHost = ownHosts.some((host) => theirHosts.includes(host));
-    if (listSeveral && (shareHost || byEnsemble !== "same")) return "other";
+    // Other ports on the same hosts may belong to another ensemble, or be this one's ports for TLS.
+    const differInPort = hasZooKeeper && ownHosts.some((host) => theirHosts.includes(host));
+    const byEnsemble =
+      hasZooKeeper && !differInPort ? this.#byEnsembles(ownHosts, theirHosts) : "unknown";
+    if (listSeveral && !differInPort && byEnsemble !== "same") return "other";
     const placeOf = (node: Reading): string | undefined =>
       node.pools[0]?.id === undefined ? undefined : `${homeOf(node)} ${node.pools[0].id}`;
     return shareAny(a, b, placeOf) ? "other" : byEnsemble;
