@@ -9,15 +9,14 @@ import { documentsOf } from "../../settings-files/settings-file.ts";
 import type { Disk } from "../../settings-files/sources.ts";
 import { listed } from "../../settings-files/text/listed.ts";
 import { unreadNote } from "../../settings-files/unknown.ts";
-import { deploymentsIn } from "./applications.ts";
-import { searcherOf } from "./leftovers.ts";
+import { selectingOtherThan } from "./applications.ts";
+import { type Searcher, searcherOf, textOf } from "./leftovers.ts";
 
 const PRODUCTION = ["prod", "production"];
 /** In Spring's order of precedence. */
 const COMMON_FILES = ["application", "bootstrap"].flatMap((name) =>
   ["properties", "yml", "yaml"].map((extension) => `${name}.${extension}`),
 );
-const SELECTS_PRODUCTION = /spring[._]profiles[._]active\W+(value\W+)?prod(uction)?(?![\w,-])/i;
 
 function profileOf({ file }: Pick<NamedText, "file">): string | undefined {
   return SPRING_FILE.exec(baseName(file))?.[1];
@@ -33,12 +32,13 @@ export class ActiveProfiles {
   readonly #paths: readonly string[];
   /** By folder. */
   readonly #stated = new Map<string, readonly string[] | null>();
-  #isProductionDeployed: boolean | undefined;
+  readonly #mentioning: Searcher;
 
   /** `paths` are all files of the audit's folders. */
   constructor(paths: readonly string[], disk: Disk) {
     this.#disk = disk;
     this.#paths = paths;
+    this.#mentioning = searcherOf(disk);
   }
 
   /** Returns the common files among those of one folder, and then those of each active profile. */
@@ -74,20 +74,28 @@ export class ActiveProfiles {
     return /prod/.test(profileOf(inactive) ?? "") && unknownsOf(mentions).length > 1;
   }
 
-  /** An application's default is usually the developer's, so it yields to a profile for production. */
   #statedBeside(file: string): readonly string[] | null {
     const folder = folderOf(file);
-    if (!this.#stated.has(folder)) this.#stated.set(folder, this.#read(file));
-    const stated = this.#stated.get(folder) ?? null;
-    if (stated === null || stated.some((profile) => PRODUCTION.includes(profile))) return stated;
+    if (!this.#stated.has(folder)) {
+      const stated = this.#read(file);
+      this.#stated.set(folder, stated === null || this.#isInDoubt(stated, file) ? null : stated);
+    }
+    return this.#stated.get(folder) ?? null;
+  }
+
+  /**
+   * An application's default is usually the developer's. It yields to a profile for production, and to any
+   * file that selects another profile, because we cannot know every way to start an application.
+   */
+  #isInDoubt(stated: readonly string[], file: string): boolean {
+    if (stated.some((profile) => PRODUCTION.includes(profile))) return false;
     const isForProduction = (path: string): boolean =>
       PRODUCTION.includes(profileOf({ file: path }) ?? "") &&
       applicationOf(path) === applicationOf(file);
-    if (this.#paths.some(isForProduction)) return null;
-    // The common files may be those for production, in which case that profile has no file.
-    this.#isProductionDeployed ??=
-      searcherOf(this.#disk)(deploymentsIn(this.#paths), SELECTS_PRODUCTION).length > 0;
-    return this.#isProductionDeployed ? null : stated;
+    if (this.#paths.some(isForProduction)) return true;
+    const others = this.#paths.filter((path) => !SPRING_FILE.test(baseName(path)));
+    const one = `(${stated.join("|")})`;
+    return this.#mentioning(others, selectingOtherThan(`${one}(,${one})*`)).length > 0;
   }
 
   #read(file: string): string[] | null {
@@ -98,6 +106,10 @@ export class ActiveProfiles {
       // A malformed file is reported when it is read.
       return part ? orElse(() => documentsOf(part), []) : [];
     });
-    return profilesIn(documents, withEnvFile(neighbors.read(".env") ?? "", this.#disk.environment));
+    const ofProject = this.#paths.find(
+      (path) => baseName(path) === ".env" && applicationOf(path) === applicationOf(file),
+    );
+    const variables = neighbors.read(".env") ?? (ofProject && textOf(ofProject, this.#disk)) ?? "";
+    return profilesIn(documents, withEnvFile(variables, this.#disk.environment));
   }
 }

@@ -21,11 +21,18 @@ const OLD_CLIENT = anyOf(
   spring-boot-(starter-parent|dependencies)(:|</artifactId>\s*<version>)(1|2\.[0-5])\.
   org\.springframework\.boot["')\s]+version["'(\s]+(1|2\.[0-5])\.`,
 );
-/** Any profile other than the one that is read by default. */
-const NOT_PROD = String.raw`\b(?!\W+(value\W+)?prod(?![\w,-]))`;
-const SPRING_PROFILE = new RegExp(`spring[._]profiles[._]active${NOT_PROD}`, "i");
-const QUARKUS_PROFILE = new RegExp(`quarkus[._]profile${NOT_PROD}`, "i");
+/** `prod` is the profile that is read by default. */
+const SPRING_PROFILE = selectingOtherThan("prod");
+const QUARKUS_PROFILE = selectingOtherThan("prod", "quarkus[._]profile");
 const OUTGOING_CHANNEL = /@(?:Outgoing|Channel(?=[^;{]{0,200}Emitter<))\("([\w.-]+)"\)/g;
+
+/** Matches the setting for the active profiles, unless its value is `profiles`. Both are patterns. */
+export function selectingOtherThan(
+  profiles: string,
+  setting = "spring[._]profiles[._]active",
+): RegExp {
+  return new RegExp(String.raw`${setting}\b(?!\W+(value\W+)?${profiles}(?![\w,-]))`, "i");
+}
 
 /** Adds a note for each such setting. `paths` are all files of the audit. */
 export function withOutsideSettings(
@@ -95,7 +102,7 @@ export function profileNotes(
   });
 }
 
-export function deploymentsIn(paths: readonly string[]): string[] {
+function deploymentsIn(paths: readonly string[]): string[] {
   return named(paths, DEPLOYMENT_FILE).filter((path) => !SPRING_FILE.test(baseName(path)));
 }
 

@@ -8,11 +8,8 @@ import type { SettingNote } from "../../../src/scenario/settings/read-settings.t
 import { baseName, folderOf } from "../../settings-files/contents.ts";
 import type { Disk } from "../../settings-files/sources.ts";
 import { unreadNote } from "../../settings-files/unknown.ts";
-import { DEPENDENCIES, MANIFEST, textOf } from "./leftovers.ts";
+import { DEPENDENCIES, KAFKA_PYTHON_3, MANIFEST, textOf } from "./leftovers.ts";
 import type { Reading } from "./readings.ts";
-
-const KAFKA_PYTHON_3 =
-  /(?<!confluent.)kafka.python(\[[\w,]+\])?["\s]*([=>~]=|= *"[=>~^]*)\s*[3-9]\b/;
 
 export interface Confirmed {
   /** Is empty if the files had nothing but a guessed client. */
@@ -35,7 +32,6 @@ export function confirmClient(reading: Reading, paths: readonly string[], disk: 
       .filter((path) => MANIFEST.test(baseName(path)) && isAbove(folderOf(path)))
       .some((path) => pattern.test(textOf(path, disk)));
   if (library.name === "kafka-python-2" && dependsOn(KAFKA_PYTHON_3)) {
-    // That version has Java's defaults.
     const own = overrides.filter((one) => !isOfClient(one) || !one.isDefault);
     return { readings: [{ ...reading, overrides: own, library: undefined }], notes: [] };
   }

@@ -207,6 +207,35 @@ describe("a file wins over an assumption", () => {
     expect(acksIn({ "application.properties": common, ...files })).toEqual([acks]);
   });
 
+  describe.each(["", "src/main/resources/", "config/"])("with its files in ./%s", (folder) => {
+    const files = {
+      [`shop/${folder}application.properties`]:
+        "spring.kafka.producer.acks=1\nspring.profiles.active=dev",
+      [`shop/${folder}application-dev.properties`]: "spring.kafka.producer.acks=all",
+      [`shop/${folder}application-live.properties`]: "spring.kafka.producer.acks=0",
+    };
+    const acksWith = (name, text) =>
+      `${systemIn({ ...files, [name]: text }, ["."]).producers[0].fields.config.acks}`;
+    const starts = [
+      ["shop/.env", "SPRING_PROFILES_ACTIVE=$"],
+      ["deploy/shop.service", "ExecStart=java -jar shop.jar --spring.profiles.active=$"],
+      ["Procfile", "web: java -Dspring.profiles.active=$ -jar shop.jar"],
+      ["shop/fly.toml", '[env]\nSPRING_PROFILES_ACTIVE = "$"'],
+      ["task.json", '{ "name": "SPRING_PROFILES_ACTIVE", "value": "$" }'],
+    ];
+
+    test.each(starts)("an application's profile applies only if %s agrees", (name, text) => {
+      expect(acksWith(name, text.replace("$", "dev"))).toBe("all");
+      for (const other of ["prod", "prod,eu", "eu"])
+        expect(acksWith(name, text.replace("$", other))).toBe("1");
+    });
+
+    test("the project's .env selects a profile", () => {
+      expect(acksWith("shop/.env", "SPRING_PROFILES_ACTIVE=live")).toBe("0");
+      expect(acksWith("other/.env", "SPRING_PROFILES_ACTIVE=live")).toBe("1");
+    });
+  });
+
   const voters = [1, 2, 3, 4, 5].map((id) => `10${id}@c${id}:9093`).join();
   const leftover = `${BROKER}inter.broker.protocol.version=3.7`;
   const servers = [1, 2, 3, 4, 5].map((id) => `  z${id}:\n    image: zookeeper:3.8\n`).join("");
@@ -245,6 +274,12 @@ describe("a file wins over an assumption", () => {
     const overrides = readFiles(["."], memoryDisk(files)).readings.flatMap((one) => one.overrides);
     expect(overrides.some(({ key }) => key.endsWith("linger.ms"))).toBe(true);
     expect(overrides.some(({ key }) => key.endsWith("acks"))).toBe(hasOldDefaults);
+    const inCode = {
+      ...files,
+      "server.properties": BROKER,
+      "app.py": "from kafka import KafkaProducer",
+    };
+    expect(warningsOf(systemIn(inCode, ["."])).includes("kafka-python-2 and")).toBe(hasOldDefaults);
   });
 });
 

@@ -44,6 +44,9 @@ export const DEPENDENCIES: { readonly [library in LibraryName]: RegExp } = {
   aiokafka: /\baiokafka\b/,
   librdkafka: /rdkafka|confluent[-_]kafka|Confluent\.Kafka/,
 };
+/** This version has Java's defaults. */
+export const KAFKA_PYTHON_3 =
+  /(?<!confluent.)kafka.python(\[[\w,]+\])?["\s]*([=>~]=|= *"[=>~^]*)\s*[3-9]\b/;
 const OTHER_CLIENTS = anyOf(
   String.raw`segmentio/kafka-go twmb/franz-go \b(pykafka|faust|kafka-node|ruby-kafka)\b
   ProducerConfig\.(ACKS|RETRIES|ENABLE_IDEMPOTENCE)_CONFIG \.put\("(acks|retries)"`,
@@ -103,6 +106,10 @@ export function leftoverNotes(
         !isOfKnownChart(file, read, disk) &&
         (ABOUT_KAFKA.test(file) || mentioning([file], ABOUT_KAFKA).length > 0),
     );
+  const flagsFor = (library: string): string =>
+    library === "kafka-python-2" && mentioning(named(MANIFEST), KAFKA_PYTHON_3).length > 0
+      ? "--set"
+      : `--client ${library} and --set`;
   return [
     ...about(
       mentioning(named(/\.ya?ml$/), REDPANDA),
@@ -128,7 +135,7 @@ export function leftoverNotes(
     ...Object.entries(DEPENDENCIES).flatMap(([library, pattern]) =>
       about(
         mentioning(code, pattern),
-        `${IN_CODE} --client ${library} and --set`,
+        `${IN_CODE} ${flagsFor(library)}`,
         inSourceCode(WITH_ALL_ACKS.includes(library) && mentioning(code, /\backs\b/i).length === 0),
       ),
     ),
