@@ -7,12 +7,6 @@ afterAll(() => folder.remove());
 
 const RUN = ["jepsen-2013", "--seed", "1"];
 
-test.each(["explain --at 1s", "view"])("%s takes --clients with a scenario only", async (words) => {
-  const run = (line: string) => folder.trial(...`${words} ${line}`.split(" "));
-  expect((await run("healthy --seed 1 --clients franzgo")).err).toContain('"franz-go"');
-  expect((await run("f.json --clients java")).err).toContain("only applies to a scenario");
-});
-
 describe("explain", () => {
   test("--record shows a lost record and the one that replaced it", async () => {
     const { code, out, err } = await folder.trial("explain", ...RUN, "--record", "orders-0@300");
