@@ -104,6 +104,13 @@ export interface AccountedPart {
   readonly line: number;
 }
 
+/** One of several clusters in the files. */
+export interface DefinedCluster {
+  readonly label: string;
+  /** The lines that define it. A file that is only consulted has the line 0. */
+  readonly lines: readonly number[];
+}
+
 /** Collects what a reader finds in one file, or in several that a tool reads as one. */
 export class FileContents {
   readonly entries: Placed[] = [];
@@ -320,10 +327,19 @@ export class FileContents {
       this.deployment = { ...this.deployment, graceSeconds: Number(seconds) };
   }
 
-  warnOtherClusters(chosen: string, others: readonly string[]): void {
+  /** The first of `clusters` is the one that is simulated. */
+  warnOtherClusters(clusters: readonly DefinedCluster[]): void {
+    const [chosen, ...others] = clusters.map(({ label }) => label);
     if (others.length === 0) return;
+    const files = clusters.flatMap(({ lines }) => [
+      ...new Set(lines.filter((line) => line > 0).map((line) => this.locate(line).file)),
+    ]);
+    const remedy =
+      new Set(files).size < files.length
+        ? "put each cluster in a file of its own, and audit each"
+        : "name the files of one cluster at a time";
     this.unknown(
-      { ...MORE_PARTS, remedy: "put each cluster in a file of its own, and audit each" },
+      { ...MORE_PARTS, remedy },
       null,
       `only the cluster ${chosen} is simulated, and not ${others.join(" or ")}`,
     );

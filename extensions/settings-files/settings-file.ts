@@ -378,7 +378,8 @@ function addContents(
   } else if (isYaml(first)) addYaml(parts, place, contents);
   else if (format === "topic description")
     addTopicDescription(first.text, options.isDeployed === true, contents);
-  else if (format === "terraform") addTerraform(parts, options.valueFiles ?? [], contents);
+  else if (format === "terraform")
+    addTerraform(parts, options.valueFiles ?? [], options.isDeployed === true, contents);
   else if (format === "ansible") addInventory(first.text, contents);
   else if (format === "zookeeper" && place === null) {
     const entries = readProperties(first.text);

@@ -7,16 +7,10 @@ import { isSameHost, LOCALHOST } from "../../settings-files/hosts.ts";
 import { brokersOf } from "../../settings-files/node-settings.ts";
 import { isOfQuorum } from "../../settings-files/other-plane.ts";
 import { totalOf } from "../../settings-files/pools.ts";
+import { stageOfPath } from "../../settings-files/stages.ts";
 import { listed } from "../../settings-files/text/listed.ts";
 import { homeOf, Quorums } from "./quorums.ts";
 import type { Reading } from "./readings.ts";
-
-const PRODUCTION = /(?<![a-z]|(non|pre).?)prod(uction)?(?![a-z])/i;
-const NOT_PRODUCTION = new RegExp(
-  `(?<![a-z])(${`dev(elopment)? local tests? e2e qa uat stag(e|ing) ci examples? samples? docs? quickstart
-  molecule backup bak old orig(in(al)?)?`.replace(/\s+/g, "|")})(?![a-z])`,
-  "i",
-);
 
 export interface Choice {
   readonly readings: Reading[];
@@ -88,7 +82,7 @@ function stages(all: readonly Reading[]): (paths: readonly string[]) => number {
   const shared = first.findIndex((part, i) => others.some((parts) => parts[i] !== part));
   return (paths) => {
     const own = paths.map((path) => path.split("/").slice(Math.max(shared, 0)).join("/")).join(" ");
-    return PRODUCTION.test(own) ? 1 : -Number(NOT_PRODUCTION.test(own));
+    return stageOfPath(own);
   };
 }
 

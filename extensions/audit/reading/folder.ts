@@ -35,6 +35,7 @@ import {
   type Skipped,
   UNRELATED_PATCH,
 } from "./readings.ts";
+import { withStoredIds } from "./stored-ids.ts";
 import { failureNotes, KAFKA_SETTING, relevanceIn } from "./unreadable-files.ts";
 
 const SETTINGS_FILE =
@@ -104,7 +105,7 @@ export function readFolder(paths: readonly string[], disk: Disk): FolderReadings
       { ...readSource(source, watched(disk, source, referenced), true), source },
     ]),
   );
-  const useful = all
+  const useful = withStoredIds(all, candidates, disk, referenced)
     .filter((one) => isUseful(one, referenced))
     .flatMap((one) => {
       const { readings: kept, notes: own } = confirmClient(one, paths, disk);

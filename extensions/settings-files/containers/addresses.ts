@@ -1,5 +1,7 @@
 /** Tells whether the address that a setup job gives to Kafka's tools leads to the audited cluster. */
 
+import { withoutClusterDomain } from "./namespaces.ts";
+
 export type Destination = "own" | "other" | "unknown";
 
 export interface Addresses {
@@ -17,10 +19,9 @@ const IN_KUBERNETES = /^([\w-]+)(?:\.[\w-]+(?:\.svc(?:\..*)?)?)?$/;
 /** If the job's files have no cluster, there is nothing to compare, and the job belongs to the audited one. */
 export function destinationOf(address: string, { own, services, foreign }: Addresses): Destination {
   const host = address.replace(/^\w+:\/\//, "").replace(/[:,/].*/, "");
-  if (foreign.includes(host)) return "other";
-  const isService = [host, host.replace(/^[\w-]+-\d+\./, "")].some((name) =>
-    services.includes(IN_KUBERNETES.exec(name)?.[1] ?? ""),
-  );
+  const names = [host, host.replace(/^[\w-]+-\d+\./, "")];
+  if (names.some((name) => foreign.includes(withoutClusterDomain(name)))) return "other";
+  const isService = names.some((name) => services.includes(IN_KUBERNETES.exec(name)?.[1] ?? ""));
   const isOwn = isService || own.includes(host) || LOCAL.includes(host);
   return isOwn || own.length + services.length === 0 ? "own" : "unknown";
 }

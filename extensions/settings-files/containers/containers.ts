@@ -8,12 +8,10 @@ import {
 } from "../../../src/scenario/settings/names/spelling.ts";
 import { account } from "../accounting/parts.ts";
 import type { FileContents, NodeOrigins } from "../contents.ts";
-import type { NodeUnit } from "../deployment.ts";
 import {
   addNodeSettings,
   addRacks,
   brokersOf,
-  type ConfiguredNode,
   escaped,
   identityOf,
   isComputed,
@@ -26,8 +24,10 @@ import { addDeletions, type Deletion } from "../topics/deleted-topics.ts";
 import { expanded, plainScript, variablesIn } from "../topics/shell.ts";
 import { ShellScript } from "../topics/shell-syntax.ts";
 import { ANYTHING, BROKER_SETTINGS, MORE_TOPICS, RACKS } from "../unknown.ts";
-import { type Addresses, hostsIn } from "./addresses.ts";
-import { addEnsemble, ensembleOf, type ZooKeeperContainer } from "./ensemble.ts";
+import { hostsIn } from "./addresses.ts";
+import { addressesOf, clustersOf, serversNear, serversOf } from "./clusters.ts";
+import type { Container, KafkaNode } from "./container.ts";
+import { addEnsemble, ensembleOf } from "./ensemble.ts";
 import {
   BROKER_IMAGE,
   imageOf,
@@ -37,36 +37,6 @@ import {
   sampleFileIn,
   ZOOKEEPER_IMAGE,
 } from "./images.ts";
-
-export interface Container extends Pick<ZooKeeperContainer, "zooKeeperFile"> {
-  readonly name: string;
-  readonly unit: NodeUnit;
-  /** The names by which other containers reach it. */
-  readonly hosts: readonly string[];
-  /** The Services that select its pod. */
-  readonly services?: readonly string[];
-  readonly line: number;
-  /** Empty if the image is built, or named in another file. */
-  readonly image: string;
-  readonly isBuilt?: boolean;
-  /** The entry point, the command and the scripts that they run. Empty if the image's own are used. */
-  readonly command: Entry;
-  /** The names of the scripts that `command` includes. */
-  readonly scripts: readonly string[];
-  readonly replicas: number;
-  readonly environment: readonly Entry[];
-  /** The settings in a mounted `server.properties`. */
-  readonly mounted: readonly Entry[];
-  /** Parts of its definition that could not be read. */
-  readonly unread: readonly string[];
-}
-
-/** A broker or a controller. */
-export interface KafkaNode<Of extends Container = Container> extends ConfiguredNode {
-  readonly container: Of;
-  /** Variables that the image does not pass on to Kafka. */
-  readonly ignored: readonly Entry[];
-}
 
 const STARTS_BROKER =
   /kafka-server-start|docker\/(run|launch)|run\.sh|start-kafka|kafka\.Kafka\b|^start$/;
@@ -95,9 +65,13 @@ export function addContainers<Of extends Container>(
     .filter(isKafka);
   const all = membersOf(defined, contents).map((node) => withScriptLines(node, contents));
   const [nodes = [], ...others] = clustersOf(all, servers);
-  const label = (some: readonly KafkaNode[]) => some.map(({ name }) => name).join("+");
-  contents.warnOtherClusters(label(nodes), others.map(label));
-  const addresses = addressesOf(nodes, others.flat(), servers, services);
+  contents.warnOtherClusters(
+    [nodes, ...others].map((some) => ({
+      label: [...new Set(some.map(({ name }) => name))].join("+"),
+      lines: some.map(({ line }) => line),
+    })),
+  );
+  const near = serversNear(nodes, others.flat(), servers);
   for (const { settings, container } of [...defined, ...all]) {
     const variables = container.environment.filter(isSettingVariable);
     for (const { line } of [...settings.values(), ...container.mounted, ...variables])
@@ -113,7 +87,8 @@ export function addContainers<Of extends Container>(
     if (container.replicas === 0 || others.flat().some((one) => one.container === container))
       continue;
     const isNode = nodes.some((one) => one.container === container);
-    const { command, environment } = container;
+    const { command, environment, namespace } = container;
+    const addresses = addressesOf(nodes, others.flat(), near, services, namespace);
     deletions.push(...addCreatedTopics(command, environment, contents, addresses));
     if (isNode) addTopicList(container, contents);
     else if (!servers.includes(container)) warnClientSettings(container, contents);
@@ -140,7 +115,7 @@ export function addContainers<Of extends Container>(
         else contents.warnComputed(one.line, one.name);
     }
   }
-  addNodes(nodes, servers, others.length > 0, contents);
+  addNodes(nodes, near, others.length > 0, contents);
   contents.pools.push(...nodes);
   return nodes;
 }
@@ -165,25 +140,6 @@ function membersOf<Node extends KafkaNode>(nodes: readonly Node[], contents: Fil
     else contents.unknown(ANYTHING, line, `${text}, but runs in this trial`);
     return [{ ...node, replicas: 1, isDown: true }];
   });
-}
-
-function addressesOf(
-  nodes: readonly KafkaNode[],
-  others: readonly KafkaNode[],
-  servers: readonly Container[],
-  services: readonly string[],
-): Addresses {
-  const own = nodes.flatMap((node) => [node.container, ...serversOf(node, servers)]);
-  const named = nodes.flatMap(({ settings }) =>
-    ["advertised.listeners", "zookeeper.connect"].flatMap((name) =>
-      hostsIn(settings.get(name)?.value),
-    ),
-  );
-  return {
-    own: [...named, ...own.flatMap(({ hosts }) => hosts)],
-    services: [...services, ...own.flatMap((container) => container.services ?? [])],
-    foreign: others.flatMap(({ container }) => container.hosts),
-  };
 }
 
 /** A job on one of Kafka's images is read if each of its commands is. */
@@ -395,39 +351,6 @@ function overridesIn({ command, environment }: Container): Entry[] {
     value: parsed.isConditional(index) && !IDENTITY.test(name) ? "$(conditional)" : value,
     line: command.line,
   }));
-}
-
-function serversOf({ settings }: KafkaNode, servers: readonly Container[]): Container[] {
-  const named = hostsIn(settings.get("zookeeper.connect")?.value);
-  return servers.filter(({ hosts }) => hosts.some((host) => named.includes(host)));
-}
-
-/** Groups the nodes that share a quorum. The cluster with the most nodes comes first. */
-function clustersOf<Node extends KafkaNode>(
-  nodes: readonly Node[],
-  servers: readonly Container[],
-): Node[][] {
-  const quorumOf = (node: KafkaNode) => {
-    const value = (name: string) => node.settings.get(name)?.value ?? "";
-    const connect = value("zookeeper.connect");
-    const lists = `${connect},${value("controller.quorum.voters")},${value("controller.quorum.bootstrap.servers")}`;
-    const named = serversOf(node, servers).flatMap((one) => [one.name, ...ensembleOf(one)]);
-    const hosts = [...hostsIn(lists), ...named].filter((host) => host !== "0.0.0.0");
-    const chroot = /\/.*/.exec(connect)?.[0] ?? "";
-    return hosts.length === 0 ? [connect] : hosts.map((host) => host + chroot);
-  };
-  let clusters: Node[][] = [];
-  for (const node of nodes) {
-    const own = quorumOf(node);
-    const joined = clusters.filter((some) =>
-      some.flatMap(quorumOf).some((host) => own.includes(host)),
-    );
-    clusters = [...clusters.filter((some) => !joined.includes(some)), [...joined.flat(), node]];
-  }
-  const first = (some: readonly Node[]) => Math.min(...some.map((one) => nodes.indexOf(one)));
-  return clusters
-    .toSorted((a, b) => totalOf(b) - totalOf(a) || first(a) - first(b))
-    .map((some) => some.toSorted((a, b) => (a.id ?? 0) - (b.id ?? 0)));
 }
 
 /** Names the variables that do not reach Kafka, and records what the image supplies. */

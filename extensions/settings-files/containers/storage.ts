@@ -2,7 +2,7 @@
 
 import type { FileContents } from "../contents.ts";
 import { expanded, variablesIn } from "../topics/shell.ts";
-import type { KafkaNode } from "./containers.ts";
+import type { KafkaNode } from "./container.ts";
 import { imageOf, KAFKA_LOG_DIR, sampleFileIn } from "./images.ts";
 
 export interface Volume {

@@ -1,7 +1,9 @@
 /** Reads how Kubernetes runs a cluster, from workloads and the ConfigMaps that they use. */
 
-import { addContainers, type Container, isZooKeeper, rolesOf } from "../containers/containers.ts";
+import type { Container } from "../containers/container.ts";
+import { addContainers, isZooKeeper, rolesOf } from "../containers/containers.ts";
 import { ZOOKEEPER_FILES } from "../containers/ensemble.ts";
+import { areApart } from "../containers/namespaces.ts";
 import { addPodStorage, type Volume } from "../containers/storage.ts";
 import type { FileContents } from "../contents.ts";
 import { ownedBy } from "../names/owners.ts";
@@ -35,10 +37,16 @@ const COMPUTED = "$(computed)";
 export function addWorkloads(resources: readonly Tree[], contents: FileContents): Tree[] {
   const ofKind = (...kinds: string[]) =>
     resources.filter((one) => kinds.includes(textAt(one, "kind") ?? ""));
-  const maps = mapsIn(resources);
   const containers = ofKind(...WORKLOADS).flatMap((workload, i) => {
-    const services = servicesOf(workload, ofKind("Service"));
-    return containersOf(workload, i, maps).map((container) => ({ ...container, services }));
+    const visible = visibleTo(workload, resources);
+    const services = servicesOf(
+      workload,
+      visible.filter((one) => textAt(one, "kind") === "Service"),
+    );
+    return containersOf(workload, i, mapsIn(visible)).map((container) => ({
+      ...container,
+      services,
+    }));
   });
   const ofOperators = ofKind("Kafka").flatMap((kafka) =>
     OPERATOR_SERVICES.map((suffix) => textAt(kafka, "metadata", "name") + suffix),
@@ -54,7 +62,24 @@ export function addWorkloads(resources: readonly Tree[], contents: FileContents)
   const servers = contents.shape.find(({ key }) => key === "cluster.zookeeper");
   const volatile = containers.find(({ line, isDurable }) => line === servers?.line && !isDurable);
   if (volatile !== undefined) contents.warnEphemeralQuorum(volatile.line);
-  return nodes.flatMap(({ container }) => container.used);
+  // The ConfigMaps of the other clusters must not pass for loose settings of this one.
+  const ofKafka = containers.filter((one) => rolesOf(one).length > 0);
+  return [...nodes.map(({ container }) => container), ...ofKafka].flatMap(({ used }) => used);
+}
+
+export function namespaceOf(resource: Tree): string | undefined {
+  return textAt(resource, "metadata", "namespace") || undefined;
+}
+
+/** Leaves out the namespaces of other workloads. A tool may move the remaining resources to this one's. */
+function visibleTo(workload: Tree, resources: readonly Tree[]): Tree[] {
+  const foreign = new Set(
+    resources
+      .filter((one) => WORKLOADS.includes(textAt(one, "kind") ?? ""))
+      .map(namespaceOf)
+      .filter((namespace) => areApart(namespace, namespaceOf(workload))),
+  );
+  return resources.filter((one) => !foreign.has(namespaceOf(one)));
 }
 
 function mapsIn(resources: readonly Tree[]): Maps {
@@ -64,10 +89,14 @@ function mapsIn(resources: readonly Tree[]): Maps {
 
 /** If a workload runs brokers, returns those of the brokers and their quorum, with their ConfigMaps. */
 export function serverResources(resources: readonly Tree[]): Tree[] {
-  const maps = mapsIn(resources);
   const servers = resources
     .filter((one) => WORKLOADS.includes(textAt(one, "kind") ?? ""))
-    .flatMap((workload, i) => containersOf(workload, i, maps).map((own) => ({ workload, own })))
+    .flatMap((workload, i) =>
+      containersOf(workload, i, mapsIn(visibleTo(workload, resources))).map((own) => ({
+        workload,
+        own,
+      })),
+    )
     .filter(({ own }) => isZooKeeper(own) || rolesOf(own).length > 0);
   if (!servers.some(({ own }) => rolesOf(own).includes("broker"))) return [];
   const used = servers.flatMap(({ own }) => own.used);
@@ -129,6 +158,7 @@ function containersOf(resource: Tree, index: number, maps: Maps): PodContainer[]
     return {
       name: i === 0 ? workload : `${workload}/${textAt(container, "name") ?? i}`,
       unit: textAt(resource, "kind") === "StatefulSet" ? "StatefulSet" : "Deployment",
+      namespace: namespaceOf(resource),
       hosts: [workload],
       line: replicas?.line ?? resource.line,
       image: textAt(container, "image") ?? "",

@@ -3,7 +3,7 @@ import { groupBy } from "../../../src/util/group-by.ts";
 import type { FileContents } from "../contents.ts";
 import { at, leavesOf, type Tree, textAt } from "../text/tree.ts";
 import { declaredIn } from "./installations.ts";
-import { serverResources } from "./kubernetes.ts";
+import { namespaceOf, serverResources } from "./kubernetes.ts";
 
 const kindOf = (resource: Tree): string => textAt(resource, "kind") ?? "";
 const nameOf = (resource: Tree): string => textAt(resource, "metadata", "name") ?? "";
@@ -24,6 +24,15 @@ function isRelease(resource: Tree, file: string): boolean {
   );
 }
 
+/** Groups the definitions of each object. One without a namespace patches the first of its name. */
+function byObject(resources: readonly Tree[]): Tree[][] {
+  const namesakes = groupBy(resources, (one) => `${kindOf(one)} ${nameOf(one)}`);
+  return [...namesakes.values()].flatMap((same) => {
+    const first = same.map(namespaceOf).find(Boolean);
+    return [...groupBy(same, (one) => namespaceOf(one) ?? first).values()];
+  });
+}
+
 /**
  * Returns the resources without those of other clusters, and names these in a warning. The cluster about
  * which most can be read is kept. A release and a patch with its name stay merged.
@@ -38,13 +47,18 @@ export function withOneCluster(resources: readonly Tree[], contents: FileContent
   const [chosen = [], ...others] = [
     operated,
     serverResources(resources),
-    ...groupBy([...releases, ...unread], (one) => `${kindOf(one)} ${nameOf(one)}`).values(),
+    ...byObject([...releases, ...unread]),
   ].filter((cluster) => cluster.length > 0);
   const label = ([first]: readonly Tree[]): string => {
     const { file, line } = contents.locate(first?.line ?? 0);
     return first ? `${nameOf(first)} (the ${kindOf(first)} at ${file}:${line})`.trim() : "";
   };
-  contents.warnOtherClusters(label(chosen), others.map(label));
+  contents.warnOtherClusters(
+    [chosen, ...others].map((some) => ({
+      label: label(some),
+      lines: some.map(({ line }) => line),
+    })),
+  );
   const leftOut = others.flat();
   for (const { line, value } of leftOut.flatMap((one) => leavesOf(one))) {
     // A block scalar starts on the line after its key.

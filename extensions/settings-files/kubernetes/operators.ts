@@ -70,7 +70,9 @@ export function addOperatorResources(all: readonly Tree[], contents: FileContent
     const { file, line } = contents.locate(one?.line ?? 0);
     return `${nameOf(one)} on line ${line}${file === contents.file ? "" : ` of ${file}`}`;
   };
-  contents.warnOtherClusters(label(kafka), others.map(label));
+  contents.warnOtherClusters(
+    [kafka, ...others].map((one) => ({ label: label(one), lines: [one?.line ?? 0] })),
+  );
   const namespace = (one: Tree | undefined) => textAt(one, "metadata", "namespace");
   const isOf = (one: Tree, cluster: Tree | undefined) =>
     (clusterOf(one) ?? nameOf(cluster)) === nameOf(cluster) &&

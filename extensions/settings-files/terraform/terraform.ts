@@ -5,11 +5,20 @@
  */
 
 import { isSimulated } from "../../../src/scenario/settings/names/spelling.ts";
+import { distinctBy } from "../../../src/util/group-by.ts";
 import { account, describeResource } from "../accounting/parts.ts";
-import { baseName, FileContents, type NamedText, type Neighbors, type Part } from "../contents.ts";
+import {
+  baseName,
+  type DefinedCluster,
+  FileContents,
+  type NamedText,
+  type Neighbors,
+  type Part,
+} from "../contents.ts";
 import { USUAL_ZONES } from "../deployment.ts";
 import { declaredIn } from "../kubernetes/installations.ts";
 import type { Placed } from "../names/owners.ts";
+import { stageOfPath } from "../stages.ts";
 import { type Entry, readProperties } from "../text/properties.ts";
 import { at, fieldsOf, itemsOf, leavesOf, type Tree, textAt } from "../text/tree.ts";
 import {
@@ -34,10 +43,14 @@ const AUTOMATIC_VALUES = /^terraform\.tfvars$|\.auto\.tfvars$/;
 const BROKER_COUNT =
   /^(\w+_)?(num(ber)?(_of)?_\w*(brokers?|nodes|instances)|brokers?_(nodes?_)?(count|number)|broker_nodes)$/;
 
-/** `valueFiles` are the texts of the `.tfvars` files that the user named. Throws ScenarioError. */
+/**
+ * `valueFiles` are the texts of the `.tfvars` files that the user named. Of several clusters, an audit ranks
+ * them, and other commands take the first. Throws ScenarioError.
+ */
 export function addTerraform(
   parts: readonly Part[],
   valueFiles: readonly string[],
+  isAudited: boolean,
   contents: FileContents,
 ): void {
   const all = instancesOf(parts, valueFiles, contents);
@@ -54,7 +67,9 @@ export function addTerraform(
   const fitting = clusters.filter(
     ({ type }) => provider === "kafka" || type.replace("module", "aws").startsWith(provider),
   );
-  const [cluster, ...others] = named.length > 0 || !isPart ? named : fitting;
+  const candidates = named.length > 0 || !isPart ? named : fitting;
+  const ordered = isAudited ? ranked(candidates, all, contents) : candidates;
+  const [cluster, ...others] = ordered;
   if (cluster?.line === 0)
     contents.warn(null, `the cluster ${cluster.label} is taken from another file in the folder`);
   for (const { tree, line } of all.filter(
@@ -62,7 +77,7 @@ export function addTerraform(
   )) {
     addSettings(find(tree, /^config$/, line), { place: "broker" }, contents);
   }
-  contents.warnOtherClusters(cluster?.label ?? "", [...new Set(others.map(({ label }) => label))]);
+  contents.warnOtherClusters(definitionsOf(ordered));
   if (cluster !== undefined) addCluster(cluster, all, contents);
   else if (configuration !== undefined)
     addMsk({ ...configuration, tree: { line: configuration.line } }, configuration, contents);
@@ -101,6 +116,40 @@ export function addTerraform(
       `Terraform does not load ${unused.join(" or ")} by itself. To apply one, list it with this file`,
     );
   }
+}
+
+/** Prefers production, then size. A cluster whose settings cannot be read is the smallest. */
+function ranked(
+  clusters: readonly Instance[],
+  all: readonly Instance[],
+  contents: FileContents,
+): readonly Instance[] {
+  if (clusters.length < 2) return clusters;
+  const rankOf = (cluster: Instance) => {
+    const alone = new FileContents(contents.file, contents.variables, contents.neighbors);
+    addCluster(cluster, all, alone);
+    const brokers = alone.shape.find(({ key }) => key === "cluster.brokers")?.value;
+    const isRead = alone.entries.length + alone.defaults.length > 0;
+    const file = cluster.line > 0 ? baseName(contents.locate(cluster.line).file) : "";
+    return { cluster, stage: stageOfPath(file), size: Number(brokers ?? (isRead ? 0 : -1)) };
+  };
+  return clusters
+    .map(rankOf)
+    .sort((a, b) => b.stage - a.stage || b.size - a.size)
+    .map(({ cluster }) => cluster);
+}
+
+/** Resources of different types may have one label, and so do the instances of one resource. */
+function definitionsOf(clusters: readonly Instance[]): DefinedCluster[] {
+  const listed = [...clusters.slice(0, 1), ...distinctBy(clusters.slice(1), addressOf)];
+  return listed.map((one) => {
+    const isAmbiguous = listed.some(({ type, label }) => label === one.label && type !== one.type);
+    return { label: isAmbiguous ? addressOf(one) : one.label, lines: [one.line] };
+  });
+}
+
+function addressOf({ type, label }: Instance): string {
+  return `${type}.${label}`;
 }
 
 /** Returns the output of each `templatefile` call in one folder's files, by path. Throws ScenarioError. */
