@@ -106,10 +106,6 @@ export function leftoverNotes(
         !isOfKnownChart(file, read, disk) &&
         (ABOUT_KAFKA.test(file) || mentioning([file], ABOUT_KAFKA).length > 0),
     );
-  const flagsFor = (library: string): string =>
-    library === "kafka-python-2" && mentioning(named(MANIFEST), KAFKA_PYTHON_3).length > 0
-      ? "--set"
-      : `--client ${library} and --set`;
   return [
     ...about(
       mentioning(named(/\.ya?ml$/), REDPANDA),
@@ -135,7 +131,7 @@ export function leftoverNotes(
     ...Object.entries(DEPENDENCIES).flatMap(([library, pattern]) =>
       about(
         mentioning(code, pattern),
-        `${IN_CODE} ${flagsFor(library)}`,
+        `${IN_CODE} ${flagsFor(library, named(MANIFEST), mentioning)}`,
         inSourceCode(WITH_ALL_ACKS.includes(library) && mentioning(code, /\backs\b/i).length === 0),
       ),
     ),
@@ -153,6 +149,13 @@ export function leftoverNotes(
       "replication is mentioned, but not in a form that is read",
     ),
   ];
+}
+
+/** The flags that give the model's clients the settings of an application that uses `library`. */
+function flagsFor(library: string, manifests: readonly string[], mentioning: Searcher): string {
+  const hasJavaDefaults =
+    library === "kafka-python-2" && mentioning(manifests, KAFKA_PYTHON_3).length > 0;
+  return hasJavaDefaults ? "--set" : `--client ${library} and --set`;
 }
 
 /** Returns "" for a file that cannot be read. */
