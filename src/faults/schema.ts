@@ -8,8 +8,10 @@
  * In YAML the kind is the key of the target, durations have units, and rates are percentages. JSON
  * holds the `Fault` itself and round-trips exactly. The `kind` field tells the two apart.
  */
+
 import * as z from "zod";
 import { type Micros, parseDuration } from "../sim/index.ts";
+import { readByteRate } from "../util/bytes.ts";
 import { suggestion } from "../util/nearest.ts";
 import { kindSuggestion, splitTarget } from "./kind-hints.ts";
 import { integer } from "./kinds/fields.ts";
@@ -206,8 +208,11 @@ function readField(field: Field, given: unknown): FieldResult {
     case "text":
       if (typeof given === "string" && given !== "") return { value: given };
       return { message: `expected a text${butGot(given)}` };
-    case "integer":
-      return within(field, given, "a whole number", given);
+    case "integer": {
+      const amount =
+        field.isByteRate && typeof given === "string" ? readByteRate(given) : { value: given };
+      return "value" in amount ? within(field, amount.value, "a whole number", given) : amount;
+    }
     case "duration": {
       const micros = readDuration(given);
       return typeof micros === "string" ? { message: micros } : within(field, micros, "", given);
@@ -346,7 +351,11 @@ function jsonSchemaOf(kind: FaultKind): unknown {
     const description = field.description;
     if (field.type === "integer") {
       const bounds = { minimum: field.least, maximum: field.most };
-      properties[field.written] = { type: "integer", ...bounds, description };
+      properties[field.written] = {
+        type: field.isByteRate ? ["integer", "string"] : "integer",
+        ...bounds,
+        description,
+      };
     } else if (field.type === "word") {
       properties[field.written] = { enum: field.words, default: field.fallback, description };
     } else properties[field.written] = { type: "string", description };

@@ -25,6 +25,8 @@ export interface FieldOf<V extends string | number | null> {
   /** Inclusive bounds, in the stored unit. */
   readonly least?: number;
   readonly most?: number;
+  /** Set if an `integer` is in bytes per second, and so can be written with a unit. */
+  readonly isByteRate?: true;
   /** The allowed values of a `word`. */
   readonly words?: readonly string[];
   /** One sentence for editors and messages. */
@@ -58,6 +60,10 @@ export function duration(description: string, least: Micros, fallback?: Micros):
 
 export function integer(description: string, bounds: Bounds): FieldOf<number> {
   return { type: "integer", ...bounds, description };
+}
+
+export function byteRate(description: string, bounds: Bounds): FieldOf<number> {
+  return { ...integer(description, bounds), isByteRate: true };
 }
 
 /** A field with a fixed set of values. The first is the default. */

@@ -1,7 +1,8 @@
 /** Faults of network links and connections. */
+
 import { MILLISECOND, type PortDirection, SECOND } from "../../sim/index.ts";
 import { effect, fallingShort, unlessZero } from "../effect.ts";
-import { DIRECTION, duration, integer, PEERS, rate } from "./fields.ts";
+import { byteRate, DIRECTION, duration, PEERS, rate } from "./fields.ts";
 import { type FaultOf, INSTANT, linkFault, nodeFault, seriesFault, UNTIL_HEAL } from "./kind.ts";
 
 const LINK = { peers: PEERS, direction: DIRECTION };
@@ -94,7 +95,7 @@ export const BANDWIDTH = linkFault({
   duration: UNTIL_HEAL,
   fields: {
     ...LINK,
-    bytesPerSecond: integer("The limit for each direction between each pair of nodes", BYTE_RATES),
+    bytesPerSecond: byteRate("The limit for each direction between each pair of nodes", BYTE_RATES),
   },
   obstacle: { of: "network", subject: "bandwidth", state: "limited", isMild: true },
   effects: { link: { hindrance: "slow", linkRate: ({ bytesPerSecond }) => bytesPerSecond } },
@@ -117,7 +118,7 @@ export const CAPACITY = nodeFault({
   duration: UNTIL_HEAL,
   fields: {
     direction: DIRECTION,
-    bytesPerSecond: integer("The limit for each direction of each target", BYTE_RATES),
+    bytesPerSecond: byteRate("The limit for each direction of each target", BYTE_RATES),
   },
   needsNaming: true,
   obstacle: { of: "machine", subject: "the network's capacity", state: "limited", isMild: true },

@@ -1,14 +1,20 @@
 /** The `capacity:` field, which gives nodes' networks a rate. */
+
 import * as z from "zod";
 import type { PortDirection } from "../../sim/index.ts";
+import { readByteRate } from "../../util/bytes.ts";
+import { withUnits } from "../schema/amount-schema.ts";
 
 /** The key that stands for every broker. */
 export const ALL_BROKERS = "brokers";
 
 /** Bytes per second. */
-export const byteRateSchema = z
-  .int("expected a positive whole number of bytes per second")
-  .positive("expected a positive whole number of bytes per second");
+export const byteRateSchema = withUnits(
+  z
+    .int("expected a positive whole number of bytes per second")
+    .positive("expected a positive whole number of bytes per second"),
+  readByteRate,
+);
 
 export const capacitySchema = z
   .record(
@@ -23,7 +29,7 @@ export const capacitySchema = z
   )
   .optional()
   .describe(
-    "The [rates of the nodes' networks](capacity.md), such as `{ brokers: { in: 1000000, out: 1000000 } }`. Each key is `brokers` or a node's name, which takes precedence",
+    "The [rates of the nodes' networks](capacity.md), such as `{ brokers: { in: 1Gbit/s, out: 25MB/s } }`. Each key is `brokers` or a node's name, which takes precedence",
   );
 
 export type Capacities = NonNullable<z.output<typeof capacitySchema>>;
