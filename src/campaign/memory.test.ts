@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { findScenario, parseSource, shippedScenarios } from "./library.ts";
-import { memoryError } from "./memory.ts";
+import { memoryError, sizeWarnings } from "./memory.ts";
 
 const MEGABYTES_200 = 260_046_848;
 
@@ -18,7 +18,7 @@ test("partitions and records are counted", () => {
   );
   expect(memoryError(wide, "large.yaml", MEGABYTES_200)?.message).toMatch(
     "large.yaml: topics: 10,000 partitions on 300 brokers need more than 1.7 GB of memory, and Node " +
-      "may use 0.3 GB. Reduce the scenario, or raise the limit: NODE_OPTIONS=--max-old-space-size=2700",
+      "may use 0.3 GB. Reduce the scenario, or raise the limit: NODE_OPTIONS=--max-old-space-size=7100",
   );
   const long = scenarioOf(
     "duration: 10h\ntopics: [{ name: orders }]\nproducers: [{ count: 10, rate: 1000 }]\n",
@@ -32,7 +32,16 @@ test("every shipped scenario fits into 200 MB", () => {
   for (const name of shippedScenarios()) {
     const { scenario } = resolveScenario(parseSource(findScenario(name, ".")), "1");
     expect(memoryError(scenario, name, MEGABYTES_200)).toBeNull();
+    expect(sizeWarnings(scenario, MEGABYTES_200)).toEqual([]);
   }
+});
+
+test.each([
+  ["topics: [{ name: a, partitions: 6000 }]", 300e6, /up to 0.7 GB .*size=800$/],
+  ["duration: 24h\ntopics: [{ name: a }]\nproducers: [{ rate: 100 }]", 16e9, /50,000,000 events/],
+])("a scenario that may not finish is accepted with a warning (%#)", (text, limit, warning) => {
+  expect(memoryError(scenarioOf(text), "large.yaml", limit)).toBeNull();
+  expect(sizeWarnings(scenarioOf(text), limit)).toEqual([expect.stringMatching(warning)]);
 });
 
 test("a value that no string can hold is rejected", () => {

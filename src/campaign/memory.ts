@@ -1,7 +1,9 @@
-/** Finds a trial that would not fit in Node's heap, before it starts. */
+/** Finds a trial that may exceed Node's heap or the limit on events, before it starts. */
+
 import { getHeapStatistics } from "node:v8";
 import type { Scenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
+import { DEFAULT_LIMITS } from "../sim/limits.ts";
 import { sizeOf } from "../trial/assemble/size.ts";
 import { gigabytes, grouped, plural } from "../util/numbers.ts";
 
@@ -11,19 +13,34 @@ export function memoryError(
   file: string,
   limit = getHeapStatistics().heap_size_limit,
 ): ScenarioError | null {
-  const { bytes, most, partitions, records } = sizeOf(scenario);
+  const { bytes, peakBytes, most, partitions, records } = sizeOf(scenario);
   if (bytes <= limit) return null;
   const { brokers } = scenario.cluster;
   const what =
     most === "partitions"
       ? `${plural(partitions, "partition")} on ${plural(brokers, "broker")}`
       : `${grouped(records)} records`;
-  const megabytes = Math.ceil((bytes * 1.5) / 1e8) * 100;
   return new ScenarioError(
     file,
     null,
     most === "partitions" ? "topics" : "producers",
     `${what} need more than ${gigabytes(bytes)} of memory, and Node may use ${gigabytes(limit)}. ` +
-      `Reduce the scenario, or raise the limit: NODE_OPTIONS=--max-old-space-size=${megabytes}`,
+      `Reduce the scenario, or raise the limit: ${heapOption(peakBytes)}`,
   );
+}
+
+/** Returns the warnings for a scenario that `memoryError` accepts, but that may not finish. */
+export function sizeWarnings(
+  scenario: Scenario,
+  limit = getHeapStatistics().heap_size_limit,
+): string[] {
+  const { peakBytes, events } = sizeOf(scenario);
+  const { maxEvents } = DEFAULT_LIMITS;
+  const ofMemory = `${scenario.name} may need up to ${gigabytes(peakBytes)} of memory, and Node may use ${gigabytes(limit)}. To raise the limit: ${heapOption(peakBytes)}`;
+  const ofEvents = `${scenario.name} may need more than the ${grouped(maxEvents)} events at which a trial stops as inconclusive. Lower its duration or its rates`;
+  return [...(peakBytes > limit ? [ofMemory] : []), ...(events > maxEvents ? [ofEvents] : [])];
+}
+
+function heapOption(bytes: number): string {
+  return `NODE_OPTIONS=--max-old-space-size=${Math.ceil(bytes / 1e8) * 100}`;
 }

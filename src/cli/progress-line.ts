@@ -6,6 +6,13 @@ const SILENT_MS = 1000;
 const REDRAW_MS = 200;
 const PLAIN_LINE_MS = 10_000;
 
+const BAR_WIDTH = 20;
+
+/** `done` runs from 0 to 1. */
+export function progressBar(done: number): string {
+  return `[${"#".repeat(Math.floor(done * BAR_WIDTH)).padEnd(BAR_WIDTH, "-")}]`;
+}
+
 export class ProgressLine {
   readonly #io: Io;
   readonly #from: number;

@@ -21,6 +21,7 @@ import {
   type ScenarioSource,
   shippedScenarios,
 } from "../../campaign/library.ts";
+import { sizeWarnings } from "../../campaign/memory.ts";
 import { type FailureFilter, knownFailures } from "../../campaign/planning/known-failures.ts";
 import { planReruns, type SkippedFailure } from "../../campaign/planning/plan-reruns.ts";
 import { costOf, inOrderOfWorth, loadWithin } from "../../campaign/planning/quick-campaign.ts";
@@ -55,6 +56,7 @@ import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { gateOf, guardScenario } from "../no-code.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";
+import { printWarnings } from "../request/named-trial.ts";
 import {
   forScenarios,
   type RequestFlags,
@@ -288,8 +290,9 @@ function load(
       /** False for a resumed campaign, whose conditions were accepted when it began. */
       readonly isNew?: boolean;
     },
-  { cwd, extensions }: Io,
+  io: Io,
 ): LoadedScenario[] {
+  const { cwd, extensions } = io;
   const { range, gate } = under;
   const scenarios: LoadedScenario[] = [];
   const samples: Scenario[] = [];
@@ -305,6 +308,7 @@ function load(
     if (scenarios.some((other) => other.name === name)) {
       throw new UsageError(`two scenarios are named "${name}": the second is ${source.file}`);
     }
+    if (under.isNew) printWarnings(sizeWarnings(scenario), io);
     // Another seed of a scenario with random choices may have other clients.
     const untested = drawn.length === 0 ? untestedConditions(under.failOn, scenario) : [];
     const seeds = drawn.length > 0 && under.failOn?.length ? SAMPLED_SEEDS : 1;

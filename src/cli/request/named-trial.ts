@@ -13,6 +13,7 @@ import {
 import { recordedTrial } from "../../campaign/files/recorded-trial.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { findScenario, shippedScenarios } from "../../campaign/library.ts";
+import { sizeWarnings } from "../../campaign/memory.ts";
 import type { SeededTrial, TrialRequest } from "../../campaign/trial-request.ts";
 import { prepare } from "../../campaign/trial-request.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
@@ -97,6 +98,7 @@ export async function trialOfRequest(
 ): Promise<NamedTrial> {
   const { file, trialFor } = prepare({ ...request, extensions: io.extensions });
   const trial = trialFor(seed);
+  printWarnings(sizeWarnings(trial.scenario.scenario), io);
   const { backend, kafka } = await backendFor(request.kafka, io, logs);
   const overrides = [...request.given, ...realOverrides(kafka)];
   const name = {

@@ -9,6 +9,10 @@ test("a trial whose applications take seconds for each event reports every ten s
   const io = { terminal: false, now: () => now, err: (line) => lines.push(line) };
   const scenario = { duration: "30s", apps: [{}] };
   new TrialProgress(io).attach({ world, scenario, options: { seed: "1" }, cluster: {} });
-  for (now = 1000; now <= 30_000; now += 1000) world.afterEvent(world);
+  for (now = 1000; now <= 30_000; now += 1000) {
+    world.now = now * 500;
+    world.afterEvent(world);
+  }
   expect(lines).toHaveLength(3);
+  expect(lines[2]).toMatch(/^\[#{10}-{10}\] seed 1: 15s of 30s, about 30(\.0)? ?s left/);
 });

@@ -3,10 +3,10 @@
  * seconds. It includes the seed, in case the trial never finishes.
  */
 
-import { formatTime, type Micros, parseDuration, type World } from "../../sim/index.ts";
+import { type Micros, parseDuration, SECOND, type World } from "../../sim/index.ts";
 import type { Trial } from "../../trial/trial.ts";
 import { compact, wall } from "../../ui/report/terminal/text.ts";
-import { ProgressLine } from "../progress-line.ts";
+import { ProgressLine, progressBar } from "../progress-line.ts";
 
 const EVENTS_BETWEEN_LOOKS = 4096;
 
@@ -26,11 +26,16 @@ export class TrialProgress extends ProgressLine {
     };
   }
 
-  #look(world: World, seed: string, load: Micros): void {
-    this.show(
-      (ms) =>
-        `seed ${seed}: ${formatTime(world.now).replace(/\.\d+s$/, "s")} virtual (${Math.ceil(load / 1e6)}s of load), ` +
-        `${compact(world.events)} events in ${wall(ms)}`,
-    );
+  #look({ now, events }: World, seed: string, load: Micros): void {
+    this.show((ms) => {
+      const done = Math.min(1, now / load);
+      const seconds = `${Math.floor(now / SECOND)}s of ${Math.ceil(load / SECOND)}s`;
+      const state = done < 1 ? `${seconds}${estimate(done, ms)}` : `settling, after ${wall(ms)}`;
+      return `${progressBar(done)} seed ${seed}: ${state}, ${compact(events)} events`;
+    });
   }
+}
+
+function estimate(done: number, elapsedMs: number): string {
+  return done > 0 ? `, about ${wall((elapsedMs * (1 - done)) / done)} left` : "";
 }

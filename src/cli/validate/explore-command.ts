@@ -30,7 +30,7 @@ import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import { readBudget, readCount } from "../options.ts";
 import { outputOf, warnAboutStore } from "../output.ts";
-import { ProgressLine } from "../progress-line.ts";
+import { ProgressLine, progressBar } from "../progress-line.ts";
 import { backendFor, searchBudgetMs } from "../request/backend.ts";
 import { forScenarios, type RequestOptions, readRequest } from "../request/request-options.ts";
 import { reportSearches, type SearchCase } from "./explore-cases.ts";
@@ -78,8 +78,6 @@ const EXIT_CODES: { readonly [Name in Verdict]: ExitCode } = {
   held: ExitCode.HELD,
   unknown: ExitCode.UNKNOWN,
 };
-
-const BAR_WIDTH = 20;
 
 export async function exploreCommandLine(
   subjects: readonly string[],
@@ -258,8 +256,7 @@ async function runWithProgress(exploration: Exploration, io: Io): Promise<void> 
 }
 
 function progressText({ faults, states, done }: ExplorationProgress, elapsedMs: number): string {
-  const bar = "#".repeat(Math.floor(done * BAR_WIDTH)).padEnd(BAR_WIDTH, "-");
-  return `[${bar}] ${plural(faults, "fault")}: ${compact(states)} states, ${wall(elapsedMs)}`;
+  return `${progressBar(done)} ${plural(faults, "fault")}: ${compact(states)} states, ${wall(elapsedMs)}`;
 }
 
 function worseOnRealKafka(

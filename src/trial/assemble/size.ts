@@ -1,6 +1,6 @@
-/** Estimates a trial's memory use from its scenario, before anything is built. */
+/** Estimates a trial's memory and events from its scenario, before anything is built. */
 import type { Scenario } from "../../scenario/scenario.ts";
-import { parseDuration } from "../../sim/index.ts";
+import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 
 /**
  * Sizes in bytes, measured on trials with up to 60 brokers, 4,000 partitions and 20,000 records.
@@ -11,9 +11,24 @@ const OF_A_REPLICA = 8_000;
 const OF_METADATA = 500;
 /** A record is held in the logs and twice in the history. */
 const OF_A_RECORD = 350;
+/** A failover copies every partition's state several times, and an outage keeps its records in flight. */
+const PEAK_FACTOR = 4;
+/** The program itself. */
+const OF_THE_PROGRAM = 100e6;
+/** A record takes this many events if it has a batch to itself, and fewer in a busy partition. */
+const EVENTS_OF_A_RECORD = 11;
+const EVENTS_OF_A_BROKER_PER_SECOND = 20;
+
+/** How long a load goes on after healing, at most. */
+export const LATE_LOAD_LIMIT: Micros = 300 * SECOND;
 
 export interface TrialSize {
+  /** It needs at least this much memory. */
   readonly bytes: number;
+  /** This much memory is enough. */
+  readonly peakBytes: number;
+  /** It may take this many events, apart from those of faults and applications. */
+  readonly events: number;
   /** The larger contributor. */
   readonly most: "partitions" | "records";
   readonly partitions: number;
@@ -36,6 +51,9 @@ export function sizeOf({ cluster, topics, producers, duration }: Scenario): Tria
   const ofRecords = records * OF_A_RECORD;
   return {
     bytes: ofPartitions + ofRecords,
+    peakBytes: OF_THE_PROGRAM + PEAK_FACTOR * (ofPartitions + ofRecords),
+    events:
+      records * EVENTS_OF_A_RECORD + seconds * cluster.brokers * EVENTS_OF_A_BROKER_PER_SECOND,
     most: ofPartitions > ofRecords ? "partitions" : "records",
     partitions,
     records,
