@@ -55,6 +55,7 @@ topics:
       min.cleanable.dirty.ratio: 0.01
 producers:
   - rate: 12
+    maxOpen: 100
     keys: { pick: [3, 10] }
     config:
       acks: all

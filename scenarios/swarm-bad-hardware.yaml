@@ -29,6 +29,7 @@ topics:
 producers:
   - count: { between: [1, 2] }
     rate: { pick: [5, 20, 50] }
+    maxOpen: 100
 consumers:
   - count: { between: [1, 2] }
 nemesis:

@@ -79,6 +79,7 @@ producers:
   - count: { between: [1, 3] }
     rate: { pick: [50, 20, 5, 20, 50, 5, 20, 50, 5, 20, 50, 5], with: danger }
     keys: { pick: [3, 10, 0] }
+    maxOpen: 100 # A search gains more from further trials than from the backlog of an outage.
     config:
       acks:
         pick: ["1", "all", "all", "all", "all", "all", "all", "all", "all", "all", "1", "1"]

@@ -155,6 +155,7 @@ export type {
 } from "../sim/index.ts";
 export type { Coverage, PartialCheck, SkippedCheck } from "../trial/judge/coverage.ts";
 export type { CheckObservers as Observers, KnownObservation } from "../trial/observation-kinds.ts";
+export type { Load, SaturatedNetwork } from "../trial/outcome/load.ts";
 export type {
   BlockingState,
   Cause,

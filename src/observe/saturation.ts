@@ -7,9 +7,14 @@ export interface SaturatedSpan extends Span {
   /** For example `b1's outbound network`. */
   readonly port: string;
   readonly node: string;
+  readonly direction: PortDirection;
 }
 
 const DIRECTIONS: readonly PortDirection[] = ["out", "in"];
+
+export function networkName(node: string, direction: PortDirection): string {
+  return `${node}'s ${direction}bound network`;
+}
 
 /** With a peer, returns only the times at which the node's limit held up messages between the two. */
 export function saturationsOf(world: World, node: string, peer?: string): SaturatedSpan[] {
@@ -21,7 +26,7 @@ export function saturationsOf(world: World, node: string, peer?: string): Satura
     const port = capacity.port(own, direction);
     return (peer === undefined ? port.use : port.useBy(other))
       .saturations(world.now)
-      .map(({ from, to }) => ({ from, to, node, port: `${node}'s ${direction}bound network` }));
+      .map(({ from, to }) => ({ from, to, node, direction, port: networkName(node, direction) }));
   });
 }
 

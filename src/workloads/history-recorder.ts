@@ -11,6 +11,7 @@ import { FunctionCode, HistoryTable, type OpDetails, Type } from "../observe/his
 import type { Record } from "../protocol/records.ts";
 import type { Micros } from "../sim/index.ts";
 import { getOrCreate } from "../util/maps.ts";
+import { LoadMeter } from "./load-meter.ts";
 
 /** The range of logical process numbers that one client uses across all its restarts. */
 export interface ClientProcesses {
@@ -86,6 +87,8 @@ export class HistoryRecorder {
   pending = 0;
   /** The number of records that were due while their producer had `maxOpen` sends in flight. */
   unsent = 0;
+  /** The load of the scenario's producers. */
+  readonly load = new LoadMeter();
   /** Maps logical processes to clients. */
   readonly clients: ClientProcesses[] = [];
   /** Identifies the producer behind each logical process of a served cluster's clients. */

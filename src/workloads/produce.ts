@@ -1,9 +1,9 @@
 /**
  * The producer workload, which sends unique values at a fixed rate, with or without keys.
  *
- * It is open-loop: sends are due whether or not the cluster responds. Once `maxOpen` sends are in
- * flight, further ones are skipped, as if a full buffer blocked the client. Each value contains its
- * producer, key and number, so that any record in a log can be traced.
+ * It is open-loop: each record goes to the client when it is due, whether or not the cluster responds, unless
+ * the scenario sets `maxOpen`. Each value contains its producer, key and number, so that any record in a log
+ * can be traced.
  */
 
 import type { ClusterAddresses, RecordMetadata } from "../model/clients/api.ts";
@@ -24,6 +24,9 @@ import { filled, textOfTemplate } from "./template.ts";
 
 /** The values of a producer's `partitioner` field. */
 export const PARTITIONERS = ["default", "round-robin"] as const;
+
+/** The default of `maxOpen`, which is more than a trial has events. */
+export const ANY_NUMBER_OPEN = 1_000_000_000;
 
 /** One record of an explicit schedule. */
 export interface PlannedSend {
@@ -72,11 +75,8 @@ export interface ProduceOptions {
   readonly script?: InputScript | undefined;
   /** Name of the producer, such as `p1`; first part of every value. */
   readonly name: string;
-  /**
-   * The first logical process number. Each in-flight send uses one of the `maxOpen` numbers (lanes)
-   * from here on.
-   */
-  readonly firstProcess: number;
+  /** The next unused logical process. Each send in flight has its own. It persists across restarts. */
+  readonly processes: { next: number };
   readonly topics: readonly { readonly name: string; readonly partitions: number }[];
   /** Records per second of virtual time. */
   readonly rate: number;
@@ -86,6 +86,7 @@ export interface ProduceOptions {
   readonly keys: number;
   /** If set, the client chooses each record's partition. Only the model's producer reports its choice. */
   readonly partitioner?: (typeof PARTITIONERS)[number] | undefined;
+  /** While this many sends are in flight, the records that are due are skipped. */
   readonly maxOpen: number;
   /** Added to every value, in bytes. */
   readonly padding: number;
@@ -126,25 +127,18 @@ export interface InFlightSend {
 export class OpenSends {
   readonly #recorder: HistoryRecorder;
   /** In the order in which they started. */
-  readonly #open: InFlightSend[] = [];
+  readonly #open = new Set<InFlightSend>();
 
   constructor(recorder: HistoryRecorder) {
     this.#recorder = recorder;
   }
 
   add(send: InFlightSend): void {
-    this.#open.push(send);
+    this.#open.add(send);
   }
 
-  /** A linear search is fast, because sends complete roughly in order. */
   remove(send: InFlightSend): void {
-    const open = this.#open;
-    const last = open.length - 1;
-    let at = 0;
-    while (at <= last && open[at] !== send) at++;
-    if (at > last) return;
-    for (; at < last; at++) open[at] = open[at + 1] as InFlightSend;
-    open.pop();
+    this.#open.delete(send);
   }
 
   /** Records all in-flight sends as indeterminate after the producer has crashed. */
@@ -152,7 +146,8 @@ export class OpenSends {
     for (const { process, sent, acks } of this.#open) {
       this.#recorder.endSend(process, "info", at, sent, { acks, error: "CLIENT_CRASHED" });
     }
-    this.#open.length = 0;
+    this.#recorder.load.failed += this.#open.size;
+    this.#open.clear();
   }
 }
 
@@ -164,6 +159,8 @@ class OpenSend implements InFlightSend {
   readonly onSettled: () => void;
   /** The recorder's value ID for the send in flight. */
   sent = 0;
+  /** When its record was due. The history has the send later if the client chooses the partition. */
+  dueAt: Micros = 0;
   record: PlacedRecord | null = null;
   completion: Completion<RecordMetadata> | null = null;
 
@@ -175,6 +172,8 @@ class OpenSend implements InFlightSend {
 }
 
 const NOTHING_GIVEN: GivenParts = {};
+/** The most records that fill the batch of a record that is sent again. */
+const MOST_RESENT = 10_000;
 
 export function produceWorkload(options: ProduceOptions): ProcessFactory {
   return (context) => {
@@ -193,10 +192,9 @@ class ProduceProcess {
   /** The scenario's templates, as JSON. */
   readonly #template: string;
   readonly #names = new PartitionNames();
-  /** The numbers of the idle lanes. */
-  readonly #free: number[] = [];
-  /** Indexed by lane number, and created on first use. */
-  readonly #lanes: OpenSend[] = [];
+  /** The lanes without a send in flight. */
+  readonly #free: OpenSend[] = [];
+  #lanes = 0;
   /** The partitions whose latest send failed, by name. */
   readonly #failed = new Map<string, FailedSend>();
   /** The bytes of each encoded key and value, by the text that the history has for them. */
@@ -230,7 +228,6 @@ class ProduceProcess {
     });
     const acks = options.config.acks ?? "all";
     this.#acks = acks === "all" ? -1 : Number(acks);
-    for (let lane = options.maxOpen - 1; lane >= 0; lane--) this.#free.push(lane);
     this.#period = Math.max(1, Math.floor(1_000_000 / options.rate));
   }
 
@@ -336,18 +333,19 @@ class ProduceProcess {
    * a broker that just started. The history then shows the send from when the client has chosen.
    */
   #send(topic: string, partition: number, key: string | null, given: GivenParts): void {
-    const lane = this.#free.pop();
-    if (lane === undefined) {
-      this.#options.recorder.unsent++;
+    const options = this.#options;
+    const { now } = this.#context.kernel;
+    options.recorder.load.due(now);
+    if (this.#free.length === 0 && this.#lanes >= options.maxOpen) {
+      options.recorder.unsent++;
       return;
     }
-    const send = this.#lanes[lane] ?? this.#newLane(lane);
-    const options = this.#options;
+    const send = this.#free.pop() ?? this.#newLane();
+    send.dueAt = now;
     const number = options.counter.next++;
     const value =
       (this.#encode("value", given.value) ?? `${options.name}:${key ?? "-"}:${number}`) +
       (options.padsHeader ? "" : this.#padding);
-    const { now } = this.#context.kernel;
     const { knownBrokers } = this.#producer;
     if (knownBrokers !== this.#knownBrokers) {
       this.#knownBrokers = knownBrokers;
@@ -390,14 +388,12 @@ class ProduceProcess {
     open.add(send);
   }
 
-  #newLane(lane: number): OpenSend {
-    const { firstProcess, maxOpen } = this.#options;
-    const process = firstProcess + (this.#context.incarnation - 1) * maxOpen + lane;
-    const send = new OpenSend(process, this.#acks, () => {
-      this.#free.push(lane);
+  #newLane(): OpenSend {
+    const send = new OpenSend(this.#options.processes.next++, this.#acks, () => {
+      this.#free.push(send);
       this.#settled(send);
     });
-    this.#lanes[lane] = send;
+    this.#lanes++;
     return send;
   }
 
@@ -416,7 +412,8 @@ class ProduceProcess {
     };
     const interval = this.#period * topics.reduce((sum, { partitions }) => sum + partitions, 0);
     const linger = schedule === null ? (config["linger.ms"] ?? 0) * 1000 : 0;
-    for (let i = 1; i < maxOpen && i * interval < linger; i++)
+    const most = Math.min(maxOpen, MOST_RESENT);
+    for (let i = 1; i < most && i * interval < linger; i++)
       this.#context.after(i * interval, () => send(i));
     return send(0);
   }
@@ -442,8 +439,10 @@ class ProduceProcess {
       this.#noteResult(send.record as PlacedRecord, error);
     if (metadata !== undefined) {
       recorder.acknowledgeSend(process, now, sent, metadata.offset, this.#acks);
+      recorder.load.acknowledged(send.dueAt, now);
       return;
     }
+    recorder.load.failed++;
     const definite = error instanceof KafkaClientError && error.definite;
     recorder.endSend(process, definite ? "fail" : "info", now, sent, {
       acks: this.#acks,

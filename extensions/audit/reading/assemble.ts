@@ -51,8 +51,6 @@ export interface Given {
 
 /** Records per second. */
 const RATE = 10;
-/** Enough for every record of the longest outage, as with a real producer's buffer. */
-const MAX_OPEN = 10_000;
 const USUAL_BROKERS = 3;
 const USUAL_PARTITIONS = 3;
 const GENERATED = "the audited system";
@@ -273,7 +271,6 @@ function resolve(parts: Parts, knowsBrokers: boolean, remarks: Remarks) {
       rate: RATE,
       start: `${LOAD_START}s`,
       keys: 0,
-      maxOpen: MAX_OPEN,
     })),
     consumers: consumers.map((one) => ({ count: 2, group: groupOf(one), processing: "2ms" })),
   };

@@ -52,7 +52,7 @@ export function sampleScenario(subject: Question, plan: SamplePlan, dice: Dice):
     topics: [{ name: topic.name, replicas: [replicas], config: topic.config }],
     // The records of one producer are the same on every leader, so only two make logs differ.
     producers: [
-      { sends: sendsOf(subject, plan, BURST_SIZES, dice), maxOpen: 10_000, config },
+      { sends: sendsOf(subject, plan, BURST_SIZES, dice), config },
       { sends: sendsOf(subject, { ...plan, bursts: [[0, 1]] }, [1], dice), config },
       ...(plan.latecomers ?? []).map((at) => ({
         sends: [sendAt(0, topic.name), sendAt(at, topic.name)],

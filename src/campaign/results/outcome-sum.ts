@@ -1,8 +1,10 @@
 /** Adds up the outcomes of many trials: totals, the worst outage, and one latency distribution. */
+
 import type { Health } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import { healthOf } from "../../trial/failure/health.ts";
 import { Latencies } from "../../trial/outcome/latencies.ts";
+import type { Load } from "../../trial/outcome/load.ts";
 import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
 
 const COUNTS = [
@@ -39,6 +41,8 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly largestLag: number;
   readonly failover: Outcome["failover"];
   readonly latency: Latency;
+  /** The load of the trial with the highest p99. Absent if no trial measured a load. */
+  readonly load?: Load;
   /** The highest figure of any one trial. Absent if no trial measured its health. */
   readonly health?: Health;
   /** The same for the figures that screens show. */
@@ -74,6 +78,7 @@ export class OutcomeSum {
   readonly #latencies = new Latencies();
   readonly #available = new MeanShares();
   readonly #actuallyAvailable = new MeanShares();
+  #load: Load | undefined;
   #health: Health | undefined;
   #actualHealth: Health | undefined;
   readonly #absentVoters = new Map<string, AbsentVoter>();
@@ -103,6 +108,7 @@ export class OutcomeSum {
       longest: Math.max(this.#failovers.longest, failover.longest),
     };
     this.#latencies.merge(latency);
+    if (outcome.load) this.#load = slowerOf(outcome.load, this.#load);
     if (outcome.health) this.#health = highestOf(outcome.health, this.#health);
     const actual = healthOf(outcome);
     if (actual) this.#actualHealth = highestOf(actual, this.#actualHealth);
@@ -134,11 +140,19 @@ export class OutcomeSum {
       largestLag: this.#largestLag,
       failover: this.#failovers,
       latency: this.#latencies.summary(),
+      ...(this.#load && { load: this.#load }),
       ...(this.#health && { health: this.#health }),
       ...(this.#actualHealth && { actualHealth: this.#actualHealth }),
       ...(absentVoters.length > 0 && { absentVoters }),
     };
   }
+}
+
+/** The result does not depend on the order in which trials finish. */
+function slowerOf(load: Load, other: Load = load): Load {
+  const [own, others] = [load.p99 ?? Infinity, other.p99 ?? Infinity];
+  const isSlower = own === others ? JSON.stringify(load) > JSON.stringify(other) : own > others;
+  return isSlower ? load : other;
 }
 
 function highestOf<Figures extends object>(figures: Figures, others: Figures = figures): Figures {

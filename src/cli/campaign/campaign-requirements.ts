@@ -12,6 +12,7 @@ import type { Override } from "../../scenario/overrides.ts";
 import type { Expected } from "../../scenario/scenario.ts";
 import {
   expectedOfEach,
+  lighterLoadWarnings,
   notEnforced,
   unenforcedWarnings,
   unmetDemands,
@@ -59,6 +60,8 @@ export class CampaignRequirements {
   readonly #files: { readonly scenario: string; readonly seed: string; readonly file: string }[] =
     [];
   #unmet = 0;
+  /** The records that `maxOpen` skipped. */
+  #unsent = 0;
 
   constructor(
     failOn: readonly string[],
@@ -110,6 +113,7 @@ export class CampaignRequirements {
     const position = this.#scenarios.findIndex(({ name }) => name === scenario);
     const required = this.#scenarios[position];
     if (required === undefined) return;
+    this.#unsent += trial.outcome?.unsent ?? 0;
     const { expected, unenforced, source, overrides = [] } = required;
     const clauses = this.#clauses.get(scenario) ?? new Set();
     this.#clauses.set(scenario, clauses);
@@ -179,13 +183,17 @@ export class CampaignRequirements {
     ];
   }
 
-  /** Describes the unmet expectations that do not fail the campaign. */
+  /** Describes the unmet expectations that do not fail the campaign, and the conditions that lacked load. */
   warnings(): string[] {
     const waived = this.#scenarios.flatMap(({ name }) => {
       const first = this.#warned.get(name);
       return first === undefined ? [] : `${name} seed ${first.seed}: ${first.warning}`;
     });
-    return [...waived, ...this.#missing("unenforced").map(notEnforced)];
+    return [
+      ...waived,
+      ...this.#missing("unenforced").map(notEnforced),
+      ...lighterLoadWarnings(this.failOn, this.#unsent),
+    ];
   }
 
   #missing(kind: "expected" | "unenforced"): string[] {

@@ -49,7 +49,7 @@ const OF_TRIALS: Labels = {
     "Sends that were not acknowledged. A rejected record was not stored; one with an unknown result may have been.",
   lag: "The most acknowledged records that a consumer or group had yet to read, and when it was down to 5% of that.",
   maxOpen:
-    "The most sends that a scenario's producer keeps in flight. Records that fall due beyond it are not generated. The Load row counts them, and they are not failed sends.",
+    "The most sends that a scenario's producer keeps in flight, if you set it. Records that fall due beyond it are skipped. The Load row counts them, and they are not failed sends.",
   "on purpose":
     "Some shipped scenarios exist to show a loss or an old Kafka bug. Their losses do not fail a campaign.",
   historical:
@@ -94,7 +94,9 @@ const OF_TRIALS: Labels = {
   "first run": "With --verify, the first event that differed, as the first run had it.",
   "second run": "With --verify, the first event that differed, as the second run had it.",
   seen: "What each of your applications read, wrote and called.",
-  load: "The records that a producer did not send, because too many of its sends were waiting. See maxOpen.",
+  load: "The rate at which the producers' records were due, the rate of acknowledgments if that was lower, and the time from when a record was due until its acknowledgment. It also counts the records that maxOpen skipped.",
+  saturated:
+    "The nodes whose network was at its limit for two seconds or more, with the direction and the total time.",
   group: "What a consumer group processed, reprocessed and skipped.",
   "read as": "The settings that you gave under another name, with the name that was used.",
   compared: "The trials that ran with and without your variant. The rows below it compare them.",

@@ -20,6 +20,7 @@ import { ErrorCode, isRetriable } from "../../protocol/errors.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { HARMS } from "../../trial/failure/harms.ts";
 import { HEALTH } from "../../trial/failure/health.ts";
+import { PERCENTILES } from "../../trial/failure/latency.ts";
 import { STATUS_DESCRIPTIONS, STATUS_LABELS, STATUSES } from "../../trial/status.ts";
 import en from "../../ui/playground/texts/en.json" with { type: "json" };
 import { CLAIMS } from "../../validate/claims/catalogue.ts";
@@ -170,6 +171,10 @@ export const NAMED: { readonly [section: string]: Section } = {
     ...Object.entries(HARMS).map(([name, { occurs }]) => ({
       name: name === "outage" ? "unavailable" : name,
       description: `With --fail-on, a trial fails if ${occurs}.`,
+    })),
+    ...Object.entries(PERCENTILES).map(([name, label]) => ({
+      name,
+      description: `With --fail-on, a trial fails if its ${label} latency exceeds the limit. It counts from when a record was due, and a send without an acknowledgment exceeds any limit.`,
     })),
     ...Object.entries(HEALTH).map(([name, { label }]) => ({
       name,

@@ -8,6 +8,9 @@ import { Schedule, type Written } from "../situations/schedule.ts";
 import type { Stage } from "../situations/stage.ts";
 import type { Dealer } from "./dealing.ts";
 
+/** A search gains more from further trials than from the backlog of an outage. */
+const MAX_OPEN = 100;
+
 /** One subsystem. `index.ts` lists them. */
 export interface Focus {
   /** The control plane that the subsystem belongs to, if only one has it. */
@@ -97,7 +100,8 @@ export class Draft extends Schedule {
 
   /** The scenario's fields in ZooKeeper's terms, which `mode: kraft` translates. */
   written(): Fields {
-    const { brokers, config, topics, producers, consumers, faults, admin } = this;
+    const { brokers, config, topics, consumers, faults, admin } = this;
+    const producers = this.producers.map((producer) => ({ maxOpen: MAX_OPEN, ...producer }));
     const cluster = { zookeeper: this.servers, brokers, ...this.cluster, config };
     return { cluster, topics, producers, consumers, ...this.workloads, faults, admin };
   }

@@ -12,8 +12,9 @@ import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config
 import { STRATEGY_NAMES } from "../../model/clients/consumer/group/strategies.ts";
 import { CONTROL_PLANES } from "../../model/variants/registry.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
+import { readSize } from "../../util/bytes.ts";
 import { COMMIT_POLICIES, SUBSCRIPTIONS } from "../../workloads/consume-in-group.ts";
-import { PARTITIONERS } from "../../workloads/produce.ts";
+import { ANY_NUMBER_OPEN, PARTITIONERS } from "../../workloads/produce.ts";
 import { appsSchema, checksSchema, isolationFields } from "../applications/apps-schema.ts";
 import { compareSchema, effectsSchema } from "../applications/effects-schema.ts";
 import { httpSchema } from "../applications/http-schema.ts";
@@ -37,6 +38,7 @@ import {
   stepsSchema,
 } from "../steps/steps-schema.ts";
 import { adminSchema, maintenanceSchema } from "./admin-schema.ts";
+import { withUnits } from "./amount-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema } from "./ending-schema.ts";
 import { FORMER_CLUSTER_FIELDS } from "./former-fields.ts";
@@ -331,15 +333,15 @@ function build(wrap: Wrap, forFile: boolean) {
               .describe(
                 "Lets the client choose each record's partition, with Kafka's default partitioner or its `RoundRobinPartitioner`. Otherwise the workload chooses, by the key's hash or in turn. It does not apply to `sends`",
               ),
-            maxOpen: wrap(z.int().min(1).max(10_000))
-              .default(100)
+            maxOpen: wrap(z.int().min(1).max(ANY_NUMBER_OPEN))
+              .default(ANY_NUMBER_OPEN)
               .describe(
-                "The most sends that a producer has in flight. While it has that many, it generates no records",
+                "The most sends that a producer has in flight. While it has that many, it skips the records that are due. No trial reaches the default, so only Kafka's own limits stop a producer",
               ),
-            padding: wrap(z.int().min(0).max(536_000_000)) // V8 cannot hold a longer string.
-              .default(0)
+            padding: wrap(withUnits(z.int().min(0).max(536_000_000), readSize)) // V8 cannot hold a longer string.
+              .prefault(0)
               .describe(
-                "The number of bytes that are added to each value. A trial with a limited network or a throttle [may put them into a header](capacity.md#limits)",
+                "The number of bytes that are added to each value, such as `20000` or `20KB`. A trial with a limited network or a throttle [may put them into a header](capacity.md#limits)",
               ),
             key: z
               .string()

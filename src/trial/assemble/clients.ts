@@ -52,6 +52,7 @@ import { consumerDelay, producerDelay } from "../settle/client-delays.ts";
 import type { Members } from "../settle/group-liveness.ts";
 import { addClientNode } from "./client-node.ts";
 import { padsHeader } from "./padding.ts";
+import { LATE_LOAD_LIMIT } from "./size.ts";
 import { addStreams } from "./streams.ts";
 import { addTransfers, type TransferParts } from "./transfers.ts";
 
@@ -97,6 +98,23 @@ export interface ClientGroup {
 const FIRST_PRODUCER_PROCESS = 1_000_000;
 const PROCESSES_PER_PRODUCER = 100_000;
 const PROCESSES_PER_CONSUMER = 1_000;
+/** The ranges of producers that may have more sends in flight. No trial has the events to fill one. */
+const FIRST_BUSY_PROCESS = 2_000_000_000;
+const PROCESSES_PER_BUSY_PRODUCER = 100_000_000;
+
+/** `index` counts the producers of all groups. Every record that is due may need its own process. */
+function producerProcesses(
+  index: number,
+  { rate, sends }: Scenario["producers"][number],
+  { duration }: Scenario,
+): { readonly first: number; readonly count: number } {
+  const seconds = ((parseDuration(duration) as number) + LATE_LOAD_LIMIT) / SECOND;
+  const [first, count] =
+    (sends?.length ?? rate * seconds) < PROCESSES_PER_PRODUCER / 2
+      ? [FIRST_PRODUCER_PROCESS, PROCESSES_PER_PRODUCER]
+      : [FIRST_BUSY_PROCESS, PROCESSES_PER_BUSY_PRODUCER];
+  return { first: first + index * count, count };
+}
 
 export function addAdmin(parts: ClientParts): {
   readonly node: SimNode;
@@ -285,16 +303,16 @@ export function addProducers(parts: ClientParts): Producers {
     for (const name of producerNames(scenario, i)) {
       if (group.sends !== undefined) schedules.set(name, scheduleOf(group.sends));
       const open = new OpenSends(recorder);
-      const first = FIRST_PRODUCER_PROCESS + nodes.length * PROCESSES_PER_PRODUCER;
+      const { first, count } = producerProcesses(nodes.length, group, scenario);
       const delay = producerDelay(group.config as Partial<ProducerConfig>);
-      recorder.clients.push({ name, first, count: PROCESSES_PER_PRODUCER, ...delay });
+      recorder.clients.push({ name, first, count, ...delay });
       const node = addClientNode(
         parts,
         name,
         produceWorkload({
           clients: parts.drivers,
           name,
-          firstProcess: first,
+          processes: { next: first },
           topics: topicsOf(parts, group.topics),
           script: parts.script,
           rate: group.rate,

@@ -5,6 +5,7 @@ import type { PublicFinding } from "../../checks/finding.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
 import type { Expected, Scenario } from "../../scenario/scenario.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
+import { plural } from "../../util/numbers.ts";
 import { areSuspected, knownBugsOf } from "../judge/status-rules.ts";
 import { HARM_NAMES, type HarmName } from "../outcome/harm-names.ts";
 import type { Outcome } from "../outcome/outcome.ts";
@@ -12,25 +13,31 @@ import type { TrialResult } from "../result.ts";
 import { STATUS_LABELS } from "../status.ts";
 import { HARMS } from "./harms.ts";
 import { HEALTH, type HealthName, healthOf, isHealthName } from "./health.ts";
+import { exceededLatency, isPercentile, type Percentile } from "./latency.ts";
 
 /** A condition that fails the run. `unavailable` is the released name of the harm `outage`. */
 export type FailOn =
   | { readonly of: "known-bug" }
   | { readonly of: Exclude<HarmName, "outage">; readonly moreThan?: number }
   | { readonly of: "unavailable"; readonly longerThan: Micros }
-  | { readonly of: "health"; readonly measure: HealthName; readonly limit: number };
+  | { readonly of: "health"; readonly measure: HealthName; readonly limit: number }
+  | { readonly of: "latency"; readonly percentile: Percentile; readonly limit: Micros };
 
 export const FAIL_ON_FORMS =
   "known-bug, loss, duplicate, reorder, skip, reprocessed, reprocessed>100, lag>1000, unavailable, unavailable>30s, failed-send, " +
-  "under-replicated>30s, under-min-isr, offline, isr-shrinks>5, no-quorum, no-controller>10s";
+  "p50>50ms, p99>500ms, under-replicated>30s, under-min-isr, offline, isr-shrinks>5, no-quorum, no-controller>10s";
 
 /** Returns null if `text` is not a valid condition. */
 export function parseFailOn(text: string): FailOn | null {
-  const [, name = "", bound] = /^([a-z-]+)(?:\s*>\s*(\S+))?$/.exec(text.trim()) ?? [];
+  const [, name = "", bound] = /^([a-z\d-]+)(?:\s*>\s*(\S+))?$/.exec(text.trim()) ?? [];
   const count = /^\d+$/.test(bound ?? "0") ? Number(bound ?? 0) : null;
   if (isHealthName(name)) {
     const limit = HEALTH[name].isTime ? parseDuration(bound ?? "0s") : count;
     return limit === null ? null : { of: "health", measure: name, limit };
+  }
+  if (isPercentile(name)) {
+    const limit = parseDuration(bound ?? "");
+    return limit === null ? null : { of: "latency", percentile: name, limit };
   }
   const of = name === "known-bug" ? name : HARM_NAMES.find((harm) => harm === name);
   if (name === "unavailable" || of === "outage") {
@@ -45,7 +52,7 @@ export function parseFailOn(text: string): FailOn | null {
 
 /** The harm that a condition forbids, and how much of it the condition tolerates. */
 export function harmOf(failOn: FailOn): { harm: HarmName; limit: number } | null {
-  if (failOn.of === "known-bug" || failOn.of === "health") return null;
+  if (failOn.of === "known-bug" || failOn.of === "health" || failOn.of === "latency") return null;
   return failOn.of === "unavailable"
     ? { harm: "outage", limit: failOn.longerThan }
     : { harm: failOn.of, limit: failOn.moreThan ?? 0 };
@@ -71,6 +78,8 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
     const health = healthOf(outcome);
     return health && health[field] > failOn.limit ? describe(health) : null;
   }
+  if (failOn.of === "latency")
+    return outcome.load ? exceededLatency(outcome.load, failOn.percentile, failOn.limit) : null;
   const isDown =
     outcome.unreadable > 0 && trial.outside.some(({ check }) => isCheck(check, "Convergence"));
   // No client is tried again in such a cluster, so its outage seems to end with the load.
@@ -82,21 +91,23 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
   return forbidden && HARMS[forbidden.harm].observe(measured, forbidden.limit);
 }
 
-/** True if conditions on records hold only because every send failed. */
+/** True if conditions on records hold only because every send failed, or one on latency because none was made. */
 export function isVacuous(
   failOn: readonly FailOn[],
   {
     acknowledged,
     refused,
     indeterminate,
-  }: Pick<Outcome, "acknowledged" | "refused" | "indeterminate">,
+    load,
+  }: Pick<Outcome, "acknowledged" | "refused" | "indeterminate" | "load">,
 ): boolean {
+  if (load === undefined && failOn.some(({ of }) => of === "latency")) return true;
   return acknowledged === 0 && refused + indeterminate > 0 && failOn.some(harmOf);
 }
 
 /**
  * Says why a scenario cannot measure what a condition is about, or returns null if it can.
- * A condition on health is then refused. Earlier releases accepted the others, so those get a warning.
+ * A condition on health or latency is then refused. Earlier releases accepted the others, so those get a warning.
  */
 export function whyUnmeasured(
   condition: string,
@@ -117,6 +128,10 @@ export function whyUnmeasured(
       return cluster.brokers > 0 || failOn.measure === "no-quorum"
         ? null
         : refused("the scenario has no brokers");
+    case "latency":
+      return producers.some(({ count }) => count > 0)
+        ? null
+        : refused("the scenario has no producer");
     case "failed-send":
       if (hasSenders) return null;
       if (transfers) return warned("failed transactions are not counted as failed sends");
@@ -146,6 +161,28 @@ export function untestedConditions(
     return why === null ? [] : `--fail-on ${condition} tests nothing, because ${why.reason}`;
   });
 }
+
+/** Warns of each condition that was tested with less than the whole load, because of `maxOpen`. */
+export function lighterLoadWarnings(failOn: readonly string[] | undefined, unsent = 0): string[] {
+  const affected = conditionsIn(failOn).filter((condition) => {
+    const { of = "known-bug" } = parseFailOn(condition) ?? {};
+    return DEPEND_ON_LOAD.includes(of);
+  });
+  if (unsent === 0 || affected.length === 0) return [];
+  return [
+    `--fail-on ${affected.join(",")} was not tested with the whole load, because maxOpen skipped ${plural(unsent, "record")}`,
+  ];
+}
+
+/** The conditions on figures that a backlog raises. */
+const DEPEND_ON_LOAD: readonly FailOn["of"][] = [
+  "lag",
+  "latency",
+  "reprocessed",
+  "failed-send",
+  "unavailable",
+  "health",
+];
 
 /** What the command line and the scenario require of a trial. */
 export interface Demands {

@@ -3,10 +3,12 @@
  * could not write or read, and how long writes took. It is plain data, computed once per trial, and
  * is independent of what Kafka guarantees.
  */
+
 import type { Health } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { NotCounted } from "../../workloads/history-recorder.ts";
+import type { Load, SaturatedNetwork } from "./load.ts";
 import type { RootCause } from "./root-causes.ts";
 import type { Wait } from "./wait-for.ts";
 
@@ -95,6 +97,10 @@ export interface Outcome {
   readonly controllerElections?: number;
   /** Time from `send` to the acknowledgment. */
   readonly latency: Latency;
+  /** The load of the scenario's producers. Absent if no record was due, and in results from earlier releases. */
+  readonly load?: Load;
+  /** The networks that were saturated for two seconds or more, the longest first. Absent if there are none. */
+  readonly saturated?: readonly SaturatedNetwork[];
   /** The figures that operators watch. Absent in journals from earlier releases. */
   readonly health?: Health;
   /**

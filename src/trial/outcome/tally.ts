@@ -22,6 +22,7 @@ import { HeldSends } from "./held-sends.ts";
 import { hiddenStates } from "./hidden-health.ts";
 import { type KeyOrder, keyOrderOf } from "./key-order.ts";
 import { Latencies } from "./latencies.ts";
+import { loadOf } from "./load.ts";
 import { OUTAGES_LISTED } from "./outages.ts";
 import type { Cause, Outage, OutageSpan, Outcome, StuckClient } from "./outcome.ts";
 import { Processed } from "./processed.ts";
@@ -81,6 +82,8 @@ export class Tally {
   readonly #errors = new ClientErrors();
   readonly #gone = new Set<number>();
   readonly #counts = { acknowledged: 0, unconfirmed: 0, refused: 0, indeterminate: 0 };
+  /** The world may run on before the outcome is read, so these are taken at once. */
+  readonly #loadFigures: Pick<Outcome, "load" | "saturated">;
   #outcome: Outcome | null = null;
 
   constructor(parts: TallyParts) {
@@ -88,6 +91,9 @@ export class Tally {
     const { clients } = parts.recorder;
     this.#parts = parts;
     this.#ops = ops;
+    const load = loadOf(parts.recorder, this.#load());
+    const saturated = watch.traffic.saturatedNetworks();
+    this.#loadFigures = { ...(load && { load }), ...(saturated.length > 0 && { saturated }) };
     this.records = new RecordOutcomes(ops);
     this.#readers = new Readers(ops, clients);
     this.#writes = new WriteStalls(
@@ -234,6 +240,7 @@ export class Tally {
       failover: { count: failovers.length, longest: longest(failovers) },
       controllerElections: watch.controllers.filter((at) => at > load.from && at <= load.to).length,
       latency: this.#latencies.summary(),
+      ...this.#loadFigures,
       ...this.#health(),
     };
   }

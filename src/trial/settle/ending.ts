@@ -9,6 +9,7 @@ import { effectsOf } from "../../faults/plan.ts";
 import type { ClusterSettled } from "../../model/kafka/duty-steps.ts";
 import type { PartitionView } from "../../observe/state/partition-view.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
+import { LATE_LOAD_LIMIT } from "../assemble/size.ts";
 import { finishStreams } from "../assemble/streams.ts";
 import type { Assembly } from "../assembly.ts";
 import {
@@ -27,7 +28,6 @@ import { CLUSTER_DOWN, longestWait, type Unrecovered } from "./stuck.ts";
  * If faults blocked every write of a kind of client, the load continues for up to this long after
  * healing.
  */
-const LATE_LOAD_LIMIT = 300 * SECOND;
 
 export class Ending {
   /** The clients that had not recovered when their waits ended. */

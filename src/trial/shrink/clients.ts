@@ -1,4 +1,5 @@
 /** Shrinks the clients: consumers, producers, records, keys and irrelevant settings. */
+import { ANY_NUMBER_OPEN } from "../../workloads/produce.ts";
 import {
   type Case,
   mapSends,
@@ -110,7 +111,7 @@ export function* plainClients(best: Best): Search {
   const plain = producers.map((group): Producer => {
     if (group.sends === undefined) return group;
     const { topics: _, ...rest } = group;
-    return { ...rest, rate: 50, keys: 10, maxOpen: 100, padding: 0 };
+    return { ...rest, rate: 50, keys: 10, maxOpen: ANY_NUMBER_OPEN, padding: 0 };
   });
   const differs = plain.some((group, i) => JSON.stringify(group) !== JSON.stringify(producers[i]));
   let changed = false;

@@ -5,8 +5,10 @@
 
 import { isCheck } from "../../checks/catalogue.ts";
 import type { Fault } from "../../faults/plan.ts";
+import { producerNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, type Micros } from "../../sim/index.ts";
+import type { ClientProcesses } from "../../workloads/history-recorder.ts";
 import type { Outcome } from "./attempt.ts";
 import type { Case, Producer, Send, Topic } from "./case.ts";
 
@@ -57,17 +59,20 @@ export function withExplicitSends(from: Case, outcome: Outcome): Case {
   return { ...from, scenario: { ...from.scenario, producers } };
 }
 
-/** Must match `FIRST_PRODUCER_PROCESS` and `PROCESSES_PER_PRODUCER` in the trial's clients. */
-const FIRST_PROCESS = 1_000_000;
-const PROCESSES_EACH = 100_000;
-
 function sendsByProducer({ trial, loadFrom }: Outcome): Map<number, Send[]> {
   const sends = new Map<number, Send[]>();
-  for (const { process, type, f, time, value } of trial.recorder.ops) {
-    if (type !== "invoke" || f !== "send" || process < FIRST_PROCESS) continue;
+  const { scenario, recorder } = trial;
+  const producers = scenario.producers
+    .flatMap((_, group) => producerNames(scenario, group))
+    .map((name) => recorder.clients.find((client) => client.name === name) as ClientProcesses);
+  for (const { process, type, f, time, value } of recorder.ops) {
+    if (type !== "invoke" || f !== "send") continue;
     const sent = value[0];
     if (sent === undefined || sent.f !== "send") continue;
-    const producer = Math.floor((process - FIRST_PROCESS) / PROCESSES_EACH);
+    const producer = producers.findIndex(
+      ({ first, count }) => process >= first && process < first + count,
+    );
+    if (producer < 0) continue;
     const list = sends.get(producer) ?? [];
     if (list.length === 0) sends.set(producer, list);
     list.push(sendOf(time - loadFrom, sent.key, sent.value));

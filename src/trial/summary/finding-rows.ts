@@ -1,4 +1,5 @@
 /** Prints a trial's findings as rows. Every harm gets one, and every cause stands next to its amount. */
+
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
 import { formatTime } from "../../sim/index.ts";
@@ -12,6 +13,7 @@ import type { RecordFigure } from "../outcome/harm-names.ts";
 import { OUTAGES_LISTED } from "../outcome/outages.ts";
 import { NO_ROOT } from "../outcome/wait-for.ts";
 import { formatOffsets } from "../phrases.ts";
+import { formatLoad, formatSaturation } from "./format-load.ts";
 import { byKind, groupedOutages, groupLines, outageLines } from "./format-outages.ts";
 import { formatCause, formatUnsent, listed } from "./format-outcome.ts";
 import { flawPhrases, type SummaryInput } from "./headline.ts";
@@ -174,7 +176,7 @@ function formatStuck(finding: TrialFinding, printing: Printing): string {
   return `${finding.observed}: ${formatCause({ error, reason: why })}`;
 }
 
-/** The rows about failed sends and outages. */
+/** The rows about failed sends, the load and outages. */
 export function delayRows(printing: Printing): SummaryRow[] {
   const { verbose } = printing;
   const { outcome } = printing.result;
@@ -192,7 +194,11 @@ export function delayRows(printing: Printing): SummaryRow[] {
   );
   return [
     { label: "Failed sends", lines: failed },
-    { label: "Load", lines: [formatUnsent(outcome)] },
+    {
+      label: "Load",
+      lines: [formatLoad(outcome.load), formatUnsent(outcome)].filter((line) => line !== ""),
+    },
+    { label: "Saturated", lines: [formatSaturation(outcome.saturated)] },
     ...(verbose
       ? [
           {

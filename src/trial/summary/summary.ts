@@ -10,7 +10,11 @@ import { plural } from "../../util/numbers.ts";
 import { formatWork } from "../applications/work.ts";
 import { findingsOf, type Requirements } from "../failure/findings.ts";
 import { formatHealth } from "../failure/health.ts";
-import { unenforcedWarnings, untestedConditions } from "../failure/requirements.ts";
+import {
+  lighterLoadWarnings,
+  unenforcedWarnings,
+  untestedConditions,
+} from "../failure/requirements.ts";
 import { failsRun } from "../failure/trial-finding.ts";
 import { changeCoverageOf, otherTrialOf } from "../judge/change-coverage.ts";
 import { possibleBugsOf } from "../judge/possible-bugs.ts";
@@ -67,7 +71,10 @@ export function summarize(
   );
   // A full narrative is too long to precede the other rows.
   const isStoryEarly = !verbose && (result.story ?? []).length > 0;
-  const untested = untestedConditions(required.failOn, result.scenario);
+  const untested = [
+    ...untestedConditions(required.failOn, result.scenario),
+    ...lighterLoadWarnings(required.failOn, result.outcome.unsent),
+  ];
   const unmet = unenforcedWarnings(required, result);
   const rows = [
     { label: "Must edit", lines: requiredEditLines(result.runbook) },

@@ -11,6 +11,7 @@ import {
 import type { Span } from "../../../observe/spans.ts";
 import type { Micros, SimNode, World } from "../../../sim/index.ts";
 import { getOrCreate } from "../../../util/maps.ts";
+import { type SaturatedNetwork, saturatedNetworks } from "../load.ts";
 import { ConnectionLog, type Exchange, type Holdup, type NodeTraffic } from "./connection-log.ts";
 import { type Route, Routes } from "./routes.ts";
 import { SpanLog } from "./span-log.ts";
@@ -104,6 +105,10 @@ export class Traffic {
 
   saturationsBetween(node: string, peer: string): SaturatedSpan[] {
     return saturationsBetween(this.#world, node, peer);
+  }
+
+  saturatedNetworks(): SaturatedNetwork[] {
+    return saturatedNetworks(this.#world);
   }
 
   /** Returns null unless a limit held up the messages between two nodes for most of the span. */

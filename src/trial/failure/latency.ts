@@ -1,0 +1,24 @@
+/** The percentiles of the producers' latency, each with its condition for `--fail-on` and its words. */
+import { formatDuration, type Micros } from "../../sim/index.ts";
+import { grouped, plural } from "../../util/numbers.ts";
+import type { Load } from "../outcome/load.ts";
+
+export const PERCENTILES = { p50: "median", p99: "p99" } as const;
+
+export type Percentile = keyof typeof PERCENTILES;
+
+export function isPercentile(name: string): name is Percentile {
+  return Object.hasOwn(PERCENTILES, name);
+}
+
+/** Describes how a percentile exceeds its limit, or returns null if it does not. */
+export function exceededLatency(load: Load, percentile: Percentile, limit: Micros): string | null {
+  const latency = load[percentile];
+  if (latency !== null && latency <= limit) return null;
+  const name = `the ${PERCENTILES[percentile]} latency`;
+  if (latency !== null)
+    return `${name} is ${formatDuration(latency)}, above ${formatDuration(limit)}`;
+  const missing = load.failed + load.open;
+  const sends = plural(load.acknowledged + missing, "send");
+  return `${name} is above any limit, because ${grouped(missing)} of ${sends} got no acknowledgment`;
+}

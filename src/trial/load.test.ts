@@ -1,0 +1,88 @@
+/** A producer sends its whole load, and the result says what became of it. */
+import { describe, expect, it } from "vitest";
+import { resolveScenario } from "../scenario/scenario.ts";
+import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { isVacuous, parseFailOn, unmetDemands, whyUnmeasured } from "./failure/requirements.ts";
+import { summarize } from "./summary/summary.ts";
+import { runTrial } from "./trial.ts";
+
+const CLUSTER = `cluster: { zookeeper: 1, brokers: 2 }
+topics: [{ name: orders, replicas: [[1], [2]] }]
+`;
+
+function run(text) {
+  const scenario = resolveScenario(parseScenarioFile(CLUSTER + text, "load.yaml"), "1");
+  return runTrial({ scenario, seed: "1" });
+}
+
+const rowOf = (result, label, failOn = []) =>
+  summarize(result, false, { failOn })
+    .rows.find((row) => row.label === label)
+    ?.lines.join("\n");
+const unmet = (result, ...failOn) =>
+  unmetDemands({ failOn }, result).map(({ observed }) => observed);
+
+const OUTAGE = "duration: 12s\nfaults: [{ kill: b1, at: 1s, for: 10s }]\n";
+
+describe("during an outage of one partition", () => {
+  const whole = run(`${OUTAGE}producers: [{ rate: 50, keys: 0 }]`);
+
+  it("every record is sent, and the other partition does not starve", () => {
+    expect(whole.outcome).toMatchObject({ unsent: 0, acknowledged: 600 });
+    expect(whole.outcome.load).toMatchObject({ due: 600, acknowledged: 600, failed: 0, open: 0 });
+    // More than half of the records went to the healthy partition, or came before the fault.
+    expect(whole.outcome.load.p50).toBeLessThan(100_000);
+    expect(whole.outcome.load.p99).toBeGreaterThan(9_000_000);
+  });
+
+  it("a condition on a percentile fails exactly above its limit", () => {
+    const { p99 } = whole.outcome.load;
+    expect(unmet(whole, "p50>100ms", `p99>${p99}us`)).toEqual([]);
+    expect(unmet(whole, `p99>${p99 - 1}us`)).toEqual([
+      expect.stringContaining("the p99 latency is"),
+    ]);
+  });
+
+  it("maxOpen still skips records, and a condition on the load gets a warning", () => {
+    const limited = run(`${OUTAGE}producers: [{ rate: 50, keys: 0, maxOpen: 20 }]`);
+    expect(limited.outcome.unsent).toBeGreaterThan(400);
+    expect(rowOf(limited, "Warning", ["loss,p99>1m"])).toMatch(
+      /^--fail-on p99>1m was not tested with the whole load/,
+    );
+    expect(rowOf(limited, "Warning", ["loss"])).toBeUndefined();
+  });
+
+  it("a failed send is slower than any limit", () => {
+    const config = "{ delivery.timeout.ms: 2000, request.timeout.ms: 1000 }";
+    const failing = run(`${OUTAGE}producers: [{ rate: 20, keys: 0, config: ${config} }]`);
+    expect(failing.outcome.latency.max).toBeLessThan(2_100_000);
+    expect(unmet(failing, "p99>1h")).toEqual([expect.stringContaining("got no acknowledgment")]);
+    expect(rowOf(failing, "Load")).toMatch(
+      /^20 records\/s offered, 1\d achieved; .* never \(p99\)$/,
+    );
+  });
+
+  it("the wait for a full buffer counts, although the history has the send later", () => {
+    const config = "{ buffer.memory: 2000, batch.size: 1000 }";
+    const blocked = run(
+      `${OUTAGE}producers: [{ rate: 50, partitioner: default, config: ${config} }]`,
+    );
+    expect(blocked.outcome.latency.p50).toBeLessThan(1_000_000);
+    expect(blocked.outcome.load.p50).toBeGreaterThan(3_000_000);
+  });
+});
+
+it("names a saturated network and the achieved rate, although no fault was injected", () => {
+  const overloaded = run(`duration: 6s
+producers: [{ rate: 20, keys: 0, padding: 10KB }]
+capacity: { p1: { out: 100KB/s } }`);
+  expect(rowOf(overloaded, "Saturated")).toMatch(/^p1's outbound network for 1[12]\.\ds$/);
+  expect(rowOf(overloaded, "Load")).toMatch(/^20 records\/s offered, (9\.\d|10) achieved/);
+});
+
+it("a condition on latency needs a limit and a load", () => {
+  expect(["p99", "p99>", "p99>500", "p95>1s"].map(parseFailOn)).toEqual([null, null, null, null]);
+  const idle = run("duration: 1s\nconsumers: [{}]");
+  expect(whyUnmeasured("p99>1s", idle.scenario)).toMatchObject({ isRefused: true });
+  expect(isVacuous([parseFailOn("p99>1s")], idle.outcome)).toBe(true);
+});

@@ -1,0 +1,48 @@
+/** Formats the rates and the latency of a trial's load, and the networks that were saturated. */
+import { networkName } from "../../observe/saturation.ts";
+import type { Micros } from "../../sim/index.ts";
+import { grouped, plural } from "../../util/numbers.ts";
+import type { Load, SaturatedNetwork } from "../outcome/load.ts";
+import { briefly } from "../phrases.ts";
+
+/** The last sends are always in flight when the load ends, so a smaller shortfall is no news. */
+const LOWER_RATE = 0.95;
+/** A few records have no rate to speak of. */
+const FEWEST_FOR_A_RATE = 20;
+const NETWORKS_NAMED = 3;
+
+/** For example `20 records/s; acknowledged after 15s (median), 45s (p99)`. */
+export function formatLoad(load: Load | undefined): string {
+  if (load === undefined) return "";
+  const open = load.open > 0 ? `; ${plural(load.open, "send")} never ended` : "";
+  return `${formatRates(load)}; ${formatPercentiles(load)}${open}`;
+}
+
+function formatRates({ due, offered, achieved }: Load): string {
+  if (due < FEWEST_FOR_A_RATE) return plural(due, "record");
+  const rate = `${formatRate(offered)} records/s`;
+  return achieved < LOWER_RATE * offered
+    ? `${rate} offered, ${formatRate(achieved)} achieved`
+    : rate;
+}
+
+function formatRate(perSecond: number): string {
+  return perSecond >= 9.95
+    ? grouped(Math.round(perSecond))
+    : String(Number(perSecond.toPrecision(2)));
+}
+
+function formatPercentiles({ p50, p99, acknowledged }: Load): string {
+  if (p50 === null) return `${acknowledged === 0 ? "none" : "fewer than half"} acknowledged`;
+  const after = (latency: Micros | null): string => (latency === null ? "never" : briefly(latency));
+  return `acknowledged after ${after(p50)} (median), ${after(p99)} (p99)`;
+}
+
+/** For example `b1's outbound network for 41.0s`. */
+export function formatSaturation(networks: readonly SaturatedNetwork[] = []): string {
+  const named = networks
+    .slice(0, NETWORKS_NAMED)
+    .map(({ node, direction, time }) => `${networkName(node, direction)} for ${briefly(time)}`);
+  const others = networks.length - named.length;
+  return `${named.join(", ")}${others > 0 ? `, and ${plural(others, "other network")}` : ""}`;
+}
