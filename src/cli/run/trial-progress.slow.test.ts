@@ -14,5 +14,5 @@ test("a trial whose applications take seconds for each event reports every ten s
     world.afterEvent(world);
   }
   expect(lines).toHaveLength(3);
-  expect(lines[2]).toMatch(/^\[#{10}-{10}\] seed 1: 15s of 30s, about 30(\.0)? ?s left/);
+  expect(lines[2]).toMatch(/^\[#{10}-{10}\] seed 1: 15s of 30s, about 30s left/);
 });

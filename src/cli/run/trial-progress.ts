@@ -37,5 +37,7 @@ export class TrialProgress extends ProgressLine {
 }
 
 function estimate(done: number, elapsedMs: number): string {
-  return done > 0 ? `, about ${wall((elapsedMs * (1 - done)) / done)} left` : "";
+  if (done === 0) return "";
+  const seconds = Math.ceil((elapsedMs * (1 - done)) / done / 1_000);
+  return `, about ${seconds < 120 ? `${seconds}s` : `${Math.round(seconds / 60)}m`} left`;
 }
