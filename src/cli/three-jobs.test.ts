@@ -1,6 +1,6 @@
 /**
  * Runs the commands of the three jobs without any extension, and compares what they print with the files in
- * `testing/outputs`. After a deliberate change of a screen, `npx vitest run --update` rewrites those.
+ * `testing/outputs`. After a deliberate change of a screen, run this test with `--update`.
  */
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "./testing/captured.ts";

@@ -8,13 +8,13 @@ import { withUnits } from "../schema/amount-schema.ts";
 /** The key that stands for every broker. */
 export const ALL_BROKERS = "brokers";
 
-/** Bytes per second. */
-export const byteRateSchema = withUnits(
-  z
-    .int("expected a positive whole number of bytes per second")
-    .positive("expected a positive whole number of bytes per second"),
-  readByteRate,
-);
+/** A rate in one of Kafka's settings, which take no units. */
+export const bytesPerSecondSchema = z
+  .int("expected a positive whole number of bytes per second")
+  .positive("expected a positive whole number of bytes per second");
+
+/** A rate in one of our own fields. */
+export const byteRateSchema = withUnits(bytesPerSecondSchema, readByteRate);
 
 export const capacitySchema = z
   .record(

@@ -51,4 +51,6 @@ test("a size takes units too, which do not apply to Kafka's settings", () => {
   expect(() => padding("1MB/s")).toThrow("expected a size");
   expect(() => padding("1GB")).toThrow("at most 536000000");
   expect(() => resolved("producers: [{ config: { batch.size: 16KiB } }]")).toThrow("batch.size");
+  const throttle = "cluster: { config: { leader.replication.throttled.rate: 1MB/s } }";
+  expect(() => resolved(throttle)).toThrow("throttled.rate");
 });

@@ -338,7 +338,8 @@ function build(wrap: Wrap, forFile: boolean) {
               .describe(
                 "The most sends that a producer has in flight. While it has that many, it skips the records that are due. No trial reaches the default, so only Kafka's own limits stop a producer",
               ),
-            padding: wrap(withUnits(z.int().min(0).max(536_000_000), readSize)) // V8 cannot hold a longer string.
+            // V8 cannot hold a longer string.
+            padding: wrap(withUnits(z.int().min(0).max(536_000_000), readSize))
               .prefault(0)
               .describe(
                 "The number of bytes that are added to each value, such as `20000` or `20KB`. A trial with a limited network or a throttle [may put them into a header](capacity.md#limits)",

@@ -5,7 +5,7 @@ import { BY_DURATION } from "../../model/clients/consumer/reset-strategy.ts";
 import { BROKER_DEFAULTS, isThrottledRate, topicDefaults } from "../../model/kafka/config.ts";
 import { THROTTLED_LIST } from "../../model/kafka/topic-settings.ts";
 import { getOrCreate } from "../../util/maps.ts";
-import { byteRateSchema } from "../cluster/capacity.ts";
+import { bytesPerSecondSchema } from "../cluster/capacity.ts";
 import { ASSIGNORS } from "../settings/clients/assignors.ts";
 import { EXPECTED_REPLICAS } from "../settings/lenient-settings.ts";
 import { allowedValues } from "../settings/names/allowed-values.ts";
@@ -36,7 +36,7 @@ function settingSchema(key: string, byDefault: unknown, range: Range | undefined
       context.addIssue({ code: "invalid_value", values: STRATEGY_NAMES, input });
     });
   }
-  if (isThrottledRate(key)) return byteRateSchema;
+  if (isThrottledRate(key)) return bytesPerSecondSchema;
   if (key.endsWith(".throttled.replicas"))
     return z.string().regex(THROTTLED_LIST, `expected ${EXPECTED_REPLICAS}`);
   if (words.length > 0) return z.enum([...words]);

@@ -91,7 +91,7 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
   return forbidden && HARMS[forbidden.harm].observe(measured, forbidden.limit);
 }
 
-/** True if conditions on records hold only because every send failed, or one on latency because none was made. */
+/** True if conditions hold only because every send failed, or because there was no load to measure. */
 export function isVacuous(
   failOn: readonly FailOn[],
   {
@@ -107,7 +107,8 @@ export function isVacuous(
 
 /**
  * Says why a scenario cannot measure what a condition is about, or returns null if it can.
- * A condition on health or latency is then refused. Earlier releases accepted the others, so those get a warning.
+ * A condition on health or latency is then refused. Earlier releases accepted the others, so those get a
+ * warning.
  */
 export function whyUnmeasured(
   condition: string,

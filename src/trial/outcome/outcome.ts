@@ -97,9 +97,9 @@ export interface Outcome {
   readonly controllerElections?: number;
   /** Time from `send` to the acknowledgment. */
   readonly latency: Latency;
-  /** The load of the scenario's producers. Absent if no record was due, and in results from earlier releases. */
+  /** The load of the scenario's producers. Absent without one, and in results from earlier releases. */
   readonly load?: Load;
-  /** The networks that were saturated for two seconds or more, the longest first. Absent if there are none. */
+  /** The networks that were saturated for two seconds or more, longest first. Absent if there are none. */
   readonly saturated?: readonly SaturatedNetwork[];
   /** The figures that operators watch. Absent in journals from earlier releases. */
   readonly health?: Health;

@@ -239,10 +239,13 @@ export class Tally {
       },
       failover: { count: failovers.length, longest: longest(failovers) },
       controllerElections: watch.controllers.filter((at) => at > load.from && at <= load.to).length,
-      latency: this.#latencies.summary(),
-      ...this.#loadFigures,
+      ...this.#timings(),
       ...this.#health(),
     };
+  }
+
+  #timings(): Pick<Outcome, "latency" | "load" | "saturated"> {
+    return { latency: this.#latencies.summary(), ...this.#loadFigures };
   }
 
   #health(): Pick<Outcome, "health" | "actualHealth" | "absentVoters"> {
