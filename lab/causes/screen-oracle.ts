@@ -27,7 +27,6 @@ const ROWS = {
   Reordered: "outOfOrder",
   Skipped: "skipped",
   Reprocessed: "reprocessed",
-  Load: "unsent",
 } as const;
 
 interface Screen {
@@ -107,6 +106,11 @@ function ofRecords({ rows }: Screen, { outcome }: TrialResult): string[] {
       sum(partsOf(rows.get(label)).map(({ amount }) => amount)),
       outcome[field] ?? 0,
     ]),
+    [
+      "Load",
+      numberIn(/([\d,]+) records? due/.exec(rows.get("Load") ?? "")?.[1] ?? "0"),
+      outcome.unsent ?? 0,
+    ],
     [unread, sum(partsOf(rows.get(unread)).map(({ amount }) => amount)), outcome.unreadable],
     [
       "Failed sends",

@@ -366,12 +366,12 @@ faults: [{ stop: c1, at: 10s, for: 7s }]`);
     const { result } = trial(`kafka: 4.1
 duration: 60s
 ${ORDERS}
-producers: [{ rate: 50, config: { delivery.timeout.ms: 35000 } }]
+producers: [{ rate: 50, maxOpen: 100, config: { delivery.timeout.ms: 35000 } }]
 faults: [{ stop: "b1, b2", at: 5s, for: 50s }]`);
     const { acknowledged, refused, indeterminate, unsent = 0 } = result.outcome;
     expect(acknowledged + refused + indeterminate + unsent).toBe(3000);
     expect(formatSummary(summarize(result, true))).toMatch(
-      /Load +2,\d\d\d records due but never sent/,
+      /Load +50 records\/s offered.*\n +2,\d\d\d records due but never sent/,
     );
   });
 
