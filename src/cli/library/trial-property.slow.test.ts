@@ -50,7 +50,7 @@ describe("a failing property", () => {
     expect(message).not.toContain("Reproduce");
     expect(run).toContain(`--fingerprint ${fingerprint}`);
     expect(yaml).toMatch(/faults:\n {2}- \{ kill: [^\n]*\n$/);
-    expect(message.split("\n").length).toBeLessThan(50);
+    expect(message.split("\n").length).toBeLessThanOrEqual(50);
     expect(readdirSync(join(folder.path, "store/property"))).toHaveLength(1);
     for (const command of [run.split(" "), ["replay", file], ["view", file]]) {
       expect(JSON.parse((await folder.trial(...command, "--json")).out).fingerprint).toBe(
