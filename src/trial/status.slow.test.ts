@@ -60,7 +60,7 @@ describe("status", () => {
   test("a loss that Kafka documents is expected", () => {
     const result = run("jepsen-2013");
     expect(result).toMatchObject({ status: "expected", verdict: "held" });
-    expect(text(result)).toMatch(/^EXPECTED {2}526 of 1,976 acknowledged records were lost/);
+    expect(text(result)).toMatch(/^EXPECTED {2}550 of 2,000 acknowledged records were lost/);
   });
 
   test("reprocessing is expected although no check fails", () => {
@@ -96,7 +96,7 @@ describe("status", () => {
     expect(to - from).toBe(result.outcome.longestOutage);
     expect(text(result)).toMatch(
       new RegExp(
-        `^PASSED .* no writes for ${duration} .*the longest of.*\n.*Held .*\n.*Outage .* for ${duration}`,
+        `^PASSED .* no writes for ${duration} .*the longest of.*\n.*Held .*\n.*Load .*\n.*Outage .* for ${duration}`,
       ),
     );
   });
