@@ -39,7 +39,7 @@ topics:
       cleanup.policy: delete
       min.cleanable.dirty.ratio: 0.5
 producers:
-  - { count: 2, config: { acks: "1", max.in.flight.requests.per.connection: 5 } }
+  - { count: 2, maxOpen: 100, config: { acks: "1", max.in.flight.requests.per.connection: 5 } }
 consumers:
   - { reassignEvery: 1h, config: { isolation.level: read_committed, metadata.max.age.ms: 5000 } }
   - count: 3

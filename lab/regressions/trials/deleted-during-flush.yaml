@@ -38,7 +38,7 @@ topics:
       cleanup.policy: delete
       min.cleanable.dirty.ratio: 0.1
 producers:
-  - { count: 3, keys: 0, config: { acks: "1", max.in.flight.requests.per.connection: 5 } }
+  - { count: 3, keys: 0, maxOpen: 100, config: { acks: "1", max.in.flight.requests.per.connection: 5 } }
 faults:
   - { slow-disk: b2, at: 1s, for: 1m, by: 300ms }
   - { slow-disk: b3, at: 1s, for: 1m, by: 300ms }

@@ -33,7 +33,7 @@ topics:
       min.insync.replicas: 2
       unclean.leader.election.enable: false
 producers:
-  - { count: 3, keys: 0, config: { acks: "1", max.in.flight.requests.per.connection: 5 } }
+  - { count: 3, keys: 0, maxOpen: 100, config: { acks: "1", max.in.flight.requests.per.connection: 5 } }
 faults:
   - { slow-disk: b4, at: 1000ms, for: 60000ms, by: 300ms }
   - { power-off: b4, at: 8600ms, for: 400ms }

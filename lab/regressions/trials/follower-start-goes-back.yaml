@@ -39,7 +39,7 @@ topics:
       cleanup.policy: delete
       min.cleanable.dirty.ratio: 0.5
 producers:
-  - { count: 3, keys: 0, config: { acks: "1", max.in.flight.requests.per.connection: 5, linger.ms: 5 } }
+  - { count: 3, keys: 0, maxOpen: 100, config: { acks: "1", max.in.flight.requests.per.connection: 5, linger.ms: 5 } }
 consumers:
   - count: 2
     reassignEvery: 3s

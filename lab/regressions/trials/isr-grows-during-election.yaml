@@ -42,7 +42,7 @@ topics:
       cleanup.policy: delete
       min.cleanable.dirty.ratio: 0.1
 producers:
-  - { count: 2, rate: 20, config: { acks: all, max.in.flight.requests.per.connection: 5, linger.ms: 5 } }
+  - { count: 2, rate: 20, maxOpen: 100, config: { acks: all, max.in.flight.requests.per.connection: 5, linger.ms: 5 } }
 consumers:
   - count: 2
     reassignEvery: 3s

@@ -38,7 +38,7 @@ topics:
       cleanup.policy: delete
       min.cleanable.dirty.ratio: 0.5
 producers:
-  - { rate: 20, config: { acks: all, max.in.flight.requests.per.connection: 1, linger.ms: 0 } }
+  - { rate: 20, maxOpen: 100, config: { acks: all, max.in.flight.requests.per.connection: 1, linger.ms: 0 } }
 consumers:
   - count: 2
     reassignEvery: 3s

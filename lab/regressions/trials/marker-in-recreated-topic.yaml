@@ -40,7 +40,7 @@ topics:
       cleanup.policy: delete
       min.cleanable.dirty.ratio: 0.5
 producers:
-  - { count: 3, keys: 0, config: { acks: "1", max.in.flight.requests.per.connection: 1, linger.ms: 0 } }
+  - { count: 3, keys: 0, maxOpen: 100, config: { acks: "1", max.in.flight.requests.per.connection: 1, linger.ms: 0 } }
 consumers:
   - { reassignEvery: 3s, config: { isolation.level: read_committed, metadata.max.age.ms: 20000 } }
   - count: 3

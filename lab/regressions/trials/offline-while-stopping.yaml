@@ -40,7 +40,7 @@ topics:
       cleanup.policy: delete
       min.cleanable.dirty.ratio: 0.1
 producers:
-  - { rate: 20, keys: 3, config: { acks: all, max.in.flight.requests.per.connection: 5, linger.ms: 0 } }
+  - { rate: 20, keys: 3, maxOpen: 100, config: { acks: all, max.in.flight.requests.per.connection: 5, linger.ms: 0 } }
 consumers:
   - count: 2
     reassignEvery: 3s

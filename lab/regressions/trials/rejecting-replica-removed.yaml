@@ -37,6 +37,7 @@ topics:
       min.cleanable.dirty.ratio: 0.5
 producers:
   - count: 3
+    maxOpen: 100
     rate: 5
     keys: 0
     config:

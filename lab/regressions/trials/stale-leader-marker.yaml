@@ -37,7 +37,7 @@ topics:
       cleanup.policy: compact
       min.cleanable.dirty.ratio: 0.1
 producers:
-  - { count: 3, config: { acks: "1", max.in.flight.requests.per.connection: 5, linger.ms: 0 } }
+  - { count: 3, maxOpen: 100, config: { acks: "1", max.in.flight.requests.per.connection: 5, linger.ms: 0 } }
 consumers:
   - { reassignEvery: 1h, config: { isolation.level: read_committed, metadata.max.age.ms: 5000 } }
   - count: 3

@@ -37,7 +37,7 @@ topics:
       cleanup.policy: delete
       min.cleanable.dirty.ratio: 0.5
 producers:
-  - { count: 2, config: { acks: "1", max.in.flight.requests.per.connection: 1, linger.ms: 0 } }
+  - { count: 2, maxOpen: 100, config: { acks: "1", max.in.flight.requests.per.connection: 1, linger.ms: 0 } }
 consumers:
   - { reassignEvery: 3s, config: { isolation.level: read_uncommitted, metadata.max.age.ms: 5000 } }
 faults:
