@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { exceededLatency } from "./failure/latency.ts";
 import { isVacuous, parseFailOn, unmetDemands, whyUnmeasured } from "./failure/requirements.ts";
 import { summarize } from "./summary/summary.ts";
 import { runTrial } from "./trial.ts";
@@ -85,4 +86,12 @@ it("a condition on latency needs a limit and a load", () => {
   const idle = run("duration: 1s\nconsumers: [{}]");
   expect(whyUnmeasured("p99>1s", idle.scenario)).toMatchObject({ isRefused: true });
   expect(isVacuous([parseFailOn("p99>1s")], idle.outcome)).toBe(true);
+});
+
+it.each([
+  [69_593_637, "69.6s"],
+  [790_967, "791ms"],
+  [500_001, "500001us"],
+])("a p99 of %i microseconds is shown as %s beside a limit of 500ms", (p99, shown) => {
+  expect(exceededLatency({ p99 }, "p99", 500_000)).toBe(`the p99 latency is ${shown}, above 500ms`);
 });

@@ -2,6 +2,7 @@
 import { formatDuration, type Micros } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import type { Load } from "../outcome/load.ts";
+import { briefly } from "../phrases.ts";
 
 export const PERCENTILES = { p50: "median", p99: "p99" } as const;
 
@@ -16,8 +17,11 @@ export function exceededLatency(load: Load, percentile: Percentile, limit: Micro
   const latency = load[percentile];
   if (latency !== null && latency <= limit) return null;
   const name = `the ${PERCENTILES[percentile]} latency`;
-  if (latency !== null)
-    return `${name} is ${formatDuration(latency)}, above ${formatDuration(limit)}`;
+  if (latency !== null) {
+    // Rounding must not make it look like the limit.
+    const shown = briefly(latency) === briefly(limit) ? formatDuration(latency) : briefly(latency);
+    return `${name} is ${shown}, above ${formatDuration(limit)}`;
+  }
   const missing = load.failed + load.open;
   const sends = plural(load.acknowledged + missing, "send");
   return `${name} is above any limit, because ${grouped(missing)} of ${sends} got no acknowledgment`;
