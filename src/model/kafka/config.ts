@@ -174,6 +174,8 @@ export const BROKER_DEFAULTS = {
   "feature.isrEligibilityByLiveness": true,
   /** A leader rejects a fetch from a broker that is not one of the partition's replicas. */
   "feature.nonAssignedFetchRejected": true,
+  /** Since 3.6: a new leader rejects fetches until it has synced its leader epoch checkpoint. */
+  "feature.rejectsFetchDuringSync": true,
   /** Since 3.6 (KIP-890): `transaction.partition.verification.enable` has an effect [TXN-50]. */
   "feature.verifiesTransactions": true,
   /** Since 3.7 (KIP-951): a broker that rejects a Produce or Fetch request names the current leader. */

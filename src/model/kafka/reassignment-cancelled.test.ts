@@ -39,7 +39,7 @@ describe("a canceled reassignment [CTL-80, CTL-82]", () => {
     const back = { replicas: [1, 2, 3], addingReplicas: [], removingReplicas: [] };
     expect(assignment(cluster)).toEqual(back);
     heal();
-    cluster.run(2);
+    cluster.run(5);
     expect(deletedOn(cluster).sort()).toEqual([4, 5]);
     const seen = cluster.of("BecameLeader").at(-1);
     expect(seen).toMatchObject({ broker: 1, leaderEpoch: 3, isr: [1, 2, 3] });

@@ -51,6 +51,9 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   /** Before 3.9.1 a fetch response from an older leader epoch was applied (KAFKA-18991). */
   "feature.fetchAnswersFenced": { replica: { isOfCurrentEpoch: () => true } },
 
+  /** Before 3.6 a fetch waited for the partition's lock before its epoch was checked (KAFKA-9579). */
+  "feature.rejectsFetchDuringSync": { replica: { rejectsFetchDuringSync: () => false } },
+
   /** Before 3.6 a leader appended a transactional record without asking the coordinator (KIP-890). */
   "feature.verifiesTransactions": { replica: { verifiesTransactions: () => false } },
 

@@ -60,7 +60,11 @@ const BEFORE_3_7 = {
 
 const BEFORE_3_6 = {
   ...BEFORE_3_7,
-  broker: { ...BEFORE_3_7.broker, "feature.verifiesTransactions": false },
+  broker: {
+    ...BEFORE_3_7.broker,
+    "feature.verifiesTransactions": false,
+    "feature.rejectsFetchDuringSync": false,
+  },
 } as const;
 
 const BEFORE_3_3 = {

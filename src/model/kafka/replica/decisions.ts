@@ -71,6 +71,9 @@ export const REPLICA = {
   /** A new leader does not truncate [REP-20]. */
   endOfNewLeader: ({ logEndOffset }: NamedLog): number => logEndOffset,
 
+  /** True if a fetch is rejected while a new leader syncs its epoch. Otherwise it waits for that. */
+  rejectsFetchDuringSync: (): boolean => true,
+
   /** True if a broker has its leaderships moved before it shuts down [CTL-95, BRK-13]. */
   handsOver: (isConfigured: boolean): boolean => isConfigured,
 

@@ -221,6 +221,9 @@ export class FetchHandler implements FetchCompletion {
     }
     const { log } = partition;
     if (isFollower) {
+      if (this.#options.context.now() < partition.servesFollowersFrom) {
+        return ErrorCode.UNKNOWN_LEADER_EPOCH;
+      }
       into.replica = partition.replica(replicaId);
       if (into.replica === undefined) {
         const stranger = decisions.refuseUnassigned(currentLeaderEpoch);

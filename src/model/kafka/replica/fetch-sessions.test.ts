@@ -116,7 +116,7 @@ describe("the broker's side of a fetch session (KIP-227) [REP-67]", () => {
     cluster.elect(2);
     expect(parked.response).toBeNull();
     cluster.produce(2, "x", -1, 1);
-    cluster.run(1000);
+    cluster.run(2000);
     expect(said(parked.response as unknown as FetchResponse)).toEqual(["1:x"]);
   });
 
@@ -234,6 +234,8 @@ describe("the broker's side of a fetch session (KIP-227) [REP-67]", () => {
       cluster.run(50_000);
       cluster.produce(1, "c", -1, 1);
       cluster.run(700);
+      // After a rejected fetch, only a session needs a further request, to forget the partitions.
+      cluster.member(2).node.disk.syncLatency = 0;
       cluster.elect(2);
       cluster.run(2000);
       cluster.produce(2, "d e", -1, 2);

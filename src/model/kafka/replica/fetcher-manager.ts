@@ -2,6 +2,7 @@
  * A broker's replica fetchers: one per leader and fetcher index, created and closed as needed
  * [REP-27].
  */
+import type { Micros } from "../../../sim/index.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
 import { ReplicaFetcher } from "./fetcher.ts";
 import type { Partition } from "./partition.ts";
@@ -19,8 +20,8 @@ export class FetcherManager {
     this.#quota = new ReplicationQuota(options, "follower");
   }
 
-  /** Follows the partition's leader. */
-  add(partition: Partition): void {
+  /** Follows the partition's leader, with a first fetch after `delay`. */
+  add(partition: Partition, delay: Micros): void {
     this.remove(partition);
     const count = this.#options.config["num.replica.fetchers"];
     const key = partition.leaderId * count + fetcherIndex(partition.topic, partition.index, count);
@@ -30,7 +31,7 @@ export class FetcherManager {
       this.#fetchers.set(key, fetcher);
     }
     this.#fetcherOf.set(partition, fetcher);
-    fetcher.add(partition);
+    fetcher.add(partition, delay);
   }
 
   remove(partition: Partition): void {

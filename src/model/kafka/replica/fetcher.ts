@@ -15,7 +15,14 @@ import type {
   FetchTopicResponse,
 } from "../../../protocol/messages/data.ts";
 import { isDamaged, type RecordBatch } from "../../../protocol/records.ts";
-import { Completion, DiskError, type Flow, type FlowRun, type Timer } from "../../../sim/index.ts";
+import {
+  Completion,
+  DiskError,
+  type Flow,
+  type FlowRun,
+  type Micros,
+  type Timer,
+} from "../../../sim/index.ts";
 import { FetchSessionHandler } from "../../protocol/fetch-session-handler.ts";
 import type { BrokerChannel } from "../contracts.ts";
 import type { FetchDelayed, FetchThrottled, LeaderRequested } from "../duty-steps.ts";
@@ -50,6 +57,8 @@ export class ReplicaFetcher implements FollowerOperations {
   #listedCount = 0;
   readonly #backoff: number;
   readonly #wakeUp: Timer;
+  /** Fires when the partitions that were added with a delay are ready. */
+  readonly #firstFetch: Timer;
   /** A request or a multi-step operation is in progress. */
   #busy = false;
   #closed = false;
@@ -66,6 +75,7 @@ export class ReplicaFetcher implements FollowerOperations {
     this.#session = new FetchSessionHandler(options.decisions.usesFetchSessions());
     this.#backoff = options.decisions.fetchBackoffMs(options.config) * 1000;
     this.#wakeUp = options.context.timer(() => this.#next());
+    this.#firstFetch = options.context.timer(() => this.#next());
   }
 
   get empty(): boolean {
@@ -92,7 +102,7 @@ export class ReplicaFetcher implements FollowerOperations {
    * The `highWatermark` branch is Kafka before 0.11, and the variant `truncate-to-high-watermark`.
    * Story `02-kip-101-loss` runs both.
    */
-  add(partition: Partition): void {
+  add(partition: Partition, delay: Micros): void {
     const { log, leaderEpoch } = partition;
     const truncation = this.options.decisions.truncation();
     const end = this.options.decisions.endOfNewFollower(log, truncation);
@@ -106,7 +116,10 @@ export class ReplicaFetcher implements FollowerOperations {
     const state = new FollowerState(this, partition, leaderEpoch, offset, truncating);
     assertFollowing(state, this.leaderId);
     this.#insert(state);
-    if (!this.#busy) this.#wakeUp.set(0);
+    if (delay > 0) {
+      state.delayedUntil = this.options.context.now() + delay;
+      this.#firstFetch.set(delay);
+    } else if (!this.#busy) this.#wakeUp.set(0);
   }
 
   #insert(state: FollowerState): void {
@@ -181,6 +194,7 @@ export class ReplicaFetcher implements FollowerOperations {
     for (const state of this.#states) state.removed = true;
     this.#states.clear();
     this.#wakeUp.cancel();
+    this.#firstFetch.cancel();
     this.#flow?.cancel();
     this.#channel.close();
     if (this.#isInFlight) this.#reportRequest(true);

@@ -67,6 +67,8 @@ export class Partition implements HighWatermarkQuestion {
   pending: PendingIsr | null = null;
   /** Log end when this broker became leader of this epoch; -1 otherwise. */
   leaderEpochStartOffset = -1;
+  /** Until then, a new leader rejects its followers' fetches. See `epoch-syncs.ts`. */
+  servesFollowersFrom = 0;
   /** The other replicas of the assignment, as their leader sees them. */
   replicas: readonly ReplicaProgress[] = [];
   /** StopReplica deleted it, so this object must no longer be used. */

@@ -37,6 +37,7 @@ import type { LogHome } from "../log/log-identity.ts";
 import type { ReplicaStopped, StrayReplica } from "../observations.ts";
 import { DeleteRecordsHandler } from "./delete-records.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
+import { EpochSyncs } from "./epoch-syncs.ts";
 import { FetchHandler } from "./fetch-handler.ts";
 import { FetcherManager } from "./fetcher-manager.ts";
 import { alterReplicaLogDirs, describeLogDirs } from "./log-dirs.ts";
@@ -77,6 +78,7 @@ export class ReplicaManager implements DataPlane {
   readonly #table: PartitionTable;
   readonly #queue = new WaiterQueue();
   readonly #fetchers: FetcherManager;
+  readonly #epochSyncs: EpochSyncs;
   readonly #verifier: TransactionVerifier;
   readonly transactions: TransactionalProduce;
   readonly #produce: ProduceHandler;
@@ -92,6 +94,7 @@ export class ReplicaManager implements DataPlane {
     this.#options = options;
     this.#table = new PartitionTable(options.metadata);
     this.#fetchers = new FetcherManager(options);
+    this.#epochSyncs = new EpochSyncs(options);
     this.#verifier = new TransactionVerifier(options);
     this.transactions = new TransactionalProduce(options, this.#table, this.#verifier);
     this.#produce = new ProduceHandler(options, this.#table, this.#queue, this.transactions);
@@ -168,6 +171,9 @@ export class ReplicaManager implements DataPlane {
     for (const { partition, state } of leaders) {
       const { isLeader: wasLeader, leaderEpoch: before } = partition;
       if (!partition.offline) this.#guard(() => partition.makeLeader(state));
+      if (partition.isLeader && partition.leaderEpoch > before) {
+        partition.servesFollowersFrom = this.#epochSyncs.add(partition.leaderEpoch);
+      }
       const stays = wasLeader && !(eachEpochElects && partition.leaderEpoch > before);
       if (stays || !partition.isLeader) continue;
       this.roles.elected(partition.topic, partition.index, partition.leaderEpoch);
@@ -183,8 +189,9 @@ export class ReplicaManager implements DataPlane {
       this.roles.resigned(partition.topic, partition.index, partition.leaderEpoch);
     }
     if (!this.#shuttingDown && !this.logDirOffline) {
+      const delay = this.#epochSyncs.remaining;
       for (const partition of following) {
-        if (!partition.offline) this.#guard(() => this.#fetchers.add(partition));
+        if (!partition.offline) this.#guard(() => this.#fetchers.add(partition, delay));
       }
     }
     this.#fetchers.closeIdle();

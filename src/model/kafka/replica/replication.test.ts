@@ -35,7 +35,7 @@ describe("normal commit [A.4]", () => {
     cluster.kill(3);
     cluster.elect(1, [1, 2]);
     cluster.produce(1, "a b c d", 1);
-    cluster.run(1000);
+    cluster.run(2000);
     cluster.log(1).segments[0]!.file.damage(2);
     cluster.member(3).node.disk.wipe();
     cluster.start(3);
@@ -191,6 +191,7 @@ describe("a follower's fetch", () => {
     cluster.run(20);
     cluster.elect(1);
     cluster.kill(3);
+    cluster.run(10);
     const before = { ...cluster.partition(1).replica(3)! };
     const response = fetched(cluster, { fetchOffset: 2, lastFetchedEpoch: 0 });
     expect(response.divergingEpoch).toBeNull();
