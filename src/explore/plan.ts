@@ -1,20 +1,17 @@
 /** From a user's scenario and options to the inquiries that answer them. */
 import type { Extension } from "../campaign/extension.ts";
-import type { ScenarioSource } from "../campaign/library.ts";
-import {
-  type PreparedRequest,
-  prepare,
-  prepareText,
-  type TrialRequest,
-} from "../campaign/trial-request.ts";
+import { parseSource, type ScenarioSource } from "../campaign/library.ts";
+import { type PreparedRequest, prepare, type TrialRequest } from "../campaign/trial-request.ts";
 import { VARIANT_FILES } from "../campaign/variants/variant-files.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { ResolvedScenario } from "../scenario/scenario.ts";
+import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import type { NamedProperty, PartitionProperty } from "../trial/steps/checks/snapshot.ts";
 import { findProperty } from "../trial/steps/checks/step-check.ts";
 import { isVariantPath } from "../trial/variant/names.ts";
 import type { LocatedVariant, Variant } from "../trial/variant/variant.ts";
 import { UsageError } from "../util/usage-error.ts";
+import { withDescribedParts } from "./described-parts.ts";
 import { type Demand, type Inquiry, UNAVAILABLE } from "./engine/inquiry.ts";
 import type { Host } from "./engine/subject.ts";
 import { availabilityInquiry, propertyInquiry } from "./partition/claim-inquiry.ts";
@@ -22,6 +19,7 @@ import type { Answer } from "./partition/partition-answer.ts";
 import { PartitionInquiry } from "./partition/partition-inquiry.ts";
 import type { InquiryContext } from "./partition/partition-jobs.ts";
 import { questionsOf, type SharedQuestion, withOneReassignment } from "./partition/question.ts";
+import { rejectTooManyReplicas } from "./partition/reduced-topic.ts";
 import type { Premise } from "./partition/rules/premise.ts";
 import type { Sampler } from "./partition/sample-job.ts";
 import type { QuorumAnswer } from "./quorum/quorum-answer.ts";
@@ -34,7 +32,7 @@ import { watched } from "./running/decision-watch.ts";
 export type AnyAnswer = Answer | QuorumAnswer;
 
 export interface ScenarioRequest extends Pick<TrialRequest, "notes" | "implied"> {
-  /** Null for one topic with three replicas, and a producer with Kafka's defaults. */
+  /** Null for the topics and clients of the settings files, or else for one topic and one producer. */
   readonly source: ScenarioSource | null;
   readonly overrides: readonly Override[];
   readonly extensions: readonly Extension[];
@@ -58,8 +56,14 @@ export interface ExplorationPlan extends Demand, SearchedScenario {
 }
 
 /** A search uses only as many brokers as there are replicas. */
-const DEFAULT_SCENARIO =
-  "name: default\ncluster: { brokers: 9 }\ntopics: [{ name: orders }]\nproducers: [{}]\n";
+const DEFAULT_SCENARIO = "name: default\ncluster: { brokers: 9 }\nproducers: [{}]\n";
+const DEFAULT_SOURCE: ScenarioSource = {
+  argument: "the default scenario",
+  file: "the default scenario",
+  text: DEFAULT_SCENARIO,
+};
+/** It is searched only if neither a scenario nor a settings file has a topic. */
+const INVENTED_TOPIC = { name: "orders" };
 /** A settings file describes the user's own cluster, whose default is Kafka's. */
 const USUAL_MINIMUM: Override = { key: "min.insync.replicas", value: "2" };
 
@@ -148,19 +152,20 @@ export function scenarioOf(
   { source, overrides, notes = [], implied = {}, extensions }: ScenarioRequest,
   variant: LocatedVariant | null,
 ): SearchedScenario {
-  const prepareWith = (all: readonly Override[]): PreparedRequest =>
+  const written =
     source === null
-      ? prepareText(DEFAULT_SCENARIO, "the default scenario", {
-          overrides: all,
-          notes,
-          implied,
-          extensions,
-        })
-      : prepare({ source, overrides: all, notes, implied, extensions });
+      ? parseScenarioFile(DEFAULT_SCENARIO, DEFAULT_SOURCE.file)
+      : parseSource(source, extensions);
+  const described = withDescribedParts(written.value, overrides);
+  const value = source === null ? { topics: [INVENTED_TOPIC], ...described } : described;
+  const request = { source: source ?? DEFAULT_SOURCE, notes, implied, extensions };
+  const prepareWith = (all: readonly Override[]): PreparedRequest =>
+    prepare({ ...request, overrides: all }, { ...written, value });
   const { file, scenarioFor } = prepareWith(overrides);
   const plain = scenarioFor("1");
   const hasFile =
     source !== null || overrides.some(({ from }) => from !== undefined) || notes.length > 0;
+  if (!hasFile) rejectTooManyReplicas(plain.scenario);
   const isReplicated = plain.scenario.topics.every(
     ({ replicationFactor }) => replicationFactor > 1,
   );

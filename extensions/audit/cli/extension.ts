@@ -1,4 +1,4 @@
-/** Registers `trial audit`, which is imported on demand. */
+/** Registers `trial audit`, and lends its reader to `trial explore`. Both are imported on demand. */
 
 import type { CliExtension } from "../../../src/cli/extension.ts";
 import { addNoCode } from "../../../src/cli/no-code.ts";
@@ -14,7 +14,13 @@ import {
 } from "../../../src/cli/registrar.ts";
 import type { AuditCommandOptions } from "./audit-command.ts";
 
-export const AUDIT_CLI: CliExtension = { register };
+export const AUDIT_CLI: CliExtension = {
+  register,
+  async readSystemFiles(request) {
+    const { readSystemFiles } = await import("./system-files.ts");
+    return readSystemFiles(request);
+  },
+};
 
 const AUDIT_LISTING: Listing = {
   details:

@@ -55,11 +55,11 @@ const USUAL_BROKERS = 3;
 const USUAL_PARTITIONS = 3;
 const GENERATED = "the audited system";
 const DEPLOYING_FORMATS = [...DEPLOYMENT_FORMATS, "snapshot"];
-const DEFAULT_FACTOR = "default.replication.factor";
+export const DEFAULT_FACTOR = "default.replication.factor";
 const DESCRIBES_BROKERS =
   /^(mode|cluster\.(brokers|controllers|zookeeper|config\.auto\.create\.topics\.enable))$/;
 
-interface Parts {
+export interface Parts {
   /** The names of the files, for messages. */
   readonly from: string;
   /** Everything that a scenario for the system is built from, with the command line last. */
@@ -246,12 +246,8 @@ function resolve(parts: Parts, knowsBrokers: boolean, remarks: Remarks) {
     remarks.takeDefault(`--set ${MIN_ISR}=2`);
   }
   const models = topics.described.filter(({ name, like }) => name === like);
-  const isOpen = models.some(
-    ({ origins }) => !origins.some((one) => fieldOf(one) === "replicationFactor"),
-  );
-  const hasFactor = has(/^(topics\[\*\]\.)?replicationFactor$|default\.replication\.factor$/);
-  // If the files describe both brokers and topics, a missing replication factor is Kafka's default.
-  if (isOpen && !hasFactor && overrides.some((one) => one.key === "cluster.brokers" && one.from)) {
+  const [isOpen, hasFactor] = [lacksFactor(topics), givesFactor(overrides)];
+  if (takesDefaultFactor(parts)) {
     config[DEFAULT_FACTOR] = 1;
     remarks.assume(`Kafka's default ${DEFAULT_FACTOR}=1`);
   }
@@ -293,6 +289,24 @@ function resolve(parts: Parts, knowsBrokers: boolean, remarks: Remarks) {
   }
   assumeDefaults(scenario, parts, remarks);
   return { scenario, notes };
+}
+
+function lacksFactor({ described }: Topics): boolean {
+  return described.some(
+    ({ origins }) => !origins.some((one) => fieldOf(one) === "replicationFactor"),
+  );
+}
+
+function givesFactor(overrides: readonly Override[]): boolean {
+  return overrides.some(({ key }) =>
+    /^(topics\[\*\]\.)?replicationFactor$|default\.replication\.factor$/.test(key),
+  );
+}
+
+/** If the files describe both brokers and topics, a missing replication factor is Kafka's default. */
+export function takesDefaultFactor({ topics, overrides }: Parts): boolean {
+  const hasBrokers = overrides.some(({ key, from }) => key === "cluster.brokers" && from);
+  return hasBrokers && lacksFactor(topics) && !givesFactor(overrides);
 }
 
 function takeUsualCount(
@@ -449,7 +463,7 @@ function deploymentsAmong(readings: readonly Reading[]): Reading[] {
     );
 }
 
-function partsOf(
+export function partsOf(
   readings: readonly Reading[],
   given: Given,
   remarks: Remarks,

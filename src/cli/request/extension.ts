@@ -11,6 +11,11 @@ export interface RequestExtension extends Extension {
   /** Reads the files of `--config`. Throws UsageError or ScenarioError. */
   readSettingsFiles?(request: SettingsFilesRequest): GivenSettings;
   /**
+   * Reads the files and folders of `--config` as one system, in which each topic and each client has settings
+   * of its own. Returns null if `readSettingsFiles` should read them. Throws UsageError or ScenarioError.
+   */
+  readSystemFiles?(request: SystemFilesRequest): Promise<SystemSettings | null>;
+  /**
    * Installs real Kafka. `logs` is a folder for keeping the servers' files. Throws UsageError that names any
    * missing tools.
    */
@@ -32,6 +37,13 @@ export interface SettingsFilesRequest {
   readonly isReal: boolean;
   readonly rollout: RolloutRequest | null;
 }
+
+export interface SystemFilesRequest extends Pick<SettingsFilesRequest, "config" | "cwd" | "flags"> {
+  /** True if the files change a scenario, instead of standing for one. */
+  readonly hasScenario: boolean;
+}
+
+export type SystemSettings = Pick<GivenSettings, "overrides" | "notes">;
 
 export interface RolloutRequest {
   readonly isMigration: boolean;

@@ -32,11 +32,12 @@ import { readBudget, readCount } from "../options.ts";
 import { outputOf, warnAboutStore } from "../output.ts";
 import { ProgressLine, progressBar } from "../progress-line.ts";
 import { backendFor, searchBudgetMs } from "../request/backend.ts";
-import { forScenarios, type RequestOptions, readRequest } from "../request/request-options.ts";
+import type { RequestOptions } from "../request/request-options.ts";
 import { reportSearches, type SearchCase } from "./explore-cases.ts";
 import { exploreProtocols, PROTOCOL_NAMES, type ProtocolOptions } from "./explore-protocols.ts";
 import { quorumAnswerLines } from "./explore-quorum-screen.ts";
 import { realHeadline, realLines, takeRealPaths } from "./explore-real.ts";
+import { readSearchRequest } from "./explore-request.ts";
 import { answerLines } from "./explore-screen.ts";
 
 export interface ExploreCommandOptions extends Omit<ProtocolOptions, "property">, RequestOptions {
@@ -134,9 +135,7 @@ async function search(
     isVariantPath(name) ? variantPath(name as string, io.cwd) : (name ?? null);
   // The exploration loads a variant's file itself, within its budget.
   const own = isVariantPath(variant) && options.real === undefined ? others : options;
-  const flags = readRequest(own, io);
-  const { overrides, notes, implied, kafka } =
-    source === null || flags.kafka === null ? flags : forScenarios(flags, [source], own, io);
+  const { overrides, notes, implied, kafka } = await readSearchRequest(own, source, io);
   const { backend } = await backendFor(kafka, io);
   const store = new Store(io.cwd);
   const exploration = new Exploration({

@@ -2,7 +2,6 @@
 import { Option } from "commander";
 import type { CheckCommandOptions } from "../inspect/check-command.ts";
 import {
-  CONFIG_HELP,
   JSON_HELP,
   KAFKA_HELP,
   MODE_HELP,
@@ -124,7 +123,12 @@ function registerExplore({ command, flags, end, io }: Registrar): void {
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
     .addOption(repeated("--set <key=value>", SET_HELP))
-    .addOption(repeated("--config <file>", CONFIG_HELP))
+    .addOption(
+      repeated(
+        "--config <file>",
+        "search the topics in a settings file or a folder, as an audit reads it",
+      ),
+    )
     .option(
       "--variant <name>",
       "search your change to Kafka from a file, or plant a known bug in a KRaft protocol",

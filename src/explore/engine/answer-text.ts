@@ -47,8 +47,11 @@ export function doubtText(doubt: Doubt): string {
       return `the scenario has no topic, so the search never calls your ${doubt.decisions.join(", ")}`;
     case "brokers-differ":
       return `the brokers differ in ${doubt.settings.join(", ")}, and the search gives them one value`;
-    case "unknown-values":
-      return `the value of ${doubt.settings.join(", ")} is unknown`;
+    case "unknown-values": {
+      const { settings, file } = doubt;
+      if (settings.length === 0) return `${file} has a part whose effect is unknown`;
+      return `${listPhrase(settings)} in ${file} ${settings.length === 1 ? "is" : "are"} unknown`;
+    }
     case "nothing-acknowledged":
       return "no write is acknowledged even without a fault";
     case "writes-rejected":

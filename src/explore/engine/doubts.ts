@@ -30,7 +30,9 @@ export type Doubt =
   | { readonly kind: "needs-all-acks" | "needs-usual-reads"; readonly check: string }
   | { readonly kind: "writes-rejected"; readonly because: string }
   | { readonly kind: "uncalled-decisions"; readonly decisions: readonly string[] }
-  | { readonly kind: "brokers-differ" | "unknown-values"; readonly settings: readonly string[] }
+  | { readonly kind: "brokers-differ"; readonly settings: readonly string[] }
+  /** Without `settings`, the file has a part that could change any. */
+  | { readonly kind: "unknown-values"; readonly settings: readonly string[]; readonly file: string }
   | {
       readonly kind:
         | "nothing-acknowledged"

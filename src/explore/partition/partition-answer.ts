@@ -54,6 +54,8 @@ export interface Answer extends CommonAnswer<Counterexample> {
   /** The rack of each replica, or null. */
   readonly racks: readonly (string | null)[];
   readonly replicas: number;
+  /** The number of replicas of your topic, if that is more than the search takes. */
+  readonly reducedFrom?: number;
   readonly records: number;
   /** The settings that decide the answer, with the values that took effect. */
   readonly settings: { readonly [key: string]: unknown };

@@ -132,6 +132,7 @@ type Facts =
   | "topic"
   | "inputs"
   | "replicas"
+  | "reducedFrom"
   | "records"
   | "settings"
   | "premise"
@@ -146,7 +147,7 @@ export function factsOf(
   { demand, assumed }: InquiryContext,
   reports: readonly Report[],
 ): Pick<Answer, Facts> {
-  const { claim, inputs } = question;
+  const { claim, inputs, reducedFrom } = question;
   return {
     subject: "partition",
     kafka: releaseOf(question),
@@ -154,6 +155,7 @@ export function factsOf(
     topic: claim.topic,
     inputs,
     replicas: claim.replicas.length,
+    ...(reducedFrom !== undefined && { reducedFrom }),
     records: RECORDS,
     settings: searchedSettings(claim),
     premise: claim.premise,

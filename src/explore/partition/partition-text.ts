@@ -83,6 +83,12 @@ export function violationOf(answer: Answer): Counterexample | undefined {
 }
 
 export function headlineOf(answer: Answer): string {
+  const { reducedFrom, replicas } = answer;
+  const scope = reducedFrom ? `reduced from ${reducedFrom} replicas to ${replicas}: ` : "";
+  return scope + resultOf(answer);
+}
+
+function resultOf(answer: Answer): string {
   const main = violationOf(answer);
   if (main !== undefined)
     return isKnownBug(main) ? `${main.description} (known bug ${main.cause})` : main.description;
@@ -271,6 +277,8 @@ export function questionSentence({
   return `${cluster}, ${inputsPhrase(inputs)} with ${plural(replicas, "replica")}${placement}, ${values}`;
 }
 
+const MOST_NAMED_TOPICS = 6;
+
 /** A scenario's only producer needs no name. */
 export function inputsPhrase(inputs: readonly AnsweredInput[], hasOthers: boolean = false): string {
   const namesProducers =
@@ -281,7 +289,9 @@ export function inputsPhrase(inputs: readonly AnsweredInput[], hasOthers: boolea
       ? `${names} (from ${producers.join(", ")})`
       : names;
   });
-  return listPhrase(phrases);
+  if (phrases.length <= MOST_NAMED_TOPICS) return listPhrase(phrases);
+  const named = phrases.slice(0, MOST_NAMED_TOPICS - 2);
+  return listPhrase([...named, plural(phrases.length - named.length, "other topic")]);
 }
 
 /** These settings are shown only if they have another value. */

@@ -7,12 +7,12 @@ import { clientDefaults, releaseOfScenario } from "../../scenario/cluster/kafka-
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { producerNames, stringify } from "../../scenario/facts.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
-import { MAX_REPLICAS } from "../../scenario/steps/steps.ts";
 import type { LocatedVariant } from "../../trial/variant/variant.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { AnsweredInput } from "./partition-answer.ts";
 import { type Placement, placementsOf } from "./placements.ts";
+import { reducedTopic, replicaCountOf } from "./reduced-topic.ts";
 import type { Claim } from "./rules/claim.ts";
 import { type Premise, USUAL_PREMISE } from "./rules/premise.ts";
 
@@ -25,6 +25,8 @@ export interface Question {
   /** The producer's settings, as the user wrote them. */
   readonly producerSettings: Settings;
   readonly claim: Claim;
+  /** The user's number of replicas, if `topic` has been reduced to fewer. */
+  readonly reducedFrom?: number;
 }
 
 /** A question whose search also answers for the topics and producers that it cannot tell from its own. */
@@ -72,8 +74,9 @@ export function questionsOf(
   rejectUnsupported(resolved);
   const uses = scenario.topics.flatMap((topic) => usesOf(scenario, topic, variant));
   // A variant can read the topic's name and the racks, and a property the racks.
-  const groups = groupBy(uses, ({ question: { claim } }) =>
+  const groups = groupBy(uses, ({ question: { claim, reducedFrom } }) =>
     JSON.stringify([
+      reducedFrom,
       searchedSettings(claim),
       variant && [claim.topic, claim.racks],
       (hasProperty || premise.added.includes("rack")) && claim.racks,
@@ -108,8 +111,12 @@ function usesOf(
   const partitions = topic.replicas?.map((replicas) => ({ ...topic, replicas: [replicas] }));
   return (partitions ?? [topic]).flatMap((single, partition) =>
     (writers.length === 0 ? [unwritten] : writers).flatMap(({ config, producers }) => {
-      const question = questionOf(scenario, single, config, variant);
-      return placementsOf(scenario, single).map((racks) => ({
+      const reduced = reducedTopic(scenario, single);
+      const question = {
+        ...questionOf(scenario, reduced ?? single, config, variant),
+        ...(reduced && { reducedFrom: replicaCountOf(single) }),
+      };
+      return placementsOf(scenario, question.topic).map((racks) => ({
         topic,
         partition,
         producers,
@@ -136,13 +143,7 @@ export function questionOf(
   producerSettings: Settings,
   variant: LocatedVariant | null,
 ): Question {
-  const count = topic.replicas?.[0]?.length ?? topic.replicationFactor;
-  if (count > MAX_REPLICAS) {
-    throw new UsageError(
-      `the topic ${topic.name} has ${count} replicas, and the search takes at most ${MAX_REPLICAS}. Add --set replicationFactor=${MAX_REPLICAS}, or use a property`,
-    );
-  }
-  const replicas = Array.from({ length: count }, (_, index) => index + 1);
+  const replicas = Array.from({ length: replicaCountOf(topic) }, (_, index) => index + 1);
   const broker = brokerConfigOf(scenario);
   const claim: Claim = {
     isKRaft: (scenario.cluster.controllers ?? 0) > 0,

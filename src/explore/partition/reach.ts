@@ -5,6 +5,7 @@ import { hasThrottles } from "../../scenario/cluster/traffic-limits.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import { isOlder } from "../../util/versions.ts";
 import type { Doubt } from "../engine/doubts.ts";
+import { unknownValues } from "../engine/unknown-values.ts";
 import { changedKeys, replacedFieldsWarning } from "../engine/unused-input.ts";
 import { isSearchedSetting, type Question, releaseOf } from "./question.ts";
 import type { Claim } from "./rules/claim.ts";
@@ -235,10 +236,9 @@ export function provisosOf({ scenario, claim: { broker, producer } }: Question):
 export function scenarioDoubts({ scenario, notes = [] }: ResolvedScenario): Doubt[] {
   const perBroker = Object.values(scenario.cluster.brokerConfig).flatMap((own) => Object.keys(own));
   const differing = [...new Set(perBroker.filter(isSearchedSetting))];
-  const unknown = notes.filter(({ unknown }) => unknown !== undefined).map(({ name }) => name);
   const doubts: Doubt[] = [];
   if (differing.length > 0) doubts.push({ kind: "brokers-differ", settings: differing });
-  if (unknown.length > 0) doubts.push({ kind: "unknown-values", settings: [...new Set(unknown)] });
+  doubts.push(...unknownValues(notes));
   if (scenario.clients !== undefined) doubts.push({ kind: "client-library" });
   return doubts;
 }
