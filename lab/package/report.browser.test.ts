@@ -26,6 +26,20 @@ topics: [{ name: orders }]
 producers: [{ rate: 50 }]
 `;
 
+const WIDE = `name: wide
+timeouts: fast
+duration: 6s
+cluster: { zookeeper: 1, brokers: 2, config: { offsets.topic.replication.factor: 2 } }
+topics:
+  - { name: clicks, replicas: [${"[2], ".repeat(30)}] }
+  - { name: orders, replicas: [[1], [1]] }
+producers:
+  - { rate: 100, keys: 0, topics: [clicks] }
+  - { rate: 50, keys: 0, topics: [orders], config: { delivery.timeout.ms: 1000, request.timeout.ms: 500 } }
+consumers: [{ group: billing, topics: [clicks] }]
+faults: [{ kill: b1, at: 2s, for: 3s }, { pause: c1, at: 3s, for: 1.5s }]
+`;
+
 describe.runIf(present)("the report of a trial", () => {
   const folder = new TestFolder();
   /** The command line's result for the trial in outside.html. */
@@ -104,6 +118,47 @@ describe.runIf(present)("the report of a trial", () => {
     expect(await text(page, ".sweep thead")).toMatch(/acks\s+1\s+all/);
     expect(await page.locator(".latency > svg .line").count()).toBe(2);
     expect(await text(page, ".latency .legend")).toMatch(/acks=1\s+acks=all/);
+  });
+
+  it("draws throughput, latency and lag on the faults' axis, with partitions folded into topics", async () => {
+    folder.write("wide.yaml", WIDE);
+    await folder.trial("view", "./wide.yaml", "--seed", "1", "--out", "wide.html");
+    const { out } = await folder.trial("run", "./wide.yaml", "--seed", "1", "--json");
+    const { outcome, virtualMicros, plan } = JSON.parse(out);
+    const page = await open("wide.html");
+    await page.locator("#charts").press("0");
+    /** Returns the tooltip of a canvas at a time and a height. */
+    const tipAt = async (id: string, at: number, y: number): Promise<string> => {
+      const { width } = await page.locator(id).boundingBox();
+      await page.hover(id, { position: { x: 104 + ((width - 104) * at) / virtualMicros, y } });
+      return text(page, `${id} + .tip`);
+    };
+    const [faults, throughput, latency, lag] = [42, 130, 230, 330];
+    const killedAt = plan.faults[0].at;
+    expect(await tipAt("#charts", killedAt - 100_000, faults)).toContain("no fault");
+    expect(await tipAt("#charts", killedAt + 100_000, faults)).toContain("kill b1");
+    expect(await tipAt("#charts", killedAt + 1_500_000, throughput)).toMatch(
+      /150 records\/s offered, 100 acknowledged, \d+ failed\nclicks: 100\norders: 0$/,
+    );
+    expect(await tipAt("#charts", killedAt + 500_000, latency)).toMatch(
+      /never \(p99\)\nclicks: acknowledged after .*ms \(p99\)\norders: fewer than half acknowledged$/,
+    );
+    const [backlog] = outcome.backlogs;
+    const tips = [];
+    for (const early of [0, 20_000]) tips.push(await tipAt("#charts", backlog.at - early, lag));
+    expect(tips.join()).toContain(`billing is up to ${backlog.records} records behind`);
+    const hasFailedSends = await page.locator("#charts").evaluate((canvas: HTMLCanvasElement) => {
+      const { data } = canvas.getContext("2d").getImageData(0, 80, canvas.width, 80);
+      return new Uint32Array(data.buffer).includes(0xff1e26b3);
+    });
+    expect(hasFailedSends).toBe(true);
+
+    const height = async () => (await page.locator("#lanes").boundingBox()).height;
+    expect(await height()).toBeLessThan(450);
+    await page.selectOption("#partition", { label: "clicks-17" });
+    await page.locator(".state", { hasText: "clicks-17" }).waitFor();
+    expect(await height()).toBeLessThan(450);
+    await page.close();
   });
 
   it("opens at the violation and shows the guarantee, with the commands to paste", async () => {
@@ -423,7 +478,10 @@ describe.runIf(present)("the report of a trial", () => {
   it("shows details beside the lanes on a laptop", async () => {
     const page = await open("outside.html", "", 1366, 650);
     await page.click("#tab-messages");
-    await page.locator(".timeline").evaluate((section) => section.scrollIntoView());
+    await page
+      .locator(".timeline")
+      .first()
+      .evaluate((section) => section.scrollIntoView());
     for (const part of ["#lanes", "#messages"]) {
       const { y = 0, height = 0 } = (await page.locator(part).boundingBox()) ?? {};
       expect(y, part).toBeGreaterThanOrEqual(0);

@@ -1,22 +1,33 @@
-/** Records when the records of a scenario's producers were due, and when they were acknowledged. */
+/** Records when each record of a scenario's producers was due, and how its send ended. */
 import type { Micros } from "../sim/index.ts";
 
-export class LoadMeter {
-  /** When each record was due, in order. */
-  readonly dueAt: Micros[] = [];
-  /** When each acknowledgment arrived, in order. */
-  readonly acknowledgedAt: Micros[] = [];
-  /** For each acknowledgment, the time since its record was due. */
-  readonly latencies: Micros[] = [];
-  /** The sends that ended without an acknowledgment. */
-  failed = 0;
+export type SendResult = "open" | "acknowledged" | "failed" | "skipped";
 
-  due(at: Micros): void {
-    this.dueAt.push(at);
+/** The arrays have one entry per record, in the order in which the records were due. */
+export class LoadMeter {
+  readonly dueAt: Micros[] = [];
+  /** A name such as `orders-0`. */
+  readonly partition: string[] = [];
+  readonly result: SendResult[] = [];
+  /** When the send got its result. */
+  readonly endedAt: Micros[] = [];
+
+  /** Returns the record's index. */
+  due(at: Micros, partition: string): number {
+    this.partition.push(partition);
+    this.result.push("open");
+    this.endedAt.push(at);
+    return this.dueAt.push(at) - 1;
   }
 
-  acknowledged(dueAt: Micros, at: Micros): void {
-    this.acknowledgedAt.push(at);
-    this.latencies.push(at - dueAt);
+  ended(index: number, result: SendResult, at: Micros): void {
+    this.result[index] = result;
+    this.endedAt[index] = at;
+  }
+
+  /** The time from when a record was due until its acknowledgment, which is infinite if it got none. */
+  latencyOf(index: number): Micros {
+    if (this.result[index] !== "acknowledged") return Infinity;
+    return (this.endedAt[index] as Micros) - (this.dueAt[index] as Micros);
   }
 }

@@ -118,6 +118,8 @@ export interface InFlightSend {
   readonly acks: number;
   /** The value ID from the recorder. */
   readonly sent: number;
+  /** Its record's index in the `LoadMeter`, which has only the records of producers. */
+  readonly metered?: number;
 }
 
 /**
@@ -143,10 +145,10 @@ export class OpenSends {
 
   /** Records all in-flight sends as indeterminate after the producer has crashed. */
   abandon(at: Micros): void {
-    for (const { process, sent, acks } of this.#open) {
+    for (const { process, sent, acks, metered } of this.#open) {
       this.#recorder.endSend(process, "info", at, sent, { acks, error: "CLIENT_CRASHED" });
+      if (metered !== undefined) this.#recorder.load.ended(metered, "failed", at);
     }
-    this.#recorder.load.failed += this.#open.size;
     this.#open.clear();
   }
 }
@@ -159,8 +161,7 @@ class OpenSend implements InFlightSend {
   readonly onSettled: () => void;
   /** The recorder's value ID for the send in flight. */
   sent = 0;
-  /** When its record was due. The history has the send later if the client chooses the partition. */
-  dueAt: Micros = 0;
+  metered = 0;
   record: PlacedRecord | null = null;
   completion: Completion<RecordMetadata> | null = null;
 
@@ -335,13 +336,14 @@ class ProduceProcess {
   #send(topic: string, partition: number, key: string | null, given: GivenParts): void {
     const options = this.#options;
     const { now } = this.#context.kernel;
-    options.recorder.load.due(now);
+    const metered = options.recorder.load.due(now, this.#names.of(topic, partition));
     if (this.#free.length === 0 && this.#lanes >= options.maxOpen) {
+      options.recorder.load.ended(metered, "skipped", now);
       options.recorder.unsent++;
       return;
     }
     const send = this.#free.pop() ?? this.#newLane();
-    send.dueAt = now;
+    send.metered = metered;
     const number = options.counter.next++;
     const value =
       (this.#encode("value", given.value) ?? `${options.name}:${key ?? "-"}:${number}`) +
@@ -384,6 +386,8 @@ class ProduceProcess {
     const { recorder, open } = this.#options;
     const name = this.#names.of(topic, partition);
     const { now } = this.#context.kernel;
+    // The client may have chosen another partition.
+    recorder.load.partition[send.metered] = name;
     send.sent = recorder.invokeSend(send.process, now, name, value, this.#acks, key ?? undefined);
     open.add(send);
   }
@@ -439,10 +443,10 @@ class ProduceProcess {
       this.#noteResult(send.record as PlacedRecord, error);
     if (metadata !== undefined) {
       recorder.acknowledgeSend(process, now, sent, metadata.offset, this.#acks);
-      recorder.load.acknowledged(send.dueAt, now);
+      recorder.load.ended(send.metered, "acknowledged", now);
       return;
     }
-    recorder.load.failed++;
+    recorder.load.ended(send.metered, "failed", now);
     const definite = error instanceof KafkaClientError && error.definite;
     recorder.endSend(process, definite ? "fail" : "info", now, sent, {
       acks: this.#acks,

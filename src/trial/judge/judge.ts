@@ -13,6 +13,7 @@ import { imitatedRelease, unusedFeatureLevels } from "../assemble/feature-levels
 import type { Assembly } from "../assembly.ts";
 import { NO_ZNODE_WRITE } from "../ensemble/znode-clients.ts";
 import { RECORD_FIGURES, type RecordFigure } from "../outcome/harm-names.ts";
+import type { LagChange } from "../outcome/lags.ts";
 import type { Outcome, StuckClient } from "../outcome/outcome.ts";
 import { stepResults } from "../outcome/rollout-steps.ts";
 import { Tally } from "../outcome/tally.ts";
@@ -56,6 +57,11 @@ export function lostWritesIn(world: Assembly["world"]): LostPlace[] {
 /** Returns the account of a trial's records, or undefined before it has ended. */
 export function accountIn(world: Assembly["world"]): RecordAccount | undefined {
   return JUDGES.get(world)?.account();
+}
+
+/** Returns every change of a reader's lag, or none before the trial has ended. */
+export function lagChangesIn(world: Assembly["world"]): LagChange[] {
+  return JUDGES.get(world)?.lagChanges() ?? [];
 }
 
 /** What only the judge knows, and a story needs. */
@@ -301,6 +307,10 @@ export class Judge {
   /** Returns the history for the checkers, in which a recreated topic is a separate topic [CTL-76]. */
   #history(): HistoryTable {
     return (this.#attributed ??= attributedHistory(this.#parts, this.#parts.incarnations));
+  }
+
+  lagChanges(): LagChange[] {
+    return this.#tally().lagChanges();
   }
 
   #tally(): Tally {

@@ -19,6 +19,14 @@ export interface PartitionLag {
   lag: number;
 }
 
+/** A reader's lag in one partition rose or fell. */
+export interface LagChange {
+  readonly at: Micros;
+  readonly client: string;
+  readonly partition: string;
+  readonly by: number;
+}
+
 /** A reader has caught up once its lag is down to this share of the peak. */
 const CAUGHT_UP = 0.05;
 /** A smaller or younger backlog is ordinary latency. */
@@ -26,7 +34,12 @@ const BACKLOG_FROM = { records: 10, age: SECOND };
 
 export class Lags {
   readonly #totals: Total[] = [];
+  readonly #onChange: ((change: LagChange) => void) | undefined;
   largest: Lag | null = null;
+
+  constructor(onChange?: (change: LagChange) => void) {
+    this.#onChange = onChange;
+  }
 
   addReader(client: string): Total {
     const total = {
@@ -42,6 +55,12 @@ export class Lags {
   set(of: PartitionLag, lag: number, at: Micros): void {
     if (lag === of.lag) return;
     const { total } = of;
+    this.#onChange?.({
+      at,
+      client: total.client,
+      partition: partitionNameOf(of.key),
+      by: lag - of.lag,
+    });
     if (total.records === 0) total.since = at;
     total.records += lag - of.lag;
     of.lag = lag;

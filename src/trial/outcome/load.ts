@@ -3,7 +3,7 @@ import { saturationsOf } from "../../observe/saturation.ts";
 import { covered, type Span } from "../../observe/spans.ts";
 import { type Micros, SECOND, type World } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
-import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
+import type { LoadMeter } from "../../workloads/load-meter.ts";
 
 /** What became of the records of a scenario's producers. Transactions and applications do not count. */
 export interface Load {
@@ -41,27 +41,45 @@ export interface SaturatedNetwork {
 const LONG_SATURATION: Micros = 2 * SECOND;
 
 /** `phase` is the load phase. Returns null if no record was due. */
-export function loadOf({ load, unsent }: HistoryRecorder, phase: Span): Load | null {
-  const { dueAt, acknowledgedAt, failed } = load;
+export function loadOf(meter: LoadMeter, phase: Span): Load | null {
+  const { dueAt, endedAt, result } = meter;
   const [first] = dueAt;
   if (first === undefined) return null;
   // A late load goes on after the phase.
   const end = Math.max(phase.to, dueAt.at(-1) as Micros);
   const perSecond = (count: number): number => (count * SECOND) / Math.max(1, end - first);
-  const sent = dueAt.length - unsent;
-  const latencies = Float64Array.from(load.latencies).sort();
-  const percentile = (percent: number): Micros | null =>
-    latencies[Math.ceil((sent * percent) / 100) - 1] ?? null;
+  const counts = { open: 0, acknowledged: 0, failed: 0, skipped: 0 };
+  let inTime = 0;
+  result.forEach((own, index) => {
+    counts[own]++;
+    if (own === "acknowledged" && (endedAt[index] as Micros) <= end) inTime++;
+  });
   return {
     due: dueAt.length,
-    acknowledged: latencies.length,
-    failed,
-    open: sent - latencies.length - failed,
+    acknowledged: counts.acknowledged,
+    failed: counts.failed,
+    open: counts.open,
     offered: perSecond(dueAt.length),
-    achieved: perSecond(acknowledgedAt.findLastIndex((at) => at <= end) + 1),
-    p50: percentile(50),
-    p99: percentile(99),
+    achieved: perSecond(inTime),
+    ...percentilesOf(meter, dueAt.keys()),
   };
+}
+
+/** Returns the latency of the records with the given indexes. Those that `maxOpen` skipped have none. */
+export function percentilesOf(
+  meter: LoadMeter,
+  records: Iterable<number>,
+): Pick<Load, "p50" | "p99"> {
+  const sent: Micros[] = [];
+  for (const index of records) {
+    if (meter.result[index] !== "skipped") sent.push(meter.latencyOf(index));
+  }
+  const latencies = Float64Array.from(sent).sort();
+  const percentile = (percent: number): Micros | null => {
+    const latency = latencies[Math.ceil((sent.length * percent) / 100) - 1] ?? Infinity;
+    return latency === Infinity ? null : latency;
+  };
+  return { p50: percentile(50), p99: percentile(99) };
 }
 
 /** Returns the longest first. */

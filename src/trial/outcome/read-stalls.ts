@@ -17,7 +17,7 @@ import { listOf } from "../../util/maps.ts";
 import { ApplicationShares } from "./application-shares.ts";
 import { BusySpans } from "./busy-spans.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
-import { Lags, type PartitionLag } from "./lags.ts";
+import { type LagChange, Lags, type PartitionLag } from "./lags.ts";
 import { existedUntil } from "./lost-lifetimes.ts";
 import type { SilentReader } from "./outcome.ts";
 import { isRead, type Reader, type Readers } from "./readers.ts";
@@ -38,6 +38,7 @@ export interface ReadParts {
   /** How long a new group may take for its first rebalance. */
   readonly joining: Micros;
   readonly noWrites: readonly Stall[];
+  readonly onLag?: ((change: LagChange) => void) | undefined;
 }
 
 /** One reader in one partition. */
@@ -70,7 +71,7 @@ interface CursorStall {
 }
 
 export class ReadStalls {
-  readonly lags = new Lags();
+  readonly lags: Lags;
   readonly #parts: ReadParts;
   readonly #busy: BusySpans;
   readonly #shares: ApplicationShares;
@@ -88,6 +89,7 @@ export class ReadStalls {
   constructor(parts: ReadParts) {
     const { ops, records, readers, watch } = parts;
     this.#parts = parts;
+    this.lags = new Lags(parts.onLag);
     for (const stall of parts.noWrites) listOf(this.#noWrites, stall.partition).push(stall);
     this.#busy = new BusySpans(ops, readers, watch);
     this.#shares = new ApplicationShares(ops, records, readers);

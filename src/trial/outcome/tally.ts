@@ -21,6 +21,7 @@ import type { Deletions } from "./deletions.ts";
 import { HeldSends } from "./held-sends.ts";
 import { hiddenStates } from "./hidden-health.ts";
 import { type KeyOrder, keyOrderOf } from "./key-order.ts";
+import type { LagChange } from "./lags.ts";
 import { Latencies } from "./latencies.ts";
 import { loadOf } from "./load.ts";
 import { OUTAGES_LISTED } from "./outages.ts";
@@ -91,7 +92,7 @@ export class Tally {
     const { clients } = parts.recorder;
     this.#parts = parts;
     this.#ops = ops;
-    const load = loadOf(parts.recorder, this.#load());
+    const load = loadOf(parts.recorder.load, this.#load());
     const saturated = watch.traffic.saturatedNetworks();
     this.#loadFigures = { ...(load && { load }), ...(saturated.length > 0 && { saturated }) };
     this.records = new RecordOutcomes(ops);
@@ -173,23 +174,35 @@ export class Tally {
     return (this.#outcome ??= this.#summarize());
   }
 
+  /** Returns every change of a reader's lag, in the order of the history. */
+  lagChanges(): LagChange[] {
+    const changes: LagChange[] = [];
+    this.#followReads((change) => changes.push(change));
+    return changes;
+  }
+
+  #followReads(onLag?: (change: LagChange) => void): ReadStalls {
+    const { ops, watch, facts } = this.#parts;
+    return new ReadStalls({
+      ops,
+      records: this.records,
+      readers: this.#readers,
+      watch,
+      load: this.#load(),
+      readersEnd: this.#readersEnd(),
+      joining: facts.patience.joining,
+      noWrites: this.#writes.outages,
+      onLag,
+    });
+  }
+
   #summarize(): Outcome {
-    const { ops, watch, facts, end, recorder } = this.#parts;
+    const { ops, watch, end, recorder } = this.#parts;
     const { records } = this;
     const { lockedOut } = this.#errors;
     const load = this.#load();
     watch.stalls.flush(end);
-    const { joining } = facts.patience;
-    const reads = new ReadStalls({
-      ops,
-      records,
-      readers: this.#readers,
-      watch,
-      load,
-      readersEnd: this.#readersEnd(),
-      joining,
-      noWrites: this.#writes.outages,
-    });
+    const reads = this.#followReads();
     const partitions = records.partitions();
     const { acknowledged, unconfirmed } = this.#counts;
     const sum = (of: "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped") =>

@@ -1,6 +1,5 @@
 /** Formats the rates and the latency of a trial's load, and the networks that were saturated. */
 import { networkName } from "../../observe/saturation.ts";
-import type { Micros } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import type { Load, SaturatedNetwork } from "../outcome/load.ts";
 import { briefly } from "../phrases.ts";
@@ -15,7 +14,7 @@ const NETWORKS_NAMED = 3;
 export function formatLoad(load: Load | undefined): string {
   if (load === undefined) return "";
   const open = load.open > 0 ? `; ${plural(load.open, "send")} never ended` : "";
-  return `${formatRates(load)}; ${formatPercentiles(load)}${open}`;
+  return `${formatRates(load)}; ${formatAcknowledgments(load)}${open}`;
 }
 
 function formatRates({ due, offered, achieved }: Load): string {
@@ -26,16 +25,19 @@ function formatRates({ due, offered, achieved }: Load): string {
     : rate;
 }
 
-function formatRate(perSecond: number): string {
+export function formatRate(perSecond: number): string {
   return perSecond >= 9.95
     ? grouped(Math.round(perSecond))
     : String(Number(perSecond.toPrecision(2)));
 }
 
-function formatPercentiles({ p50, p99, acknowledged }: Load): string {
-  if (p50 === null) return `${acknowledged === 0 ? "none" : "fewer than half"} acknowledged`;
-  const after = (latency: Micros | null): string => (latency === null ? "never" : briefly(latency));
-  return `acknowledged after ${after(p50)} (median), ${after(p99)} (p99)`;
+function formatAcknowledgments(load: Load): string {
+  return load.acknowledged === 0 ? "none acknowledged" : formatPercentiles(load);
+}
+
+export function formatPercentiles({ p50, p99 }: Pick<Load, "p50" | "p99">): string {
+  if (p50 === null) return "fewer than half acknowledged";
+  return `acknowledged after ${briefly(p50)} (median), ${p99 === null ? "never" : briefly(p99)} (p99)`;
 }
 
 /** For example `b1's outbound network for 41.0s`. */

@@ -6,10 +6,11 @@ import type { WhyReport } from "../files/why-report.ts";
 import type { Recording } from "../recording/format.ts";
 import { CausePanel } from "./cause-panel.tsx";
 import { changesFromHash, inputOf, isChanged, noChanges } from "./changes.ts";
+import { Charts } from "./charts.tsx";
 import { ComparePanel } from "./compare-panel.tsx";
 import { GroupLanes } from "./group-lanes.tsx";
 import { Header } from "./header.tsx";
-import { Lanes, Legend } from "./lanes.tsx";
+import { Lanes, Legend, PartitionChoice } from "./lanes.tsx";
 import { WayPanel } from "./record-panel.tsx";
 import { RunPanel } from "./run-panel.tsx";
 import { SearchPanel } from "./search-panel.tsx";
@@ -98,6 +99,7 @@ export function App(props: AppProps) {
         {props.why !== null && !changed && <WhyPanel why={props.why} view={view} onJump={jumpTo} />}
         <section class="timeline" aria-label="Timeline" ref={lanes}>
           <Toolbar timeline={timeline} view={view} />
+          <PartitionChoice timeline={timeline} partition={partition} onPartition={choose} />
           <Lanes
             id="lanes"
             key={recording.trial.fingerprint}
@@ -109,7 +111,8 @@ export function App(props: AppProps) {
           />
           <Legend />
         </section>
-        <GroupLanes timeline={timeline} view={view} />
+        {recording.charts && <Charts timeline={timeline} charts={recording.charts} view={view} />}
+        <GroupLanes timeline={timeline} view={view} partition={partition} />
         <div class={tab === "compare" ? "columns wide" : "columns"}>
           <section class="panel" aria-label="Closer">
             <div class="tabs" role="tablist">

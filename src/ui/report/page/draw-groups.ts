@@ -6,7 +6,7 @@ import { type GroupLane, type GroupPartition, lagAt } from "./group-timeline.ts"
 import { AXIS_HEIGHT } from "./lane-rows.ts";
 import { drawOutages } from "./outage-bars.ts";
 import { epochColor } from "./palette.ts";
-import type { Segment, Timeline } from "./timeline.ts";
+import type { PartitionLane, Segment, Timeline } from "./timeline.ts";
 
 export type GroupRow = { readonly y: number; readonly height: number; readonly label: string } & (
   | { readonly kind: "group"; readonly group: GroupLane }
@@ -21,7 +21,10 @@ export type GroupRow = { readonly y: number; readonly height: number; readonly l
 const ROW_HEIGHT = 18;
 const PARTITION_HEIGHT = 34;
 
-export function groupRows(groups: readonly GroupLane[]): { rows: GroupRow[]; height: number } {
+export function groupRows(
+  groups: readonly GroupLane[],
+  shown: readonly PartitionLane[],
+): { rows: GroupRow[]; height: number } {
   const rows: GroupRow[] = [];
   let y = AXIS_HEIGHT;
   for (const group of groups) {
@@ -32,7 +35,7 @@ export function groupRows(groups: readonly GroupLane[]): { rows: GroupRow[]; hei
       rows.push({ kind: "member", y, height: ROW_HEIGHT, label: member.name, member, tone });
       y += ROW_HEIGHT;
     });
-    for (const partition of group.partitions) {
+    for (const partition of group.partitions.filter(({ lane }) => shown.includes(lane))) {
       const { name: label } = partition.lane;
       rows.push({ kind: "partition", y, height: PARTITION_HEIGHT, label, group, partition });
       y += PARTITION_HEIGHT;

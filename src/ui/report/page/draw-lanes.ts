@@ -110,7 +110,7 @@ export function drawAxis(canvas: Canvas, timeline: Timeline, viewport: Viewport,
 function drawLabel(canvas: Canvas, row: Row): void {
   const { context, left, palette } = canvas;
   context.textAlign = "right";
-  const strong = row.kind === "partition";
+  const strong = row.kind === "partition" || row.kind === "topic";
   context.fillStyle = strong ? palette.text : palette.muted;
   const mark = row.kind === "partition" ? (row.open ? "▾ " : "▸ ") : "";
   const text = mark + row.label;
@@ -168,6 +168,20 @@ function drawRow(canvas: Canvas, timeline: Timeline, row: Row, viewport: Viewpor
       for (const segment of timeline.controller) {
         drawSegment(canvas, segment, row, x, palette.accent, 0.25);
       }
+      return;
+    case "topic":
+      for (const segment of row.topic.health) {
+        const flawed = segment.tone === "leaderless" ? palette.bad : palette.warn;
+        drawSegment(
+          canvas,
+          segment,
+          row,
+          x,
+          segment.tone === "healthy" ? palette.muted : flawed,
+          0.2,
+        );
+      }
+      drawOutages(canvas, timeline, { partitions: row.topic.names }, row, x);
       return;
     case "partition":
       drawPartition(canvas, row.partition, row, x, timeline.end);

@@ -4,13 +4,25 @@ import { drawGroups, type GroupRow, groupRows } from "./draw-groups.ts";
 import { drawCursor, timeScale } from "./draw-lanes.ts";
 import { digitsFor, grouped, seconds } from "./format.ts";
 import { committedAt, groupLanes, lagAt } from "./group-timeline.ts";
+import { rowAt } from "./lane-rows.ts";
 import { TimeCanvas } from "./time-canvas.tsx";
 import type { Segment, Timeline } from "./timeline.ts";
+import { unfoldedPartitions } from "./topic-lanes.ts";
 import type { ViewModel } from "./view-model.ts";
 
-export function GroupLanes({ timeline, view }: { timeline: Timeline; view: ViewModel }) {
+interface GroupLanesProps {
+  readonly timeline: Timeline;
+  readonly view: ViewModel;
+  /** The selected partition. If there are many, it decides which have a row. */
+  readonly partition: number;
+}
+
+export function GroupLanes({ timeline, view, partition }: GroupLanesProps) {
   const groups = useMemo(() => groupLanes(timeline), [timeline]);
-  const { rows, height } = useMemo(() => groupRows(groups), [groups]);
+  const { rows, height } = useMemo(
+    () => groupRows(groups, unfoldedPartitions(timeline, partition)),
+    [groups, partition],
+  );
   if (groups.length === 0) return null;
   return (
     <section class="timeline" aria-label="Consumer groups">
@@ -25,7 +37,7 @@ export function GroupLanes({ timeline, view }: { timeline: Timeline; view: ViewM
           drawCursor(canvas, timeScale(canvas, view)(view.cursor));
         }}
         onPoint={(x, y, canvas) => {
-          const row = rows.find((one) => y >= one.y && y < one.y + one.height);
+          const row = rowAt(rows, y);
           if (row === undefined || x < canvas.left) return null;
           const at = timeScale(canvas, view).invert(x);
           return `${seconds(at, digitsFor(view.to - view.from) + 1)}  ${formatRow(row, at)}`;
@@ -33,7 +45,7 @@ export function GroupLanes({ timeline, view }: { timeline: Timeline; view: ViewM
       />
       <p class="note">
         Each group shows its generations and rebalances, and each member its assignment. A partition
-        shows its owner, or red if it has none, with the lag above it.
+        shows its owner, or red if it has none, with the lag of its committed offset above it.
       </p>
     </section>
   );

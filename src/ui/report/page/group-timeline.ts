@@ -22,9 +22,13 @@ export interface GroupLane {
   readonly generations: Segment[];
   readonly members: { readonly name: string; readonly reads: Segment[] }[];
   readonly partitions: GroupPartition[];
+  readonly byName: Map<string, GroupPartition>;
   /** The largest lag of any partition, used as a common scale. */
   mostBehind: number;
 }
+
+/** A member's partitions, by name. */
+type Assignment = Map<string, { topic: string; partition: number }>;
 
 /** The number of samples used to find the largest lag. */
 const SAMPLES = 400;
@@ -37,6 +41,7 @@ export function groupLanes(timeline: Timeline): GroupLane[] {
       generations: [],
       members: [],
       partitions: [],
+      byName: new Map(),
       mostBehind: 0,
     }));
   };
@@ -54,7 +59,9 @@ export function groupLanes(timeline: Timeline): GroupLane[] {
     const names = members.map(({ clientId }) => clientId).join(", ");
     began(group, at, "stable", `generation ${generation} · ${names}`);
   });
-  const read = new Map<string, Map<string, { topic: string; partition: number }>>();
+  const read = new Map<string, Assignment>();
+  // One fact may change thousands of a member's partitions, so its label is written after the last.
+  const reassigned = new Map<Segment[], Assignment>();
   new MemberBeliefs(observers).onReading(({ group, consumer, topic, partition, reads }, at) => {
     const lane = laneOf(group);
     const name = `${topic}-${partition}`;
@@ -66,8 +73,7 @@ export function groupLanes(timeline: Timeline): GroupLane[] {
       member = { name: consumer, reads: [] };
       lane.members.push(member);
     }
-    const label = own.size === 0 ? "" : formatPartitions([...own.values()]);
-    goOn(member.reads, { from: at, to: end, tone: "", label });
+    reassigned.set(member.reads, own);
     const { readers } = partitionOf(timeline, lane, name) ?? { readers: [] };
     // Ignore a revocation if another member has already taken over.
     if (reads) goOn(readers, { from: at, to: end, tone: consumer, label: consumer });
@@ -75,19 +81,29 @@ export function groupLanes(timeline: Timeline): GroupLane[] {
       goOn(readers, { from: at, to: end, tone: "", label: "" });
     }
   });
-  for (const [at, node, fact] of timeline.recording.facts) observers.emit(fact, node, at);
+  for (const [at, node, fact] of timeline.recording.facts) {
+    observers.emit(fact, node, at);
+    for (const [reads, own] of reassigned) {
+      const label = own.size === 0 ? "" : formatPartitions([...own.values()]);
+      goOn(reads, { from: at, to: end, tone: "", label });
+    }
+    reassigned.clear();
+  }
   addCommits(timeline, laneOf);
-  for (const lane of groups.values()) {
-    lane.members.sort((a, b) => (a.name < b.name ? -1 : 1));
-    lane.partitions.sort((a, b) => a.lane.index - b.lane.index);
-    for (const partition of lane.partitions) {
-      for (let i = 1; i <= SAMPLES; i++) {
-        const lag = lagAt(partition, (end * i) / SAMPLES) ?? 0;
-        lane.mostBehind = Math.max(lane.mostBehind, lag);
-      }
+  for (const lane of groups.values()) finish(lane, end);
+  return [...groups.values()];
+}
+
+/** Sorts a group's rows, and finds its largest lag. */
+function finish(lane: GroupLane, end: number): void {
+  lane.members.sort((a, b) => (a.name < b.name ? -1 : 1));
+  lane.partitions.sort((a, b) => a.lane.index - b.lane.index);
+  for (const partition of lane.partitions) {
+    for (let i = 1; i <= SAMPLES; i++) {
+      const lag = lagAt(partition, (end * i) / SAMPLES) ?? 0;
+      lane.mostBehind = Math.max(lane.mostBehind, lag);
     }
   }
-  return [...groups.values()];
 }
 
 /** Ends the last segment where the next one starts, and drops it if it is empty. */
@@ -101,14 +117,14 @@ function goOn(segments: Segment[], next: Segment): void {
 }
 
 function partitionOf(timeline: Timeline, group: GroupLane, name: string): GroupPartition | null {
-  const known = group.partitions.find(({ lane }) => lane.name === name);
-  if (known !== undefined) return known;
-  const lane = timeline.partitions.find((one) => one.name === name);
+  const lane = timeline.partitionsByName.get(name);
   // The partition was created later, so the recording has no log for it.
   if (lane === undefined) return null;
-  const partition = { lane, readers: [], at: [], offset: [] };
-  group.partitions.push(partition);
-  return partition;
+  return getOrCreate(group.byName, name, () => {
+    const partition = { lane, readers: [], at: [], offset: [] };
+    group.partitions.push(partition);
+    return partition;
+  });
 }
 
 function addCommits(timeline: Timeline, laneOf: (group: string) => GroupLane): void {

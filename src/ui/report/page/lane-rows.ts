@@ -12,6 +12,7 @@ import {
   type Segment,
   type Timeline,
 } from "./timeline.ts";
+import { isFolded, type TopicLane, topicLanes } from "./topic-lanes.ts";
 
 export type Row = { readonly y: number; readonly height: number; readonly label: string } & (
   | {
@@ -20,6 +21,7 @@ export type Row = { readonly y: number; readonly height: number; readonly label:
     }
   | { readonly kind: "node"; readonly node: LaneNode }
   | { readonly kind: "controller" }
+  | { readonly kind: "topic"; readonly topic: TopicLane }
   | { readonly kind: "partition"; readonly partition: PartitionLane; readonly open: boolean }
   | { readonly kind: "replica"; readonly replica: ReplicaLog; readonly partition: PartitionLane }
   | { readonly kind: "client"; readonly client: ClientLane }
@@ -31,22 +33,39 @@ const FAULT_HEIGHT = 17;
 const NODE_HEIGHT = 18;
 const REPLICA_HEIGHT = 46;
 
+/** Returns the y coordinate below the last row. */
+export function bottomOf(rows: readonly Pick<Row, "y" | "height">[]): number {
+  const last = rows.at(-1);
+  return last === undefined ? AXIS_HEIGHT : last.y + last.height;
+}
+
+export function rowAt<R extends Pick<Row, "y" | "height">>(
+  rows: readonly R[],
+  y: number,
+): R | undefined {
+  return rows.find((row) => y >= row.y && y < row.y + row.height);
+}
+
+/** Returns the rows of the given kinds that have a bar, starting below the axis. */
+function barRows(timeline: Timeline, kinds: readonly ("outages" | "faults")[]): Row[] {
+  const rows: Row[] = [];
+  for (const kind of kinds) {
+    const tracks = packed((kind === "faults" ? faultBars : outageBars)(timeline), timeline.end);
+    const height = tracks.length * FAULT_HEIGHT + 4;
+    if (tracks.length > 0) rows.push({ kind, label: kind, y: bottomOf(rows), height, tracks });
+  }
+  return rows;
+}
+
+export function faultRows(timeline: Timeline): Row[] {
+  return barRows(timeline, ["faults"]);
+}
+
 /** Returns the rows from top to bottom, with the replicas of `partition`. */
 export function layoutRows(timeline: Timeline, partition: number): { rows: Row[]; height: number } {
-  const rows: Row[] = [];
-  let y = AXIS_HEIGHT;
+  const rows = barRows(timeline, ["outages", "faults"]);
   // The spread preserves the fields that are specific to each kind of row.
-  const add = (row: DistributiveOmit<Row, "y">) => {
-    rows.push({ ...row, y } as Row);
-    y += row.height;
-  };
-  const bars = { outages: outageBars(timeline), faults: faultBars(timeline) };
-  for (const kind of ["outages", "faults"] as const) {
-    const tracks = packed(bars[kind], timeline.end);
-    if (tracks.length === 0) continue;
-    const height = tracks.length * FAULT_HEIGHT + 4;
-    add({ kind, label: kind === "faults" ? "faults" : "outages", height, tracks });
-  }
+  const add = (row: DistributiveOmit<Row, "y">) => rows.push({ ...row, y: bottomOf(rows) } as Row);
   for (const node of timeline.keepers) {
     add({ kind: "node", label: node.name, height: NODE_HEIGHT, node });
   }
@@ -55,19 +74,25 @@ export function layoutRows(timeline: Timeline, partition: number): { rows: Row[]
     if (node.group !== "broker") continue;
     add({ kind: "node", label: node.name, height: NODE_HEIGHT, node });
   }
-  for (const lane of timeline.partitions) {
+  const addPartition = (lane: PartitionLane): void => {
     const open = lane.index === partition;
     add({ kind: "partition", label: lane.name, height: NODE_HEIGHT + 4, partition: lane, open });
-    if (!open) continue;
+    if (!open) return;
     for (const replica of lane.replicas) {
       const label = timeline.nodes[replica.node]?.name ?? "";
       add({ kind: "replica", label, height: REPLICA_HEIGHT, replica, partition: lane });
     }
-  }
+  };
+  if (isFolded(timeline)) {
+    for (const topic of topicLanes(timeline, partition)) {
+      add({ kind: "topic", label: topic.name, height: NODE_HEIGHT + 4, topic });
+      topic.unfolded.forEach(addPartition);
+    }
+  } else timeline.partitions.forEach(addPartition);
   for (const client of timeline.clients) {
     add({ kind: "client", label: client.node.name, height: NODE_HEIGHT, client });
   }
-  return { rows, height: y + 6 };
+  return { rows, height: bottomOf(rows) + 6 };
 }
 
 type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
@@ -142,6 +167,10 @@ export function formatRow(timeline: Timeline, row: Row, at: number): string {
     }
     case "controller":
       return `controller: ${labelAt(timeline.controller, at) ?? "none"}`;
+    case "topic": {
+      const waits = outageLabelAt(timeline, { partitions: row.topic.names }, at);
+      return `${row.label}: ${labelAt(row.topic.health, at) ?? "no partitions"}${waits}`;
+    }
     case "partition": {
       const state = committed(row.partition.states, { at });
       if (state === null) return `${row.label}: no such partition`;

@@ -2,9 +2,10 @@
 import { useMemo } from "preact/hooks";
 import { drawCursor, drawLanes, drawReadings, timeScale } from "./draw-lanes.ts";
 import { digitsFor, seconds } from "./format.ts";
-import { formatRow, layoutRows, type Row } from "./lane-rows.ts";
+import { formatRow, layoutRows, rowAt } from "./lane-rows.ts";
 import { TimeCanvas } from "./time-canvas.tsx";
 import type { Timeline } from "./timeline.ts";
+import { isFolded } from "./topic-lanes.ts";
 import type { ViewModel } from "./view-model.ts";
 
 export interface LanesProps {
@@ -18,8 +19,6 @@ export interface LanesProps {
 
 export function Lanes({ timeline, view, partition, onPartition, id, title }: LanesProps) {
   const { rows, height } = useMemo(() => layoutRows(timeline, partition), [timeline, partition]);
-  const rowAt = (y: number): Row | undefined =>
-    rows.find((row) => y >= row.y && y < row.y + row.height);
   return (
     <TimeCanvas
       id={id}
@@ -32,14 +31,18 @@ export function Lanes({ timeline, view, partition, onPartition, id, title }: Lan
         drawCursor(canvas, timeScale(canvas, view)(view.cursor));
       }}
       onPoint={(x, y, canvas) => {
-        const row = rowAt(y);
+        const row = rowAt(rows, y);
         if (row === undefined || x < canvas.left) return null;
         const at = timeScale(canvas, view).invert(x);
         const digits = digitsFor(view.to - view.from);
         return `${seconds(at, digits + 1)}  ${formatRow(timeline, row, at)}`;
       }}
       onClick={(_x, y, canvas) => {
-        const row = rowAt(y);
+        const row = rowAt(rows, y);
+        if (row?.kind === "topic" && _x < canvas.left) {
+          onPartition(row.topic.partitions[0]?.index ?? partition);
+          return true;
+        }
         if (row?.kind === "partition" && (_x < canvas.left || !row.open)) {
           onPartition(row.partition.index);
           return _x < canvas.left;
@@ -47,6 +50,31 @@ export function Lanes({ timeline, view, partition, onPartition, id, title }: Lan
         return false;
       }}
     />
+  );
+}
+
+/** Selects a partition whose row is folded into its topic's. */
+export function PartitionChoice({
+  timeline,
+  partition,
+  onPartition,
+}: Pick<LanesProps, "timeline" | "partition" | "onPartition">) {
+  if (!isFolded(timeline)) return null;
+  return (
+    <label class="toolbar">
+      The partitions are folded into their topics. Show the replicas of
+      <select
+        id="partition"
+        value={partition}
+        onChange={(event) => onPartition(Number(event.currentTarget.value))}
+      >
+        {timeline.partitions.map(({ index, name }) => (
+          <option key={index} value={index}>
+            {name}
+          </option>
+        ))}
+      </select>
+    </label>
   );
 }
 

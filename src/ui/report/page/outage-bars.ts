@@ -24,13 +24,16 @@ export function outageBars({ recording }: Timeline): FaultBar[] {
     .sort((a, b) => a.from - b.from);
 }
 
-/** Selects the outages of a partition, a client, or a group's partition. */
+/** Selects the outages of one or several partitions, a client, or a group's partition. */
 export type OutagesOf =
   | { readonly partition: string; readonly group?: string }
+  | { readonly partitions: ReadonlySet<string> }
   | { readonly client: string };
 
 function outagesOf({ recording }: Timeline, of: OutagesOf): readonly Outage[] {
-  return recording.trial.outcome.outages.filter((outage) =>
+  const { outages } = recording.trial.outcome;
+  if ("partitions" in of) return outages.filter(({ partition }) => of.partitions.has(partition));
+  return outages.filter((outage) =>
     "client" in of
       ? outage.client === of.client
       : outage.partition === of.partition && (of.group ?? outage.client) === outage.client,

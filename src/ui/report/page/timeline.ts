@@ -80,6 +80,7 @@ export class Timeline {
   /** ZooKeeper servers or KRaft controllers, including combined ones. */
   readonly keepers: readonly LaneNode[];
   readonly partitions: readonly PartitionLane[];
+  readonly partitionsByName: ReadonlyMap<string, PartitionLane>;
   readonly controller: Segment[] = [];
   /** The committed controller's broker ID, or null while there is none. */
   readonly controllers: Committed<number | null>[] = [];
@@ -117,6 +118,7 @@ export class Timeline {
       replicas: [],
       leading: new Map(),
     }));
+    this.partitionsByName = new Map(this.partitions.map((lane) => [lane.name, lane]));
     this.#decodeLogs();
     this.#walkFacts();
     this.#walkFaults();
@@ -203,8 +205,7 @@ export class Timeline {
       const status = `status ${id}`;
       const role = `role ${id}`;
       const partition = (fact["topic"] as string | undefined) ?? "";
-      const lane = () =>
-        this.partitions.find(({ name }) => name === `${partition}-${fact["partition"]}`);
+      const lane = () => this.partitionsByName.get(`${partition}-${fact["partition"]}`);
       switch (fact.kind) {
         case "NodeStarted":
         case "NodeResumed":
@@ -303,7 +304,7 @@ export class Timeline {
         readTxn((txns[txn] as (typeof txns)[number])[1], at, {
           controller: (value) => this.controllers.push({ at, txn: number, value }),
           state: (topic, partition, value) => {
-            const lane = this.partitions.find(({ name }) => name === `${topic}-${partition}`);
+            const lane = this.partitionsByName.get(`${topic}-${partition}`);
             lane?.states.push({ at, txn: number, value });
           },
         });
@@ -324,7 +325,7 @@ export class Timeline {
       controllerEpoch: none,
       controller: (value, { at }) => void this.controllers.push({ at, txn: txn++, value }),
       state: (topic, partition, value, { at }) => {
-        const lane = this.partitions.find(({ name }) => name === `${topic}-${partition}`);
+        const lane = this.partitionsByName.get(`${topic}-${partition}`);
         lane?.states.push({ at, txn: txn++, value });
       },
     });

@@ -14,6 +14,7 @@ import type { Fault } from "../../../faults/plan.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
+import type { Load } from "../../../trial/outcome/load.ts";
 import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import type { StepRow, StepTable } from "../../../trial/steps/step-table.ts";
@@ -54,6 +55,8 @@ export interface Recording {
   readonly polls: PollColumns;
   /** Absent if no group committed an offset. */
   readonly commits?: CommitColumns;
+  /** Absent if no record was due, and no reader had any lag. */
+  readonly charts?: RecordedCharts;
   readonly zookeeper: RecordedZooKeeper;
   readonly window: RecordedWindow;
 }
@@ -177,6 +180,39 @@ export interface CommitColumns {
   readonly group: readonly number[];
   readonly partition: readonly number[];
   readonly offset: readonly number[];
+}
+
+/** Throughput, latency and lag over time. Each array of numbers has an entry per interval, from time 0. */
+export interface RecordedCharts {
+  /** The length of an interval. */
+  readonly step: number;
+  /** The names of the series: partitions or, if there are many, topics. The last may sum several topics. */
+  readonly series: readonly string[];
+  /** Absent if no record was due. */
+  readonly load?: RecordedLoad;
+  /** The highest peak first. */
+  readonly lags: readonly RecordedLag[];
+}
+
+export interface RecordedLoad {
+  readonly due: readonly number[];
+  /** By series, the acknowledgments that arrived in each interval. */
+  readonly acknowledged: readonly (readonly number[])[];
+  /** The sends that failed in each interval. */
+  readonly failed: readonly number[];
+  /** Of all records. */
+  readonly latency: readonly IntervalLatency[];
+  readonly latencyBySeries: readonly (readonly IntervalLatency[])[];
+}
+
+/** The latency of the records that were due in an interval, or null if none was sent. */
+export type IntervalLatency = Pick<Load, "p50" | "p99"> | null;
+
+export interface RecordedLag {
+  readonly client: string;
+  readonly peak: number;
+  /** By series, the lag at the time in each interval when the reader's total was highest. */
+  readonly records: readonly (readonly number[])[];
 }
 
 export interface RecordedZooKeeper {

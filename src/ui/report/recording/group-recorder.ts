@@ -5,7 +5,7 @@ import { DeltaColumn } from "./columns.ts";
 import type { CommitColumns } from "./format.ts";
 
 export class GroupRecorder {
-  readonly #partitions: readonly string[];
+  readonly #partitions: ReadonlyMap<string, number>;
   readonly #groups: string[] = [];
   readonly #at = new DeltaColumn();
   readonly #offset = new DeltaColumn();
@@ -13,7 +13,7 @@ export class GroupRecorder {
   readonly #partition: number[] = [];
 
   constructor(partitions: readonly string[]) {
-    this.#partitions = partitions;
+    this.#partitions = new Map(partitions.map((name, index) => [name, index]));
   }
 
   /** Returns true if the observation was recorded here, so that it need not be stored as a fact. */
@@ -21,8 +21,8 @@ export class GroupRecorder {
     if (observation.kind !== "OffsetCommitAnswered") return false;
     const fact = observation as OffsetCommitAnswered;
     if (fact.errorCode !== 0) return false;
-    const partition = this.#partitions.indexOf(`${fact.topic}-${fact.partition}`);
-    if (partition < 0) return false;
+    const partition = this.#partitions.get(`${fact.topic}-${fact.partition}`);
+    if (partition === undefined) return false;
     let group = this.#groups.indexOf(fact.group);
     if (group < 0) group = this.#groups.push(fact.group) - 1;
     this.#at.push(at);

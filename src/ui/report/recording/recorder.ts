@@ -14,7 +14,7 @@ import type { LeaderAndIsrRequest } from "../../../protocol/messages/control.ts"
 import type { Override } from "../../../scenario/overrides.ts";
 import type { MessageTap, Service } from "../../../sim/index.ts";
 import { findingsOf, type TrialFinding } from "../../../trial/failure/findings.ts";
-import { lostWritesIn } from "../../../trial/judge/judge.ts";
+import { lagChangesIn, lostWritesIn } from "../../../trial/judge/judge.ts";
 import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { describeFault } from "../../../trial/story/format-fault.ts";
@@ -23,6 +23,7 @@ import { runTrial, type Trial, type TrialOptions } from "../../../trial/trial.ts
 import { getOrCreate } from "../../../util/maps.ts";
 import { Board } from "../log/board.ts";
 import { transitionOf } from "../log/transition.ts";
+import { chartsOf } from "./charts.ts";
 import { DeltaColumn } from "./columns.ts";
 import type { Moment, RecordedFact, RecordedFault, Recording, ScenarioSource } from "./format.ts";
 import { GroupRecorder } from "./group-recorder.ts";
@@ -320,7 +321,8 @@ class TrialRecorder {
     | "focus"
     | "moments"
   > {
-    const { world } = this.#trial;
+    const { world, recorder } = this.#trial;
+    const charts = chartsOf(recorder.load, lagChangesIn(world), result.virtualMicros);
     return {
       nodes: world.nodes.map(({ name, group, also }) => {
         return also === null ? { name, group } : { name, group, also };
@@ -331,6 +333,7 @@ class TrialRecorder {
       lost: this.#log.losses(lostWritesIn(world)),
       ...this.#log.columns(),
       ...this.#groups.columns(),
+      ...(charts && { charts }),
       ...this.#steps.parts(result),
       strings: this.#log.strings.strings,
       zookeeper: { ...this.#applied, at: this.#applied.at.values, txns: this.#txns },
