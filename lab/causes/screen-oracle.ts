@@ -109,7 +109,7 @@ function ofRecords({ rows }: Screen, { outcome }: TrialResult): string[] {
     [
       "Load",
       numberIn(/([\d,]+) records? due/.exec(rows.get("Load") ?? "")?.[1] ?? "0"),
-      outcome.unsent ?? 0,
+      (outcome.unsent ?? 0) - (outcome.unsentForSpeed ?? 0),
     ],
     [unread, sum(partsOf(rows.get(unread)).map(({ amount }) => amount)), outcome.unreadable],
     [

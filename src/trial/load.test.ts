@@ -73,6 +73,27 @@ describe("during an outage of one partition", () => {
   });
 });
 
+it.each([
+  { isShipped: true, maxOpen: 100, isShown: false },
+  { isShipped: true, maxOpen: 90, isShown: true },
+  { isShipped: false, maxOpen: 100, isShown: true },
+])(
+  "only a search's own limit skips records without a row: %j",
+  ({ isShipped, maxOpen, isShown }) => {
+    const text = `timeouts: fast
+cluster: { zookeeper: 1 }
+topics: [{ name: orders, replicas: [[1]] }]
+duration: 2s
+faults: [{ pause: b1, at: 500ms, for: 1s }]
+producers: [{ rate: { pick: [200, 201] }, maxOpen: ${maxOpen} }]`;
+    const scenario = resolveScenario({ ...parseScenarioFile(text, "search.yaml"), isShipped }, "1");
+    const result = runTrial({ scenario, seed: "1" });
+    expect(result.outcome.unsent).toBeGreaterThan(0);
+    expect(rowOf(result, "Load").includes("never sent")).toBe(isShown);
+    expect(rowOf(result, "Warning", ["p99>1m"]) !== undefined).toBe(isShown);
+  },
+);
+
 it("names a saturated network and the achieved rate, although no fault was injected", () => {
   const overloaded = run(`duration: 6s
 producers: [{ rate: 20, keys: 0, padding: 10KB }]

@@ -139,5 +139,5 @@ export class Draft {
   }
 }
 
-/** The label of the parts of a summary that describe the load. */
-export const LOAD = "Load";
+/** The label of the parts of a summary that say what the applications are given. A result has its own row `Load`. */
+export const INPUT = "Input";

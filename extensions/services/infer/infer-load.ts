@@ -6,7 +6,7 @@ import type { ApplicationActivity } from "../host/application-activity.ts";
 import type { FullProbe } from "../scenarios/application-probe.ts";
 import { requestAdvice, withCause } from "./advice.ts";
 import type { ComposeService } from "./compose.ts";
-import { type Draft, LOAD, RATE } from "./draft.ts";
+import { type Draft, INPUT, RATE } from "./draft.ts";
 import { type Json, objectOf, type ProjectFiles } from "./project-files.ts";
 import { findRecordSamples, findSamples } from "./samples/find-samples.ts";
 import type { Sample } from "./samples/sample.ts";
@@ -172,7 +172,7 @@ export function inferRequests(
   draft.requests = best.map(({ request }) => ({ ...request, rate: RATE }));
   for (const { original, request } of best) {
     draft.summary.push([
-      LOAD,
+      INPUT,
       `${original.method.toUpperCase()} ${original.path} to ${request["to"]}, from ${original.source}`,
     ]);
   }
@@ -203,7 +203,7 @@ export function inferProducers(
     const producer = producerFor(files, topic);
     const origin =
       producer["value"] === ONLY_AN_ID ? "with only an ID" : "from a sample in the project";
-    draft.summary.push([LOAD, `records for ${topic}, ${origin}`]);
+    draft.summary.push([INPUT, `records for ${topic}, ${origin}`]);
     draft.addTopic(topic);
     return producer;
   });

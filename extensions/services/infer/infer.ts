@@ -11,7 +11,7 @@ import { type Probe, probeFully, probeStartup } from "../scenarios/application-p
 import { firstErrors, neighborAdvice, producerAdvice, recordAdvice, withCause } from "./advice.ts";
 import { declaredTopics } from "./compose.ts";
 import { databaseOf, provideDatabase } from "./databases.ts";
-import { Draft, LOAD, leavesKillsOpen } from "./draft.ts";
+import { Draft, INPUT, leavesKillsOpen } from "./draft.ts";
 import {
   ASK_FOR_SAMPLE,
   type InferredRequests,
@@ -249,7 +249,7 @@ class Inference {
       const hasGrown =
         this.#addNeighbors(found.probe) || (found.lack !== null && this.#addTopics(found.probe));
       if (!hasGrown) return found;
-      draft.summary = draft.summary.filter(([label]) => label !== LOAD);
+      draft.summary = draft.summary.filter(([label]) => label !== INPUT);
     }
   }
 
@@ -362,7 +362,7 @@ class Inference {
       )
         continue;
       apps[i] = { ...app, load: true };
-      summary.push([LOAD, `the records that ${name} writes`]);
+      summary.push([INPUT, `the records that ${name} writes`]);
     }
   }
 

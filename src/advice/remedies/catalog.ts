@@ -254,7 +254,8 @@ const GENERAL: { readonly [Aim in HarmName | "check"]: readonly RemedyName[] } =
 };
 
 /** A property's own code may be about anything, so every general remedy is worth trying against it. */
-export function generalRemedies({ kind, about }: Sought): readonly RemedyName[] {
+export function generalRemedies({ kind, about, percentile }: Sought): readonly RemedyName[] {
+  if (percentile !== undefined) return GENERAL["failed-send"];
   const isOpen = about === undefined && (kind === "invariant" || kind === "predicate");
   return isOpen ? Object.values(GENERAL).flat() : GENERAL[about ?? "check"];
 }

@@ -88,7 +88,7 @@ export async function compareRemedy(
   const isSmaller =
     isChecked &&
     fewer.timings > 0 &&
-    increase(fresh, old, amount, unit === "microseconds") !== null;
+    increase(fresh, old, amount, unit === "microseconds" || unit === "latency") !== null;
   const helps = isSmaller || (differs && (after < before || fewer.harmed > 0));
   const lostWork = [
     ...(helps || after === 0 ? await lostWithoutFaults(runner, base, changed) : []),

@@ -3,6 +3,7 @@
 import type { Health } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import { healthOf } from "../../trial/failure/health.ts";
+import { latencyAmount, type Percentile } from "../../trial/failure/latency.ts";
 import { Latencies } from "../../trial/outcome/latencies.ts";
 import type { Load } from "../../trial/outcome/load.ts";
 import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
@@ -20,6 +21,7 @@ const COUNTS = [
   "refused",
   "indeterminate",
   "unsent",
+  "unsentForSpeed",
 ] as const;
 type Count = (typeof COUNTS)[number];
 
@@ -41,8 +43,8 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly largestLag: number;
   readonly failover: Outcome["failover"];
   readonly latency: Latency;
-  /** The load of the trial with the highest p99. Absent if no trial measured a load. */
-  readonly load?: Load;
+  /** The highest median and the highest p99 of any one trial. Absent if no trial measured a load. */
+  readonly load?: Pick<Load, Percentile>;
   /** The highest figure of any one trial. Absent if no trial measured its health. */
   readonly health?: Health;
   /** The same for the figures that screens show. */
@@ -78,7 +80,7 @@ export class OutcomeSum {
   readonly #latencies = new Latencies();
   readonly #available = new MeanShares();
   readonly #actuallyAvailable = new MeanShares();
-  #load: Load | undefined;
+  #load: Pick<Load, Percentile> | undefined;
   #health: Health | undefined;
   #actualHealth: Health | undefined;
   readonly #absentVoters = new Map<string, AbsentVoter>();
@@ -148,11 +150,10 @@ export class OutcomeSum {
   }
 }
 
-/** The result does not depend on the order in which trials finish. */
-function slowerOf(load: Load, other: Load = load): Load {
-  const [own, others] = [load.p99 ?? Infinity, other.p99 ?? Infinity];
-  const isSlower = own === others ? JSON.stringify(load) > JSON.stringify(other) : own > others;
-  return isSlower ? load : other;
+function slowerOf(load: Pick<Load, Percentile>, other = load): Pick<Load, Percentile> {
+  const higher = (percentile: Percentile): Load[Percentile] =>
+    (latencyAmount(load, percentile) > latencyAmount(other, percentile) ? load : other)[percentile];
+  return { p50: higher("p50"), p99: higher("p99") };
 }
 
 function highestOf<Figures extends object>(figures: Figures, others: Figures = figures): Figures {

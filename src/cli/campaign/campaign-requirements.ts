@@ -17,6 +17,7 @@ import {
   unenforcedWarnings,
   unmetDemands,
 } from "../../trial/failure/requirements.ts";
+import { unsentByUser } from "../../trial/outcome/load.ts";
 import type { Verdict } from "../../trial/result.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { type Commands, replayCommand, runCommand } from "../../ui/report/terminal/commands.ts";
@@ -60,7 +61,7 @@ export class CampaignRequirements {
   readonly #files: { readonly scenario: string; readonly seed: string; readonly file: string }[] =
     [];
   #unmet = 0;
-  /** The records that `maxOpen` skipped. */
+  /** The records that the user's `maxOpen` skipped. */
   #unsent = 0;
 
   constructor(
@@ -113,7 +114,7 @@ export class CampaignRequirements {
     const position = this.#scenarios.findIndex(({ name }) => name === scenario);
     const required = this.#scenarios[position];
     if (required === undefined) return;
-    this.#unsent += trial.outcome?.unsent ?? 0;
+    this.#unsent += unsentByUser(trial.outcome ?? {});
     const { expected, unenforced, source, overrides = [] } = required;
     const clauses = this.#clauses.get(scenario) ?? new Set();
     this.#clauses.set(scenario, clauses);
@@ -178,7 +179,7 @@ export class CampaignRequirements {
     const more = failed.length - named.length;
     return [
       ...named,
-      ...(more > 0 ? [`and ${more} more trials`] : []),
+      ...(more > 0 ? [`and ${plural(more, "more trial")}`] : []),
       ...this.#missing("expected"),
     ];
   }

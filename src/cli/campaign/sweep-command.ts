@@ -101,7 +101,7 @@ export async function sweepCommandLine(
   );
   const failures = requirements.broken();
   const outcome = campaignOutcome(summary);
-  const warnings = outcome.warnings.map(({ warning }) => warning);
+  const warnings = [...outcome.warnings.map(({ warning }) => warning), ...requirements.warnings()];
   say([
     ...sweepLines({ outcome, tables, failures, warnings }, colors),
     ...sweepFailureLines(summary, colors),

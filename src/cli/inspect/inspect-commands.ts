@@ -50,7 +50,7 @@ export function registerLooking({ command, end, io }: Registrar): void {
   )
     .option(
       "--why [harm]",
-      "find by experiment what caused a violation, a waived finding or a harm, such as loss (default: the headline's failure)",
+      "find by experiment what caused a violation, a waived finding, a harm such as loss, or a latency such as p99>500ms (default: the headline's failure)",
     )
     .option("--budget <duration>", "with --why: the time limit (default: 10m)")
     .option("--workers <count>", "with --why: worker threads (default: one per core)")

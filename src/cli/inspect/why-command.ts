@@ -7,10 +7,12 @@ import { folderName } from "../../campaign/files/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { declaredRemedies } from "../../trial/failure/declared-remedies.ts";
-import type { TrialFinding } from "../../trial/failure/findings.ts";
+import { ofDemand, type TrialFinding } from "../../trial/failure/findings.ts";
+import { percentileIn, unmetDemands } from "../../trial/failure/requirements.ts";
 import { type Sought, soughtOf } from "../../trial/failure/sought.ts";
 import { HARM_NAMES } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
+import { formatLoad } from "../../trial/summary/format-load.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { Trial } from "../../trial/trial.ts";
 import { disturbancesOf } from "../../trial/twins/disturbances.ts";
@@ -47,7 +49,7 @@ import {
 import { summaryOf, trialReport, viewedFailure, viewedScenario } from "./view-command.ts";
 
 export interface WhyOptions extends TwinOptions {
-  /** A kind of finding or harm, or true for the headline's. */
+  /** A kind of finding or harm, a condition on latency, or true for the headline's. */
   readonly why?: string | true;
   /** The path of the HTML report, or true to name it after the trial. */
   readonly report?: string | true;
@@ -128,8 +130,10 @@ export async function whyCommand(
 
 /** Throws UsageError. */
 function checkQuestion(why: string | true, trial: TrialOptions): void {
-  if (why !== true && !CHOICES.includes(why))
-    throw new UsageError(`--why ${why}: expected one of ${CHOICES.join(", ")}`);
+  if (why !== true && !CHOICES.includes(why) && percentileIn(why) === null)
+    throw new UsageError(
+      `--why ${why}: expected one of ${CHOICES.join(", ")}, or a latency such as "p99>500ms"`,
+    );
   if (trial.outside !== undefined) {
     throw new UsageError(
       "--why: the recorded clients of a served cluster cannot react to a changed trial",
@@ -138,7 +142,19 @@ function checkQuestion(why: string | true, trial: TrialOptions): void {
 }
 
 /** Throws UsageError. */
-function chooseFinding(why: string | true, { main, findings, note }: NamedFailure): TrialFinding {
+function slowSends(condition: string, result: TrialResult): TrialFinding {
+  const [unmet] = unmetDemands({ failOn: [condition] }, result);
+  if (unmet !== undefined) return ofDemand(unmet, result)[0] as TrialFinding;
+  const load = formatLoad(result.outcome.load) || "no producer had a record to send";
+  throw new UsageError(`--why: this trial does not meet ${condition} (${load})`);
+}
+
+/** Throws UsageError. */
+function chooseFinding(
+  why: string | true,
+  { main, findings, note, result }: NamedFailure,
+): TrialFinding {
+  if (why !== true && percentileIn(why) !== null) return slowSends(why, result);
   const named = (name: string): TrialFinding | undefined =>
     findings.find(({ kind }) => kind === (name === "finding" ? "waived" : name)) ??
     findingOfHarm(name, findings);

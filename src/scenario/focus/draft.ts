@@ -4,12 +4,10 @@ import type { Users } from "../../model/variants/registry.ts";
 import type { RandomStream } from "../../sim/index.ts";
 import type { Mode } from "../cluster/mode.ts";
 import type { Fields } from "../fields.ts";
+import { MAX_OPEN_OF_A_SEARCH } from "../search-limit.ts";
 import { Schedule, type Written } from "../situations/schedule.ts";
 import type { Stage } from "../situations/stage.ts";
 import type { Dealer } from "./dealing.ts";
-
-/** A search gains more from further trials than from the backlog of an outage. */
-const MAX_OPEN = 100;
 
 /** One subsystem. `index.ts` lists them. */
 export interface Focus {
@@ -101,7 +99,10 @@ export class Draft extends Schedule {
   /** The scenario's fields in ZooKeeper's terms, which `mode: kraft` translates. */
   written(): Fields {
     const { brokers, config, topics, consumers, faults, admin } = this;
-    const producers = this.producers.map((producer) => ({ maxOpen: MAX_OPEN, ...producer }));
+    const producers = this.producers.map((producer) => ({
+      maxOpen: MAX_OPEN_OF_A_SEARCH,
+      ...producer,
+    }));
     const cluster = { zookeeper: this.servers, brokers, ...this.cluster, config };
     return { cluster, topics, producers, consumers, ...this.workloads, faults, admin };
   }

@@ -2,6 +2,7 @@
 import { covered } from "../../observe/spans.ts";
 import type { TrialResult } from "../result.ts";
 import { failedSends } from "./harms.ts";
+import { latencyAmount } from "./latency.ts";
 import { type Sought, spanIn } from "./sought.ts";
 
 /** The work of a trial's clients. */
@@ -31,8 +32,16 @@ export function workOf({ outcome, znodes }: Pick<TrialResult, "outcome" | "znode
   };
 }
 
-/** `occurrences` is for a finding that has no size, such as a violation. Its amount is 0 or 1. */
-export function unitOf({ kind, about }: Sought): "microseconds" | "records" | "occurrences" {
+/**
+ * `occurrences` is for a finding that has no size, such as a violation. Its amount is 0 or 1.
+ * A `latency` is in microseconds, and is 0 while it is within its limit.
+ */
+export function unitOf({
+  kind,
+  about,
+  percentile,
+}: Sought): "microseconds" | "latency" | "records" | "occurrences" {
+  if (percentile !== undefined) return "latency";
   if (about === undefined || kind === "stuck" || kind === "predicate") return "occurrences";
   return about === "outage" ? "microseconds" : "records";
 }
@@ -40,6 +49,8 @@ export function unitOf({ kind, about }: Sought): "microseconds" | "records" | "o
 /** Returns the amount of the harm, whatever its cause. `isFound` says whether the trial has the same finding. */
 export function amountOf(sought: Sought, result: TrialResult, isFound: boolean): number {
   if (unitOf(sought) === "occurrences") return Number(isFound);
+  const { load } = result.outcome;
+  if (sought.percentile) return isFound && load ? latencyAmount(load, sought.percentile) : 0;
   // Some harms, such as an application's repeated inputs, are in no figure of the outcome.
   return Math.max(Number(isFound), sizeOf(sought, result));
 }

@@ -6,6 +6,7 @@ import { groupBy } from "../../util/group-by.ts";
 import type { Outage } from "../outcome/outcome.ts";
 import { REMEDIES_OF_STATE } from "../outcome/spans/state-remedies.ts";
 import { type FindingsInput, harmFindings, type TrialFinding } from "./findings.ts";
+import { percentileIn } from "./requirements.ts";
 
 /** A state counts if it lasted at least this share of the longest one. */
 const LEAST_SHARE = 0.25;
@@ -29,10 +30,14 @@ export function declaredRemedies(finding: TrialFinding, result: FindingsInput): 
   ];
 }
 
-function outagesBehind({ harm, outage }: TrialFinding, { outcome }: FindingsInput): Outage[] {
+function outagesBehind(
+  { harm, outage, condition }: TrialFinding,
+  { outcome }: FindingsInput,
+): Outage[] {
   if (outage !== undefined) return [outage];
+  const isOfSends = harm === "failed-send" || percentileIn(condition) !== null;
   return outcome.outages.filter(({ of }) =>
-    harm === "failed-send" ? of === "writes" : harm === "lag" && of === "reads",
+    isOfSends ? of === "writes" : harm === "lag" && of === "reads",
   );
 }
 

@@ -4,6 +4,7 @@ import { covered } from "../../observe/spans.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import type { HarmName, RecordFigure } from "../outcome/harm-names.ts";
+import { unsentByUser } from "../outcome/load.ts";
 import { OUTAGES_LISTED, ZOOKEEPER } from "../outcome/outages.ts";
 import type { Outage, Outcome } from "../outcome/outcome.ts";
 import { briefly, formatStuckState } from "../phrases.ts";
@@ -71,7 +72,7 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     observe({ outcome }, limit) {
       const count = failedSends(outcome);
       if (count <= limit) return null;
-      const unsent = outcome.unsent ? `, and ${formatRecords("unsent", outcome)}` : "";
+      const unsent = unsentByUser(outcome) > 0 ? `, and ${formatRecords("unsent", outcome)}` : "";
       return `${plural(count, "send")} failed${unsent}`;
     },
   },

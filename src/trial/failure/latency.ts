@@ -12,6 +12,18 @@ export function isPercentile(name: string): name is Percentile {
   return Object.hasOwn(PERCENTILES, name);
 }
 
+/** Stands for a send that failed or never ended. JSON cannot hold infinity. */
+export const NEVER: Micros = Number.MAX_SAFE_INTEGER;
+
+/** Returns a percentile as a number that can be compared with others. */
+export function latencyAmount(load: Pick<Load, Percentile>, percentile: Percentile): Micros {
+  return load[percentile] ?? NEVER;
+}
+
+export function formatLatencyAmount(amount: Micros): string {
+  return amount === NEVER ? "never" : briefly(amount);
+}
+
 /** Describes how a percentile exceeds its limit, or returns null if it does not. */
 export function exceededLatency(load: Load, percentile: Percentile, limit: Micros): string | null {
   const latency = load[percentile];

@@ -50,6 +50,12 @@ export function parseFailOn(text: string): FailOn | null {
   return takesBound && count !== null ? { of, moreThan: count } : null;
 }
 
+/** Returns the percentile that a condition limits, or null if it is about something else. */
+export function percentileIn(condition: string | undefined): Percentile | null {
+  const failOn = parseFailOn(condition ?? "");
+  return failOn?.of === "latency" ? failOn.percentile : null;
+}
+
 /** The harm that a condition forbids, and how much of it the condition tolerates. */
 export function harmOf(failOn: FailOn): { harm: HarmName; limit: number } | null {
   if (failOn.of === "known-bug" || failOn.of === "health" || failOn.of === "latency") return null;
@@ -99,7 +105,7 @@ export function isVacuous(
     refused,
     indeterminate,
     load,
-  }: Pick<Outcome, "acknowledged" | "refused" | "indeterminate" | "load">,
+  }: Pick<Outcome, "acknowledged" | "refused" | "indeterminate"> & { readonly load?: object },
 ): boolean {
   if (load === undefined && failOn.some(({ of }) => of === "latency")) return true;
   return acknowledged === 0 && refused + indeterminate > 0 && failOn.some(harmOf);
@@ -163,7 +169,7 @@ export function untestedConditions(
   });
 }
 
-/** Warns of each condition that was tested with less than the whole load, because of `maxOpen`. */
+/** Warns of each condition that was tested with less than the whole load, because of the user's `maxOpen`. */
 export function lighterLoadWarnings(failOn: readonly string[] | undefined, unsent = 0): string[] {
   const affected = conditionsIn(failOn).filter((condition) => {
     const { of = "known-bug" } = parseFailOn(condition) ?? {};

@@ -7,6 +7,7 @@ import { bySignificance } from "../../checks/significance.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import { CRASH } from "../../scenario/applications/crashes.ts";
+import { isLimitedForSpeed } from "../../scenario/search-limit.ts";
 import type { Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import { imitatedRelease, unusedFeatureLevels } from "../assemble/feature-levels.ts";
@@ -301,7 +302,14 @@ export class Judge {
 
   #outcome(): Outcome {
     const stuck = this.#stuck;
-    return (this.#summarized ??= { ...this.#tally().outcome, ...(stuck.length > 0 && { stuck }) });
+    const { outcome } = this.#tally();
+    const { unsent = 0 } = outcome;
+    return (this.#summarized ??= {
+      ...outcome,
+      ...(stuck.length > 0 && { stuck }),
+      ...(unsent > 0 &&
+        isLimitedForSpeed(this.#parts.options.scenario) && { unsentForSpeed: unsent }),
+    });
   }
 
   /** Returns the history for the checkers, in which a recreated topic is a separate topic [CTL-76]. */

@@ -82,6 +82,14 @@ export function percentilesOf(
   return { p50: percentile(50), p99: percentile(99) };
 }
 
+/** Counts the records that the user's own `maxOpen` skipped. */
+export function unsentByUser(counts: {
+  readonly unsent?: number;
+  readonly unsentForSpeed?: number;
+}): number {
+  return (counts.unsent ?? 0) - (counts.unsentForSpeed ?? 0);
+}
+
 /** Returns the longest first. */
 export function saturatedNetworks(world: World): SaturatedNetwork[] {
   const spans = world.nodes.flatMap(({ name }) => saturationsOf(world, name));

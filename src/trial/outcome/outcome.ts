@@ -63,6 +63,8 @@ export interface Outcome {
    * Absent in journals from earlier releases.
    */
   readonly unsent?: number;
+  /** Those of `unsent` that were skipped by the limit that a search, such as the swarm, sets for speed. */
+  readonly unsentForSpeed?: number;
   /** Non-transactional sends that definitely failed. */
   readonly refused: number;
   /** Non-transactional sends whose result the client never learned. */

@@ -7,10 +7,10 @@ import type { FailureFile } from "./failure-file.ts";
 
 /** The caller adds real Kafka and external clients, if the file has them. */
 export function recordedOptions(file: FailureFile): TrialOptions {
-  const { scenario, drawn, seed, variant, plan, warnings = [] } = file;
+  const { scenario, drawn, seed, variant, plan, isShipped, warnings = [] } = file;
   const notes = warnings.map((text) => warningNote(RECORDED, text));
   return {
-    scenario: { scenario, drawn, notes },
+    scenario: { scenario, drawn, notes, ...(isShipped && { isShipped }) },
     seed,
     variant,
     plan,

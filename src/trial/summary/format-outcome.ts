@@ -7,6 +7,7 @@ import { groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { FATES, formatRecords, type RecordCounts } from "../failure/harms.ts";
 import type { RecordFigure } from "../outcome/harm-names.ts";
+import { unsentByUser } from "../outcome/load.ts";
 import type { Backlog, Outage, Outcome, StuckClient } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
 
@@ -30,10 +31,11 @@ export function formatFailedSends(counts: Pick<Outcome, "refused" | "indetermina
     .join(", ");
 }
 
-/** Describes the records that the load generator left out. Kafka's producer never saw them. */
-export function formatUnsent(counts: RecordCounts): string {
+/** Describes the records that the user's `maxOpen` left out. Kafka's producer never saw them. */
+export function formatUnsent(counts: RecordCounts & Pick<Outcome, "unsentForSpeed">): string {
   const why = "a producer skips records while too many of its sends wait (the scenario's maxOpen)";
-  return counts.unsent ? `${formatRecords("unsent", counts)}: ${why}` : "";
+  const unsent = unsentByUser(counts);
+  return unsent > 0 ? `${formatRecords("unsent", { ...counts, unsent })}: ${why}` : "";
 }
 
 /** For example `billing never caught up`. Empty if every client recovered. */

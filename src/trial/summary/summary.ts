@@ -18,6 +18,7 @@ import {
 import { failsRun } from "../failure/trial-finding.ts";
 import { changeCoverageOf, otherTrialOf } from "../judge/change-coverage.ts";
 import { possibleBugsOf } from "../judge/possible-bugs.ts";
+import { unsentByUser } from "../outcome/load.ts";
 import { whyNotCounted } from "../outside-clients.ts";
 import type { NarratedEvent } from "../result.ts";
 import { type LabeledStatus, statusLabel } from "../status.ts";
@@ -73,7 +74,7 @@ export function summarize(
   const isStoryEarly = !verbose && (result.story ?? []).length > 0;
   const untested = [
     ...untestedConditions(required.failOn, result.scenario),
-    ...lighterLoadWarnings(required.failOn, result.outcome.unsent),
+    ...lighterLoadWarnings(required.failOn, unsentByUser(result.outcome)),
   ];
   const unmet = unenforcedWarnings(required, result);
   const rows = [

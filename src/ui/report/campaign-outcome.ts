@@ -1,5 +1,6 @@
 /** A campaign's result as a headline and rows, most severe first, for the terminal, the page and JSON. */
 
+import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import type { CampaignSummary, LossTotal, Occurrences } from "../../campaign/results/summary.ts";
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
 import { areOfZooKeeper } from "../../checks/bugs/releases.ts";
@@ -9,6 +10,7 @@ import { formatFollowed } from "../../trial/applications/followed.ts";
 import { formatWork } from "../../trial/applications/work.ts";
 import { FATES, successOf } from "../../trial/failure/harms.ts";
 import { formatHealth } from "../../trial/failure/health.ts";
+import { formatLatencyAmount, latencyAmount } from "../../trial/failure/latency.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
@@ -186,9 +188,23 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
           : [],
     },
     { label: "Health", lines: [health && `at worst in one trial: ${health}`] },
-    { label: "Latency", lines: sum.latency.count === 0 ? [] : [formatLatency(sum)] },
+    { label: "Latency", lines: latencyLines(sum, verbose) },
     { label: "Checked", lines: summary.trials === 0 ? [] : [checked] },
     ...variantRows(summary.comparison?.summary()),
+  ];
+}
+
+/** Applications, and the journals of earlier releases, have only the latency of acknowledged sends. */
+function latencyLines(sum: OutcomeSummary, verbose: boolean): string[] {
+  const { load, latency } = sum;
+  const ofAcknowledged = latency.count === 0 ? [] : [formatLatency(sum)];
+  if (load === undefined) return ofAcknowledged;
+  const [p50, p99] = [latencyAmount(load, "p50"), latencyAmount(load, "p99")].map(
+    formatLatencyAmount,
+  );
+  return [
+    `at worst in one trial: ${p50} (median), ${p99} (p99)`,
+    ...(verbose ? ofAcknowledged : []),
   ];
 }
 

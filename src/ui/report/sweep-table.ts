@@ -6,6 +6,8 @@ import { formatFault } from "../../faults/written.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, parseDuration } from "../../sim/index.ts";
 import { HEALTH_MEASURES, healthOf } from "../../trial/failure/health.ts";
+import { formatLatencyAmount, latencyAmount } from "../../trial/failure/latency.ts";
+import { unsentByUser } from "../../trial/outcome/load.ts";
 import type { Latency } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import type { ToolVersion } from "../../trial/replay/failure-file.ts";
@@ -82,7 +84,7 @@ const MEASURES: readonly Measure[] = [
     words: grouped,
     rare: true,
   },
-  { name: "load not generated (maxOpen)", amount: (sum) => sum.unsent, words: grouped, rare: true },
+  { name: "load not generated (maxOpen)", amount: unsentByUser, words: grouped, rare: true },
   {
     name: "time without writes",
     amount: (sum) => unavailableShare((sum.actuallyAvailable ?? sum.available).writes),
@@ -101,6 +103,14 @@ const MEASURES: readonly Measure[] = [
     rare: true,
   },
   { name: "longest failover", amount: ({ failover }) => failover.longest, words: duration },
+  ...(["p50", "p99"] as const).map(
+    (percentile): Measure => ({
+      name: `${percentile} since due, worst trial`,
+      amount: ({ load }) => (load ? latencyAmount(load, percentile) : 0),
+      words: (amount) => (amount === 0 ? "-" : formatLatencyAmount(amount)),
+      rare: true,
+    }),
+  ),
   { name: "latency p50", amount: ({ latency }) => latency.p50, words: duration },
   { name: "latency p99", amount: ({ latency }) => latency.p99, words: duration },
   ...HEALTH_MEASURES.map(
@@ -297,15 +307,22 @@ function headline(
     worst.amount > 0
       ? `${plural(worst.amount, "acknowledged record")} lost with each setting`
       : "no records were lost with any setting";
+  // A setting must not look quicker because its slow sends failed.
+  const isOfLoad = sums.every(({ load }) => load !== undefined);
+  const latencies = (["p99", "p50"] as const).map((percentile) => ({
+    words: isOfLoad ? `worst ${percentile} latency` : `latency ${percentile}`,
+    ...extremes(names, sums, ({ load, latency }) =>
+      latencyAmount((isOfLoad && load) || latency, percentile),
+    ),
+  }));
   const slower = [
     { words: "longest outage", ...extremes(names, sums, (sum) => sum.longestOutage) },
-    { words: "latency p99", ...extremes(names, sums, ({ latency }) => latency.p99) },
-    { words: "latency p50", ...extremes(names, sums, ({ latency }) => latency.p50) },
+    ...latencies,
   ].find((one) => one.worst.amount > one.best.amount * NOTABLE_RATIO);
   if (slower === undefined) return `${same}, and no significant difference in timing`;
   const [low, high] = [slower.best, slower.worst];
   const least = low.amount === 0 ? "none" : briefly(low.amount);
-  return `${same}; ${slower.words} ${briefly(high.amount)} with ${high.name}, ${least} with ${low.name}`;
+  return `${same}; ${slower.words} ${formatLatencyAmount(high.amount)} with ${high.name}, ${least} with ${low.name}`;
 }
 
 interface Extreme {

@@ -41,13 +41,13 @@ faults: [{ kill: leader(orders-0), at: 2s, for: 3s }]`);
   });
 
   it("when a stream application crashes with open sends, which are not part of the load", () => {
-    const { charts, trial } = record(`duration: 3s
-topics: [{ name: in }, { name: out }]
+    const { charts, trial } = record(`duration: 6s
+topics: [{ name: in, replicas: [[1]] }, { name: out, replicas: [[2]] }]
 producers: [{ rate: 20, topics: [in] }]
 streams: { from: in, to: out, config: { processing.guarantee: at_least_once } }
-faults: [{ pause: leader(out-0), at: 2s, for: 800ms }, { kill: s1, at: 2.5s, for: 100ms }]`);
+faults: [{ pause: leader(out-0), at: 5s, for: 800ms }, { kill: s1, at: 5.5s, for: 100ms }]`);
     expect(trial.outcome.indeterminate).toBeGreaterThan(0);
-    expect(trial.outcome.load).toMatchObject({ due: 60, acknowledged: 60, failed: 0, open: 0 });
+    expect(trial.outcome.load).toMatchObject({ due: 120, acknowledged: 120, failed: 0, open: 0 });
     expect(sum(charts.load.failed)).toBe(0);
   });
 });

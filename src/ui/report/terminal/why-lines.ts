@@ -7,6 +7,7 @@ import type { Count } from "../../../campaign/twins/counts.ts";
 import type { Curve, Jump } from "../../../campaign/twins/inevitability.ts";
 import type { LeftOut } from "../../../campaign/twins/needed-faults.ts";
 import { formatTime } from "../../../sim/index.ts";
+import { formatLatencyAmount } from "../../../trial/failure/latency.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { field, items } from "./fields.ts";
 import { grouped, type Paint, plural } from "./text.ts";
@@ -203,6 +204,11 @@ function formatHarm({ harm: { unit, before, after }, ...counts }: Remedy): strin
   const time = (amount: number): string => (amount === 0 ? "0" : briefly(amount));
   const timings = `in ${formatCount(counts.without)} -> ${formatCount(counts.with)} timings`;
   if (unit === "occurrences") return timings;
+  if (unit === "latency") {
+    const latency = (amount: number): string =>
+      amount === 0 ? "within the limit" : formatLatencyAmount(amount);
+    return `${latency(before)} -> ${latency(after)}; too slow ${timings}`;
+  }
   if (unit === "microseconds") return `${time(before)} -> ${time(after)}`;
   return `${grouped(before)} -> ${plural(after, "record")}; this finding ${timings}`;
 }
