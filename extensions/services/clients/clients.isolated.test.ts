@@ -156,6 +156,20 @@ describe.each([
     600_000,
   );
 
+  it.skipIf(lacks(tool))(
+    "gets the whole load while the brokers do not respond",
+    () => {
+      const { outcome } = run(`duration: 2s
+producers: [{ rate: 200, keys: 0 }]
+faults: [{ pause: brokers, at: 1s, for: 900ms }]
+clients: ${library}`);
+      expect(outcome.load).toMatchObject({ due: 400, acknowledged: 400 });
+      // The record that was due first in the pause had 180 others behind it.
+      expect(outcome.load.p99).toBeGreaterThan(850_000);
+    },
+    600_000,
+  );
+
   it.skipIf(lacks(tool)).each([
     ["{}", "protocol: consumer", undefined],
     ["{}", "protocol: consumer, config: { group.instance.id: same }", "UNRELEASED_INSTANCE_ID"],

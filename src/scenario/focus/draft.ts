@@ -4,10 +4,12 @@ import type { Users } from "../../model/variants/registry.ts";
 import type { RandomStream } from "../../sim/index.ts";
 import type { Mode } from "../cluster/mode.ts";
 import type { Fields } from "../fields.ts";
-import { MAX_OPEN_OF_A_SEARCH } from "../search-limit.ts";
 import { Schedule, type Written } from "../situations/schedule.ts";
 import type { Stage } from "../situations/stage.ts";
 import type { Dealer } from "./dealing.ts";
+
+/** A search gains more from further trials than from the backlog of an outage. */
+export const MAX_OPEN_OF_A_SEARCH = 100;
 
 /** One subsystem. `index.ts` lists them. */
 export interface Focus {
