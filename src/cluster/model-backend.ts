@@ -59,6 +59,7 @@ export function modelBackend(
             zookeeperServers: ensemble.map(({ node }) => node),
             addresses,
             formerRestarts,
+            formerElections: cluster.formerElections,
             replaced: replacedIn(context, own, replaced),
           },
           isSpare,

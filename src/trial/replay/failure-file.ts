@@ -92,6 +92,8 @@ export interface FailureFile extends KafkaChanges {
   readonly clientStalls?: true;
   /** Set if the model's brokers ran without `cluster.formerRestarts`, which older files imply. */
   readonly restartsAsKafka?: true;
+  /** Set if the trial ran without `cluster.formerElections`, which older files imply. */
+  readonly electionsAsKafka?: true;
   /** The result's `lateLoad`. Without it, a replay ends the load as release 1.0.0 did. */
   readonly lateLoad?: true;
   /** What external clients sent. Only format version 2 has it. */
@@ -228,6 +230,7 @@ export const failureFileSchema = z.strictObject({
   fuzzySnapshots: z.literal(true).optional(),
   clientStalls: z.literal(true).optional(),
   restartsAsKafka: z.literal(true).optional(),
+  electionsAsKafka: z.literal(true).optional(),
   lateLoad: z.literal(true).optional(),
   startDate: z.int().min(0).optional(),
   real: z.string().min(1).optional(),
@@ -322,6 +325,7 @@ export function failureFile(
       !scenario.cluster.atomicZooKeeperFiles && { fuzzySnapshots: true }),
     ...(!scenario.cluster.formerClients && { clientStalls: true }),
     ...(result.real === undefined && !scenario.cluster.formerRestarts && { restartsAsKafka: true }),
+    ...(!scenario.cluster.formerElections && { electionsAsKafka: true }),
     ...(result.lateLoad && { lateLoad: true }),
     ...realKafkaOf(result),
     ...(dependencies ? { dependencies } : {}),
@@ -358,6 +362,13 @@ function withClientsOfRelease(file: FailureFile): FailureFile {
 function withRestartsOfRelease(file: FailureFile): FailureFile {
   if (file.restartsAsKafka || file.real !== undefined) return file;
   const cluster = { formerRestarts: true, ...file.scenario.cluster };
+  return { ...file, scenario: { ...file.scenario, cluster } };
+}
+
+/** In earlier releases, the model's failovers were quicker than Kafka's, and real Kafka's boot was shorter. */
+function withElectionsOfRelease(file: FailureFile): FailureFile {
+  if (file.electionsAsKafka) return file;
+  const cluster = { formerElections: true, ...file.scenario.cluster };
   return { ...file, scenario: { ...file.scenario, cluster } };
 }
 
@@ -458,11 +469,14 @@ export function parseFailureFile(text: string, name: string): FailureFile {
       `no variant "${variant}".${suggestion(variant, variants)}`,
     );
   }
-  const file = withRestartsOfRelease(
-    withClientsOfRelease(
-      withLossOfRelease(withFormerZooKeeper(withEmbeddedDefault(result.data as FailureFile))),
-    ),
-  );
+  const file = [
+    withEmbeddedDefault,
+    withFormerZooKeeper,
+    withLossOfRelease,
+    withClientsOfRelease,
+    withRestartsOfRelease,
+    withElectionsOfRelease,
+  ].reduce((older, migrate) => migrate(older), result.data as FailureFile);
   // Files of earlier releases name neither, because they had no choice.
   return { ...file, scenario: withIsolation(file.scenario, "real", "credentials") };
 }

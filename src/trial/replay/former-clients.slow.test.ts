@@ -89,6 +89,28 @@ faults:
   },
 );
 
+test.each(["4.4", "3.9"])(
+  "a failover on %s waits for a follower's backoff, except in an older file",
+  (kafka) => {
+    const text = `kafka: ${kafka}
+duration: 4s
+topics: [{ name: orders }]
+producers: [{ rate: 20 }]
+faults: [{ stop: leader(orders-0), at: 1s, for: 2s }]`;
+    const run = (more) =>
+      runTrial({
+        scenario: resolveScenario(parseScenarioFile(text + more, "case.yaml"), "1"),
+        seed: "1",
+      });
+    const [current, former] = [run(""), run("\ncluster: { formerElections: true }")];
+    expect(current.outcome.latency.max).toBeGreaterThan(900_000);
+    expect(former.outcome.latency.max).toBeLessThan(current.outcome.latency.max);
+    const file = failureFile(current, { version: "0", build: "test" });
+    expect(replay(file).fingerprint).toBe(current.fingerprint);
+    expect(replay({ ...file, electionsAsKafka: undefined }).fingerprint).toBe(former.fingerprint);
+  },
+);
+
 test.each([
   ["500ms", 4],
   ["2s", 0],

@@ -10,7 +10,7 @@
  *    No write with acks=all is acknowledged before then.
  *
  * The model changes the roles at once, and delays only replication. A sync takes as long as on a
- * healthy disk. A new topic takes no time, because its followers create their logs meanwhile.
+ * healthy disk. The first leader of a new topic takes no time, so that a trial's load can start at once.
  */
 import type { Micros } from "../../../sim/index.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
@@ -34,8 +34,8 @@ export class EpochSyncs {
 
   /** Queues the sync of a new leader epoch. Returns the time from which followers are served. */
   add(leaderEpoch: number): Micros {
-    if (leaderEpoch === 0) return 0;
-    const { context, decisions } = this.#options;
+    const { context, decisions, formerElections } = this.#options;
+    if (leaderEpoch === 0 || formerElections) return 0;
     const start = context.now() + this.remaining;
     this.#busyUntil = start + SYNCS_PER_CHECKPOINT * context.disk.syncLatency;
     return decisions.rejectsFetchDuringSync() ? this.#busyUntil : start;
