@@ -21,6 +21,7 @@ export const THROTTLED_REPLICAS = {
 } as const;
 
 export type ThrottleSide = keyof typeof THROTTLED_RATES;
+export const THROTTLE_SIDES: readonly ThrottleSide[] = ["leader", "follower"];
 export type ThrottledReplicasKey = (typeof THROTTLED_REPLICAS)[ThrottleSide];
 
 export function isThrottledRate(key: string): boolean {

@@ -27,6 +27,7 @@ import type {
   ProduceResponse,
 } from "../../protocol/messages/data.ts";
 import type { ThrottleSide, TopicConfig } from "./config.ts";
+import type { ThrottledReplicas } from "./topic-settings.ts";
 
 /** Maps broker ids to network nodes. */
 export interface Addresses {
@@ -71,7 +72,9 @@ export interface TopicConfigs {
   /** False until a starting broker has read the configurations. Kafka loads no log before that. */
   readonly areRead: boolean;
   /** The lists of throttled replicas that are not empty, by topic. */
-  readonly throttledReplicas?: { readonly [Side in ThrottleSide]: ReadonlyMap<string, string> };
+  readonly throttledReplicas?: {
+    readonly [Side in ThrottleSide]: ReadonlyMap<string, ThrottledReplicas>;
+  };
 }
 
 /** A leader's proposed ISR change [ISR-1]. */

@@ -165,7 +165,16 @@ export function listOf(value: string): string[] {
   return value.trim() === "" ? [] : value.split(",").map((item) => item.trim());
 }
 
-/** True if a list of throttled replicas has this one. */
-export function listsReplica(list: string, partition: number, broker: number): boolean {
-  return listOf(list).some((item) => item === "*" || item === `${partition}:${broker}`);
+/** A parsed list of throttled replicas. That of a large plan has thousands, and each fetch consults it. */
+export class ThrottledReplicas {
+  readonly #items: ReadonlySet<string>;
+
+  constructor(list: string) {
+    this.#items = new Set(listOf(list));
+  }
+
+  has(partition: number, broker: number): boolean {
+    const items = this.#items;
+    return items.size > 0 && (items.has("*") || items.has(`${partition}:${broker}`));
+  }
 }

@@ -3,7 +3,11 @@
  * them has, and passes on only the changes of the one in charge.
  */
 import type { TopicOverrides } from "../../model/kafka/config.ts";
-import type { Leadership, TopicNode } from "../../model/kafka/zookeeper/znodes.ts";
+import type {
+  Leadership,
+  ReplicaAssignment,
+  TopicNode,
+} from "../../model/kafka/zookeeper/znodes.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Metadata } from "./metadata.ts";
 
@@ -15,7 +19,10 @@ export const MigrationState = { NONE: 0, DUAL_WRITE: 1, PREPARING: 2, FINALIZED:
 
 /** What one control plane has committed. A null entry was deleted. */
 export class PlaneMetadata {
-  readonly topics = new Map<string, TopicNode | null>();
+  readonly topics = new Map<
+    string,
+    (TopicNode & { readonly partitions: ReplicaAssignment[] }) | null
+  >();
   /** By partition name. */
   readonly states = new Map<string, Leadership | null>();
   /** By resource, such as `topic orders`. */
@@ -61,8 +68,13 @@ export class ControlPlanes {
     const view = (): Metadata | null => ((this.inCharge ??= plane) === plane ? this.#view : null);
     return {
       topic(name, topic, commit) {
-        own.topics.set(name, topic);
+        own.topics.set(name, topic && { ...topic, partitions: [...topic.partitions] });
         view()?.topic(name, topic, commit);
+      },
+      assignment(topic, partition, assignment, commit) {
+        const partitions = own.topics.get(topic)?.partitions;
+        if (partitions !== undefined) partitions[partition] = assignment;
+        view()?.assignment(topic, partition, assignment, commit);
       },
       state(topic, partition, state, commit) {
         own.states.set(`${topic}-${partition}`, state);

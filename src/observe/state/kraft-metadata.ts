@@ -4,7 +4,11 @@
  */
 
 import { MetadataImage, type PartitionImage } from "../../model/kafka/metadata/image.ts";
-import type { Leadership, TopicNode } from "../../model/kafka/zookeeper/znodes.ts";
+import type {
+  Leadership,
+  ReplicaAssignment,
+  TopicNode,
+} from "../../model/kafka/zookeeper/znodes.ts";
 import type {
   ClearElrRecord,
   MetadataBatch,
@@ -99,7 +103,12 @@ export class KRaftMetadata {
         if (partition === undefined) return;
         const { replicas, addingReplicas, removingReplicas } = record;
         if ((replicas ?? addingReplicas ?? removingReplicas) !== undefined) {
-          metadata.topic(partition.topic, this.#topicNode(record.topicId), commit);
+          metadata.assignment(
+            partition.topic,
+            partition.partition,
+            assignmentOf(partition),
+            commit,
+          );
         }
         metadata.state(partition.topic, partition.partition, this.#stateOf(partition), commit);
         return;
@@ -121,8 +130,9 @@ export class KRaftMetadata {
     const topic = this.#image.topics.get(topicId);
     if (topic === undefined) return;
     this.#metadata.topic(topic.name, this.#topicNode(topicId), commit);
+    const made = new Set(this.#made);
     for (const partition of topic.partitions) {
-      if (!this.#made.includes(partition.partition)) continue;
+      if (!made.has(partition.partition)) continue;
       this.#metadata.state(topic.name, partition.partition, this.#stateOf(partition), commit);
     }
     this.#made = [];
@@ -156,9 +166,7 @@ export class KRaftMetadata {
     const partitions = this.#image.topics.get(topicId)?.partitions ?? [];
     return {
       topicId,
-      partitions: partitions.map(({ replicas, addingReplicas, removingReplicas }) => {
-        return { replicas, addingReplicas, removingReplicas };
-      }),
+      partitions: partitions.map(assignmentOf),
     };
   }
 
@@ -192,4 +200,12 @@ export class KRaftMetadata {
       this.#metadata.broker(id, broker !== undefined && !broker.fenced, commit);
     }
   }
+}
+
+function assignmentOf({
+  replicas,
+  addingReplicas,
+  removingReplicas,
+}: PartitionImage): ReplicaAssignment {
+  return { replicas, addingReplicas, removingReplicas };
 }

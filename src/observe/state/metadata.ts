@@ -3,7 +3,11 @@
  * reader that calls this interface in commit order: zookeeper-metadata.ts and kraft-metadata.ts.
  */
 import type { TopicOverrides } from "../../model/kafka/config.ts";
-import type { Leadership, TopicNode } from "../../model/kafka/zookeeper/znodes.ts";
+import type {
+  Leadership,
+  ReplicaAssignment,
+  TopicNode,
+} from "../../model/kafka/zookeeper/znodes.ts";
 import type { Micros } from "../../sim/index.ts";
 
 /** The circumstances of a commit. */
@@ -26,6 +30,8 @@ export interface Metadata {
   settings(resource: SettingsResource, overrides: TopicOverrides | null): void;
   /** A topic was created or changed, or deleted if `topic` is null. */
   topic(name: string, topic: TopicNode | null, commit: Commit): void;
+  /** One partition of an existing topic was reassigned. */
+  assignment(topic: string, partition: number, assignment: ReplicaAssignment, commit: Commit): void;
   /** A partition's leader, ISR or epochs changed, or it was deleted if `state` is null. */
   state(topic: string, partition: number, state: Leadership | null, commit: Commit): void;
   /** A topic's deletion was requested, or has completed. */

@@ -115,32 +115,40 @@ function groupOperation(entry: AdminEntry, at: Micros): AdminOperation | null {
   return { ...reset, to: { kind: position ?? "earliest" } };
 }
 
-/**
- * Returns the problem with an entry, or null. A topic counts as existing if any entry creates it,
- * regardless of order.
- */
+/** A topic counts as existing if any entry creates it, regardless of order. */
+export function topicsForOperations({
+  topics,
+  admin,
+}: Pick<Scenario, "topics" | "admin">): Set<string> {
+  return new Set([
+    ...topics.map(({ name }) => name),
+    ...admin.flatMap((entry) => entry["create-topic"] ?? []),
+  ]);
+}
+
+/** Returns the problem with an entry, or null. */
 export function impossibleOperation(
   entry: AdminEntry,
-  scenario: Pick<Scenario, "topics" | "cluster" | "admin" | "consumers">,
+  scenario: Pick<Scenario, "cluster" | "consumers">,
+  topics: ReadonlySet<string>,
 ): Problem | null {
-  const topics = [
-    ...scenario.topics.map(({ name }) => name),
-    ...scenario.admin.flatMap((other) => other["create-topic"] ?? []),
-  ];
   const { brokers } = scenario.cluster;
   for (const field of ["reassign", "cancel-reassignment", "delete-records", "move-logs"] as const) {
     const name = entry[field];
     const topic = name === undefined ? undefined : partitionOf(name).topic;
     // Kafka creates internal topics on demand.
     if (field === "reassign" && isInternal(topic ?? "")) continue;
-    if (topic !== undefined && !topics.includes(topic)) {
-      return { field, message: `no topic "${topic}" for ${name}.${suggestion(topic, topics)}` };
+    if (topic !== undefined && !topics.has(topic)) {
+      return {
+        field,
+        message: `no topic "${topic}" for ${name}.${suggestion(topic, [...topics])}`,
+      };
     }
   }
   for (const field of ["delete-topic", "add-partitions", "configure"] as const) {
     const topic = entry[field];
-    if (topic !== undefined && !topics.includes(topic)) {
-      return { field, message: `no topic "${topic}".${suggestion(topic, topics)}` };
+    if (topic !== undefined && !topics.has(topic)) {
+      return { field, message: `no topic "${topic}".${suggestion(topic, [...topics])}` };
     }
   }
   const groups = [...new Set(scenario.consumers.flatMap(({ group }) => group ?? []))];
@@ -152,10 +160,10 @@ export function impossibleOperation(
         groups.length === 0 ? " No consumer belongs to a group." : suggestion(group, groups);
       return { field, message: `no group "${group}".${hint}` };
     }
-    const unknown = entry.of?.find((name) => !topics.includes(partitionOf(name).topic));
+    const unknown = entry.of?.find((name) => !topics.has(partitionOf(name).topic));
     if (unknown !== undefined) {
       const { topic } = partitionOf(unknown);
-      const message = `no topic "${topic}" for ${unknown}.${suggestion(topic, topics)}`;
+      const message = `no topic "${topic}" for ${unknown}.${suggestion(topic, [...topics])}`;
       return { field: "of", message };
     }
   }

@@ -28,7 +28,7 @@ import type { Complaint } from "../schema/schema-message.ts";
 import { splitLibrarySettings } from "../settings/clients/library-settings.ts";
 import { quorumStepComplaints } from "../steps/quorum-step-complaints.ts";
 import { stepComplaints } from "../steps/step-complaints.ts";
-import { impossibleOperation } from "./admin-operations.ts";
+import { impossibleOperation, topicsForOperations } from "./admin-operations.ts";
 import { ensembleComplaints } from "./ensemble.ts";
 import { settingConflicts } from "./setting-conflicts.ts";
 
@@ -98,8 +98,9 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
       watched === null ? null : impossibleTarget(parseTarget(`leader(${watched})`), scenario);
     if (wrongMoment !== null) fail(["faults", i, "when"], wrongMoment);
   });
+  const operated = topicsForOperations(scenario);
   scenario.admin.forEach((entry, i) => {
-    const wrong = impossibleOperation(entry, scenario);
+    const wrong = impossibleOperation(entry, scenario, operated);
     if (wrong !== null) fail(["admin", i, wrong.field], wrong.message);
   });
   for (const field of ["brokerConfig", "brokerProperties"] as const)

@@ -8,6 +8,7 @@
  */
 import type { MetadataOperation } from "../../../observe/operations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { onDisturbance, QuietPeriod } from "../quiet-period.ts";
@@ -47,31 +48,48 @@ function watchOperations(context: CheckContext): void {
   const isMetadataKept = trackMetadata(context);
   const soleControllerSince = trackSoleController(context);
   const attempts = new Map<object, Attempt>();
+  /** The operations of those attempts. A plan may have thousands. */
+  const byPartition = new Map<string | null, Set<object>>();
   watchVoterTimeouts(context, () => (isMetadataKept() ? soleControllerSince() : NEVER));
   let isCalm = true;
   onDisturbance(observers, () => {
     isCalm = false;
   });
 
-  function review(): void {
-    for (const [operation, { explained }] of attempts) {
+  function review(operations: Iterable<object>): void {
+    for (const operation of operations) {
+      const { explained } = attempts.get(operation) as Attempt;
       for (const [outcome, is] of Object.entries(explainedBy(view, operation as MetadataOperation)))
         explained.set(outcome, is || explained.get(outcome) === true);
     }
   }
-  view.onAssigned(review);
-  view.onState(review);
-  view.onRegistration(review);
-  observers.on("QuorumVotersChanged", review);
+  const reviewFor = ({ name }: { readonly name: string }): void => {
+    review(byPartition.get(name) ?? []);
+    review(byPartition.get(null) ?? []);
+  };
+  view.onAssigned(reviewFor);
+  view.onState(reviewFor);
+  view.onRegistration(() => review(attempts.keys()));
+  observers.on("QuorumVotersChanged", () => review(attempts.keys()));
 
   observers.onStep("OperationAttempted", ({ operation, description, outcome }, _node, at) => {
+    const alike = getOrCreate(
+      byPartition,
+      partitionOf(operation as MetadataOperation),
+      () => new Set(),
+    );
     if (outcome === null) {
       attempts.set(operation, { since: at, explained: new Map(), isAlone: true });
-      for (const attempt of attempts.values()) attempt.isAlone &&= attempts.size === 1;
+      alike.add(operation);
+      // Only the oldest attempt can have been alone so far.
+      const [oldest] = attempts.values();
+      for (const attempt of [oldest, attempts.get(operation)] as Attempt[])
+        attempt.isAlone &&= attempts.size === 1;
     }
-    review();
+    review([operation]);
     if (outcome === null) return;
     const { since, explained, isAlone } = attempts.get(operation) as Attempt;
+    alike.delete(operation);
     attempts.delete(operation);
     if (!explained.has(outcome) || !isMetadataKept() || soleControllerSince() > since) return;
     if (!SUCCESSES.includes(outcome) && !(isCalm && isAlone)) return;
@@ -82,6 +100,12 @@ function watchOperations(context: CheckContext): void {
     const observed = `"${description}" ${result}, but the committed metadata has contradicted that since the request at ${time(since)}`;
     check.fail(at, failure(`${operation.kind}:${outcome}`, observed));
   });
+}
+
+/** Returns null if the outcome can depend on more than one partition. */
+function partitionOf(operation: MetadataOperation): string | null {
+  const isOfOne = operation.kind === "reassign" || operation.kind === "cancel-reassignment";
+  return isOfOne ? `${operation.of.topic}-${operation.of.partition}` : null;
 }
 
 /** The client retries a change of voters until it times out, which a healthy quorum must not let happen. */

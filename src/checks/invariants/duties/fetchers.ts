@@ -24,6 +24,8 @@ export const FETCHER_DUTIES = {
 /** What one broker has to do with one leader. */
 interface Link {
   readonly followed: Set<PartitionShadow>;
+  /** Those that are not known to be throttled, or null if the settings have changed since that was known. */
+  unthrottled: Set<PartitionShadow> | null;
   inFlight: number;
 }
 
@@ -50,25 +52,51 @@ function fetchersOf({ broker: id, config }: BrokerConfigured): Fetchers {
 }
 
 /** A follower sends no request while a throttle holds back everything that it could fetch. */
-function mayPause(
-  { id }: Fetchers,
-  { inFlight, followed }: Link,
-  { kafka }: CheckContext,
-): boolean {
+function mayPause({ id }: Fetchers, link: Link, { kafka }: CheckContext): boolean {
   const { settings } = kafka.view;
-  if (!settings.hasThrottles || inFlight > 0) return false;
-  return [...followed].every((partition) => settings.mayThrottleFollower(id, partition));
+  if (!settings.hasThrottles || link.inFlight > 0) return false;
+  link.unthrottled ??= new Set(link.followed);
+  for (const partition of link.unthrottled) {
+    if (link.followed.has(partition) && !settings.mayThrottleFollower(id, partition)) return false;
+    link.unthrottled.delete(partition);
+  }
+  return true;
+}
+
+function trackFetchers(
+  context: CheckContext,
+  deadlines: Deadlines<number>,
+): ReadonlyMap<number, Fetchers> {
+  const brokers = trackBrokers(context, deadlines, fetchersOf);
+  const { observers, kafka } = context;
+  kafka.view.settings.onChanged(() => {
+    for (const { links } of brokers.values())
+      for (const link of links.values()) link.unthrottled = null;
+  });
+  observers.on("BrokerRegistered", (_, node) => {
+    const broker = brokers.get(node);
+    if (broker !== undefined) broker.isRegistered = true;
+  });
+  observers.on("NodeStopping", (_, node) => {
+    const broker = brokers.get(node);
+    if (broker !== undefined) broker.isStopping = true;
+  });
+  return brokers;
 }
 
 function watchFetchers(context: CheckContext): void {
   const { observers, kafka } = context;
   const deadlines = new Deadlines<number>(context, "FollowersKeepFetching");
-  const brokers = trackBrokers(context, deadlines, fetchersOf);
+  const brokers = trackFetchers(context, deadlines);
 
   function change(node: number, leader: number, since: Micros, update: (link: Link) => void): void {
     const broker = brokers.get(node);
     if (broker === undefined) return;
-    const link = broker.links.get(leader) ?? { followed: new Set(), inFlight: 0 };
+    const link = broker.links.get(leader) ?? {
+      followed: new Set(),
+      unthrottled: null,
+      inFlight: 0,
+    };
     broker.links.set(leader, link);
     const { inFlight } = link;
     update(link);
@@ -97,14 +125,6 @@ function watchFetchers(context: CheckContext): void {
   observers.onStep("LeadsUnregistered", ({ topic, partition }, node, at) => {
     stopFollowing(kafka.partition(topic, partition), node, at);
   });
-  observers.on("BrokerRegistered", (_, node) => {
-    const broker = brokers.get(node);
-    if (broker !== undefined) broker.isRegistered = true;
-  });
-  observers.on("NodeStopping", (_, node) => {
-    const broker = brokers.get(node);
-    if (broker !== undefined) broker.isStopping = true;
-  });
   observers.onStep("LeaderRequested", ({ leader, isDone }, node, at) => {
     change(node, leader, at, (link) => {
       link.inFlight += isDone ? -1 : 1;
@@ -125,7 +145,10 @@ function watchFetchers(context: CheckContext): void {
       if (o.kind !== "BecameFollower" || o.leader < 0 || brokers.get(node)?.isStopping) return;
       // Until it has registered, a KRaft broker does not report that it leads this topic again [BRK-1].
       if (o.topic === OFFSETS_TOPIC && brokers.get(node)?.isRegistered !== true) return;
-      change(node, o.leader, at, ({ followed }) => followed.add(partition));
+      change(node, o.leader, at, ({ followed, unthrottled }) => {
+        followed.add(partition);
+        unthrottled?.add(partition);
+      });
     });
   }
 }

@@ -1,14 +1,17 @@
 /** A broker's cached topic configs, and the change notifications that keep them current [ZK-42]. */
+
 import { type Flow, MILLISECOND, type ProcessContext, SECOND } from "../../../sim/index.ts";
 import { ALL_BROKERS, type BrokerSettings } from "../broker-settings.ts";
 import {
   type BrokerConfig,
+  THROTTLE_SIDES,
   THROTTLED_REPLICAS,
   type TopicConfig,
   type TopicOverrides,
   topicConfig,
 } from "../config.ts";
 import type { TopicConfigs } from "../contracts.ts";
+import { ThrottledReplicas } from "../topic-settings.ts";
 import { ZooKeeperFailure } from "../zookeeper/failures.ts";
 import {
   ALL_BROKERS_NODE,
@@ -36,8 +39,8 @@ export class KnownTopicConfigs implements TopicConfigs {
   readonly #stale = new Set<string>();
   areRead = false;
   readonly throttledReplicas = {
-    leader: new Map<string, string>(),
-    follower: new Map<string, string>(),
+    leader: new Map<string, ThrottledReplicas>(),
+    follower: new Map<string, ThrottledReplicas>(),
   };
   readonly #used: (topic: string, config: TopicConfig) => void;
 
@@ -73,9 +76,9 @@ export class KnownTopicConfigs implements TopicConfigs {
     this.#stale.delete(topic);
     this.#lastTopic = null;
     this.#own.set(topic, overrides);
-    for (const side of ["leader", "follower"] as const) {
+    for (const side of THROTTLE_SIDES) {
       const list = overrides[THROTTLED_REPLICAS[side]];
-      if (list) this.throttledReplicas[side].set(topic, list);
+      if (list) this.throttledReplicas[side].set(topic, new ThrottledReplicas(list));
       else this.throttledReplicas[side].delete(topic);
     }
     this.#topics.set(topic, topicConfig(this.#broker, overrides));

@@ -49,6 +49,8 @@ export class LogDirectory implements LogHome {
   /** The broker epoch in that marker, or -1. */
   readonly lastBrokerEpoch: number;
   offline = false;
+  /** What this process last wrote to each checkpoint file. */
+  readonly #written = new Map<string, readonly CheckpointEntry[]>();
   /** How far each log has been compacted. */
   readonly cleaner: CleanerCheckpoint;
   onCheckpoint: (step: CheckpointWritten) => void = () => {};
@@ -124,9 +126,12 @@ export class LogDirectory implements LogHome {
   /** Removes the log and its files, then its lines in the checkpoints [CTL-76]. Throws DiskError. */
   delete(log: Log): void {
     reportDiscarding(log, 0);
-    this.logs.splice(this.logs.indexOf(log), 1);
+    const index = this.logs.indexOf(log);
+    this.logs.splice(index, 1);
     this.removeFiles(log.topic, log.partition);
-    this.checkpointAll();
+    this.#checkpointWithout(index, this.#highWatermarks, ({ highWatermark }) => highWatermark);
+    this.#checkpointWithout(index, this.#recoveryPoints, ({ flusher }) => flusher.recoveryPoint);
+    this.checkpointLogStarts();
     this.cleaner.forget(log);
   }
 
@@ -209,7 +214,30 @@ export class LogDirectory implements LogHome {
       if (path === this.#recoveryPoints) reportRecoveryPoint(log, offset);
       return { topic: log.topic, partition: log.partition, offset, prefixHash };
     });
+    this.#write(path, entries);
+  }
+
+  /** Draining a broker rewrites each file once for every log, so unchanged entries are reused. */
+  #checkpointWithout(deleted: number, path: string, offsetOf: (log: Log) => number): void {
+    const known = this.#written.get(path) ?? [];
+    const entries = this.logs.map((log, index): CheckpointEntry => {
+      const entry = known[index < deleted ? index : index + 1];
+      const offset = offsetOf(log);
+      if (
+        entry?.offset === offset &&
+        entry.partition === log.partition &&
+        entry.topic === log.topic
+      )
+        return entry;
+      if (path === this.#recoveryPoints) reportRecoveryPoint(log, offset);
+      return { topic: log.topic, partition: log.partition, offset, prefixHash: 0 };
+    });
+    this.#write(path, entries);
+  }
+
+  #write(path: string, entries: readonly CheckpointEntry[]): void {
     this.#disk.cell<readonly CheckpointEntry[]>(path).write(entries);
+    this.#written.set(path, entries);
     this.onCheckpoint({ kind: "CheckpointWritten", path, entries });
   }
 

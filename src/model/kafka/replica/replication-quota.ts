@@ -7,7 +7,7 @@
 import type { ProcessContext } from "../../../sim/index.ts";
 import { type BrokerConfig, THROTTLED_RATES, type ThrottleSide } from "../config.ts";
 import type { TopicConfigs } from "../contracts.ts";
-import { listsReplica } from "../topic-settings.ts";
+import type { ThrottledReplicas } from "../topic-settings.ts";
 
 /** Times are in milliseconds on the wall clock. */
 interface Sample {
@@ -27,7 +27,7 @@ export class ReplicationQuota {
   readonly #owner: QuotaOwner;
   readonly #side: ThrottleSide;
   /** By topic. */
-  readonly #lists: ReadonlyMap<string, string>;
+  readonly #lists: ReadonlyMap<string, ThrottledReplicas>;
   readonly #windowMs: number;
   readonly #windows: number;
   /** A ring with room for one more sample than there are windows. */
@@ -45,7 +45,7 @@ export class ReplicationQuota {
   /** True if the bytes of this broker's replica count, whether or not it is held back. */
   lists(topic: string, partition: number): boolean {
     const list = this.#lists.size === 0 ? undefined : this.#lists.get(topic);
-    return list !== undefined && listsReplica(list, partition, this.#owner.brokerId);
+    return list?.has(partition, this.#owner.brokerId) === true;
   }
 
   record(bytes: number): void {

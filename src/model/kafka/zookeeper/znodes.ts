@@ -69,25 +69,55 @@ export interface TopicNode {
 
 type ListsByPartition = { [partition: string]: readonly number[] };
 
+/** What one partition adds to each of the znode's JSON objects. */
+type Members = { readonly [List in keyof ReplicaAssignment]: string } & {
+  readonly assignment: ReplicaAssignment;
+};
+
+/** Each step of a move rewrites its topic's whole znode, in which only one partition has changed. */
+let lastEncoded: {
+  readonly topicId: string;
+  readonly members: readonly Members[];
+  readonly text: string;
+} | null = null;
+
 /** The assignment of a topic's partitions [ZK-20]. */
 export function encodeTopic(topic: TopicNode): string {
-  const partitions: ListsByPartition = {};
-  const adding: ListsByPartition = {};
-  const removing: ListsByPartition = {};
-  for (const [index, assignment] of topic.partitions.entries()) {
-    partitions[index] = assignment.replicas;
-    if (assignment.addingReplicas.length > 0) adding[index] = assignment.addingReplicas;
-    if (assignment.removingReplicas.length > 0) removing[index] = assignment.removingReplicas;
-  }
-  return JSON.stringify({
-    version: 3,
-    partitions,
-    adding_replicas: adding,
-    removing_replicas: removing,
-    topic_id: topic.topicId,
-  });
+  const known = lastEncoded?.members ?? [];
+  const members = topic.partitions.map((assignment, index) =>
+    known[index]?.assignment === assignment ? known[index] : membersOf(assignment, index),
+  );
+  const objectOf = (list: keyof ReplicaAssignment): string => {
+    const texts: string[] = [];
+    for (const member of members) if (member[list] !== "") texts.push(member[list]);
+    return `{${texts.join()}}`;
+  };
+  const text = [
+    `{"version":3,"partitions":${objectOf("replicas")}`,
+    `"adding_replicas":${objectOf("addingReplicas")}`,
+    `"removing_replicas":${objectOf("removingReplicas")}`,
+    `"topic_id":${JSON.stringify(topic.topicId)}}`,
+  ].join();
+  lastEncoded = { topicId: topic.topicId, members, text };
+  return text;
 }
+
+function membersOf(assignment: ReplicaAssignment, index: number): Members {
+  const memberOf = (list: readonly number[]): string => `"${index}":[${list}]`;
+  const { replicas, addingReplicas, removingReplicas } = assignment;
+  return {
+    assignment,
+    replicas: memberOf(replicas),
+    addingReplicas: addingReplicas.length > 0 ? memberOf(addingReplicas) : "",
+    removingReplicas: removingReplicas.length > 0 ? memberOf(removingReplicas) : "",
+  };
+}
+
 export function decodeTopic(text: string): TopicNode {
+  if (text === lastEncoded?.text) {
+    const { topicId, members } = lastEncoded;
+    return { topicId, partitions: members.map(({ assignment }) => assignment) };
+  }
   const json = JSON.parse(text) as {
     partitions: ListsByPartition;
     adding_replicas?: ListsByPartition;
