@@ -155,6 +155,11 @@ export type {
 } from "../sim/index.ts";
 export type { Coverage, PartialCheck, SkippedCheck } from "../trial/judge/coverage.ts";
 export type { CheckObservers as Observers, KnownObservation } from "../trial/observation-kinds.ts";
+export type {
+  ActionResult,
+  ActionWait,
+  MoveCounts,
+} from "../trial/outcome/actions/action-result.ts";
 export type { Load, SaturatedNetwork } from "../trial/outcome/load.ts";
 export type {
   BlockingState,

@@ -1,14 +1,17 @@
 /** The operator's requests whose effects show in the cluster view. Types only. */
 import type { TopicPartition } from "../model/clients/api.ts";
 
+/** The reassignment of one partition. */
+export interface Move {
+  readonly kind: "reassign";
+  readonly of: TopicPartition;
+  readonly to: readonly number[];
+  /** In bytes per second. */
+  readonly throttle?: number;
+}
+
 export type MetadataOperation =
-  | {
-      readonly kind: "reassign";
-      readonly of: TopicPartition;
-      readonly to: readonly number[];
-      /** In bytes per second. */
-      readonly throttle?: number;
-    }
+  | Move
   | { readonly kind: "cancel-reassignment"; readonly of: TopicPartition }
   | {
       readonly kind: "elect";
@@ -41,4 +44,13 @@ export interface OperationAttempted {
   readonly description: string;
   /** The name of an error, or `NONE`. It is null at the start. */
   readonly outcome: string | null;
+}
+
+/** The operator changes a broker's dynamic settings, or leaves out a broker that is down. */
+export interface BrokerConfiguring {
+  readonly kind: "BrokerConfiguring";
+  /** The operations that need the change. They are the objects of `OperationAttempted`. */
+  readonly operations: readonly object[];
+  readonly broker: number;
+  readonly stage: "skipped" | "started" | "done" | "failed";
 }

@@ -21,6 +21,7 @@ import type { ApplicationWork } from "./applications/work.ts";
 import type { NarratedEvent, StoryLine, TimelineEvent } from "./events.ts";
 import type { Coverage } from "./judge/coverage.ts";
 import type { DamagedRecords, HarmedRecords, LostRecords } from "./judge/lost-records.ts";
+import type { ActionResult } from "./outcome/actions/action-result.ts";
 import type { HarmedRecord } from "./outcome/harm-names.ts";
 import type { Outcome } from "./outcome/outcome.ts";
 import type { StepResult } from "./outcome/rollout-steps.ts";
@@ -127,6 +128,8 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly plan: FaultPlan;
   /** What each fault of the network or of syncs was seen to do. Absent in results from earlier releases. */
   readonly faultEffects?: readonly FaultEffect[];
+  /** How long each action of the operator took, and what it waited for. Absent in earlier releases. */
+  readonly actions?: readonly ActionResult[];
   /** When each phase of the trial started and ended. */
   readonly phases: readonly TrialPhase[];
   /** The input from external clients. Absent in results from earlier releases. */

@@ -27,11 +27,17 @@ import {
   type ProcessFactory,
   SECOND,
 } from "../sim/index.ts";
+import { getOrCreate } from "../util/maps.ts";
+import { plural } from "../util/numbers.ts";
 import { type Described, describe } from "./describe.ts";
 import { moveLogs } from "./move-logs.ts";
+import { isMove, type PlanOptions, Plans, throttleOfPlan } from "./plans.ts";
 import { type Probed, type ProbedCluster, probe } from "./probes/index.ts";
-import { configureLiveBrokers, throttleMoves } from "./throttles.ts";
+import { configureBroker } from "./throttles.ts";
 import { requestByZnode, type ZnodeRequest } from "./zookeeper-tools.ts";
+
+/** The name of the operator's node. */
+export const OPERATOR = "operator";
 
 /** The delay between retries. */
 const RETRY_PAUSE = SECOND;
@@ -95,7 +101,7 @@ export type AdminObservation =
       readonly error: string | null;
     };
 
-export interface AdminWorkloadOptions extends ProbedCluster {
+export interface AdminWorkloadOptions extends ProbedCluster, PlanOptions {
   readonly operations: readonly AdminOperation[];
   /** The scenario's topics. */
   readonly topics: readonly string[];
@@ -104,12 +110,10 @@ export interface AdminWorkloadOptions extends ProbedCluster {
   readonly control: { stopped: boolean };
   /** Descriptions of the operations in progress. The trial waits for this set to empty. */
   readonly running: Set<string>;
-  /** Those operations themselves. Several may have the same description. */
-  readonly unfinished: Set<AdminOperation>;
+  /** Those operations themselves, by their description. */
+  readonly unfinished: Map<string, Set<AdminOperation>>;
   /** Topics that the operator deleted and has not created again. */
   readonly deleted: Set<string>;
-  /** A topic's partition count, or 0 if it does not exist or is marked for deletion. */
-  readonly livePartitions: (topic: string) => number;
   /** Operations already started by any incarnation of the operator. */
   readonly begun: Set<AdminOperation>;
   /** When the operator first started, or null if it has not. */
@@ -129,15 +133,18 @@ export function adminWorkload(options: AdminWorkloadOptions): ProcessFactory {
       addresses: options.addresses,
       config: options.config,
     });
-    for (const operation of options.operations) {
-      // An operator that was killed during an operation runs it again.
-      const isInterrupted = options.unfinished.has(operation);
-      if (options.begun.has(operation) && !isInterrupted) continue;
+    // An operator that was killed during an operation runs it again.
+    const interrupted = new Set([...options.unfinished.values()].flatMap((alike) => [...alike]));
+    const pending = options.operations.filter(
+      (operation) => !options.begun.has(operation) || interrupted.has(operation),
+    );
+    const plans = new Plans(context, admin, pending, options);
+    for (const operation of pending) {
       const due = Math.max(1, options.clock.from + operation.at - kernel.now);
       context.after(due, () => {
-        if (options.control.stopped && !isInterrupted) return;
+        if (options.control.stopped && !interrupted.has(operation)) return;
         options.begun.add(operation);
-        context.spawn("operation", perform(context, admin, operation, options));
+        context.spawn("operation", perform(context, admin, operation, options, plans));
       });
     }
     return {};
@@ -150,21 +157,21 @@ export function* perform(
   admin: Admin,
   operation: AdminOperation,
   options: AdminWorkloadOptions,
+  plans: Plans = new Plans(context, admin, [operation], options),
 ): Flow<void> {
   const description = describeOperation(operation);
   options.running.add(description);
-  options.unfinished.add(operation);
+  const alike = getOrCreate(options.unfinished, description, () => new Set()).add(operation);
   state(context, { kind: "AdminRequested", operation: description });
   let error: string | null = null;
   try {
-    error = yield* persist(context, admin, operation, options);
+    error = yield* persist(context, admin, operation, options, plans);
   } catch (failure) {
     if (!(failure instanceof KafkaClientError)) throw failure;
     error = failure.code;
   }
-  options.unfinished.delete(operation);
-  if (![...options.unfinished].map(describeOperation).includes(description))
-    options.running.delete(description);
+  alike.delete(operation);
+  if (alike.size === 0) options.running.delete(description);
   state(context, { kind: "AdminEnded", operation: description, error });
 }
 
@@ -174,6 +181,7 @@ function* persist(
   admin: Admin,
   operation: AdminOperation,
   options: AdminWorkloadOptions,
+  plans: Plans,
 ): Flow<string | null> {
   const deadline = context.now() + PATIENCE;
   const attempt = {
@@ -186,7 +194,7 @@ function* persist(
   for (;;) {
     try {
       report(null);
-      const error = yield* act(context, admin, operation, options);
+      const error = yield* act(context, admin, operation, options, plans);
       report(error ?? "NONE");
       if (operation.kind === "delete-topic") options.deleted.add(operation.topic);
       if (operation.kind === "create-topic") options.deleted.delete(operation.topic);
@@ -247,10 +255,11 @@ function* act(
   admin: Admin,
   operation: AdminOperation,
   options: AdminWorkloadOptions,
+  plans: Plans,
 ): Flow<string | null> {
   switch (operation.kind) {
     case "reassign":
-      return yield* reassign(admin, operation, options);
+      return yield* plans.start(operation);
     case "cancel-reassignment":
       yield* admin.alterPartitionReassignment(operation.of, null);
       return null;
@@ -274,7 +283,7 @@ function* act(
       yield* admin.alterTopicConfig(operation.topic, operation.settings);
       return null;
     case "configure-broker":
-      return yield* configureBrokers(admin, operation);
+      return yield* configureBrokers(context, admin, operation);
     case "delete-records":
       yield* admin.deleteRecords(operation.of, operation.before);
       return null;
@@ -312,30 +321,16 @@ function* act(
   }
 }
 
-function* reassign(
-  admin: Admin,
-  { at, of, to, throttle }: Extract<AdminOperation, { kind: "reassign" }>,
-  { operations }: AdminWorkloadOptions,
-): Flow<null> {
-  if (throttle !== undefined) {
-    // A topic's throttled moves that start together share their lists, as those of one plan do.
-    const plan = operations
-      .filter((other) => other.kind === "reassign")
-      .filter(
-        (move) => move.at === at && move.of.topic === of.topic && move.throttle !== undefined,
-      );
-    yield* throttleMoves(admin, of.topic, plan, throttle);
-  }
-  yield* admin.alterPartitionReassignment(of, to);
-  return null;
-}
-
+/** Only a broker itself accepts a change of its settings, so "every broker" leaves out those that are down. */
 function* configureBrokers(
+  context: ProcessContext,
   admin: Admin,
-  { broker, settings }: Extract<AdminOperation, { kind: "configure-broker" }>,
+  operation: Extract<AdminOperation, { kind: "configure-broker" }>,
 ): Flow<null> {
-  if (broker === undefined) yield* configureLiveBrokers(admin, settings);
-  else yield* admin.alterBrokerConfig(broker, settings);
+  const { broker, settings } = operation;
+  const brokers =
+    broker === undefined ? (yield* admin.describeCluster()).brokers : [{ id: broker }];
+  for (const { id } of brokers) yield* configureBroker(context, admin, [operation], id, settings);
   return null;
 }
 
@@ -377,8 +372,7 @@ export function describeOperation(operation: AdminOperation): string {
   switch (operation.kind) {
     case "reassign": {
       const { of, to, throttle } = operation;
-      const limit = throttle === undefined ? "" : `, throttled to ${throttle} bytes/s`;
-      return `reassign ${nameOf(of)} to ${to.join(",")}${limit}`;
+      return `reassign ${nameOf(of)} to ${to.join(",")}${throttleText(throttle)}`;
     }
     case "configure-broker": {
       const { broker, settings } = operation;
@@ -428,6 +422,19 @@ export function describeOperation(operation: AdminOperation): string {
     case "reconfigure":
       return `reconfigure b${operation.broker} from its next start: ${settingsText(operation.settings)}`;
   }
+}
+
+/** Describes several moves, such as `reassign 50 partitions of orders`. */
+export function describePlan(operations: readonly AdminOperation[]): string {
+  const moves = operations.filter(isMove);
+  const topics = [...new Set(moves.map(({ of }) => of.topic))];
+  const partitions = plural(new Set(moves.map(({ of }) => nameOf(of))).size, "partition");
+  const place = topics.length === 1 ? topics[0] : plural(topics.length, "topic");
+  return `reassign ${partitions} of ${place}${throttleText(throttleOfPlan(moves))}`;
+}
+
+function throttleText(throttle: number | undefined): string {
+  return throttle === undefined ? "" : `, throttled to ${throttle} bytes/s`;
 }
 
 function nameOf({ topic, partition }: TopicPartition): string {

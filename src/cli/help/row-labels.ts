@@ -97,6 +97,8 @@ const OF_TRIALS: Labels = {
   load: "The rate at which the producers' records were due, the rate of acknowledgments if that was lower, and the time from when a record was due until its acknowledgment. It also counts the records that maxOpen skipped.",
   saturated:
     "The nodes whose network was at its limit for two seconds or more, with the direction and the total time.",
+  operator:
+    "The operator's actions that took two seconds or more, or never ended, with what they waited for. A reassignment lasts until its partitions have moved.",
   group: "What a consumer group processed, reprocessed and skipped.",
   "read as": "The settings that you gave under another name, with the name that was used.",
   compared: "The trials that ran with and without your variant. The rows below it compare them.",

@@ -356,9 +356,17 @@ export interface Admin {
     partition: TopicPartition,
     replicas: readonly number[] | null,
   ): Flow<void>;
+  /** Starts several in one request. Returns the name of the error for each one that was rejected. */
+  alterPartitionReassignments<
+    Move extends { readonly of: TopicPartition; readonly to: readonly number[] },
+  >(moves: readonly Move[]): Flow<ReadonlyMap<Move, string>>;
   listPartitionReassignments(): Flow<readonly PartitionReassignment[]>;
   /** A null value removes the topic's override. */
   alterTopicConfig(topic: string, settings: { readonly [key: string]: string | null }): Flow<void>;
+  /** Changes several topics in one request. Returns the name of the error for each one that was rejected. */
+  alterTopicConfigs(
+    topics: ReadonlyMap<string, { readonly [key: string]: string | null }>,
+  ): Flow<ReadonlyMap<string, string>>;
   /** Changes the dynamic settings of a broker, which must be running. A null value removes one. */
   alterBrokerConfig(
     broker: number,

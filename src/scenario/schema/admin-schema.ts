@@ -73,7 +73,7 @@ const shape = {
   throttle: byteRateSchema
     .optional()
     .describe(
-      "[Throttles](capacity.md#replication-throttles) the reassignment to this many bytes per second. The throttle stays until you remove it",
+      "[Throttles](capacity.md#replication-throttles) the reassignment, the others with the same `at` and those in progress, to this many bytes per second. The throttle stays until you remove it",
     ),
   "cancel-reassignment": partitionName
     .optional()

@@ -26,6 +26,12 @@ export const FORMER_CLUSTER_FIELDS = {
     .describe(
       "Lets the model's new leaders serve their followers at once, and starts the load on real Kafka before the followers of new topics have fetched, as earlier releases did. This is only for repeating failures that those releases recorded",
     ),
+  formerMoves: z
+    .boolean()
+    .optional()
+    .describe(
+      "Sends each reassignment in its own request, which sets the throttle again and only for its own topic, as earlier releases did. This is only for repeating failures that those releases recorded",
+    ),
   formerPacketLoss: z
     .boolean()
     .optional()

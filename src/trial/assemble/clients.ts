@@ -35,7 +35,7 @@ import {
   SECOND,
   type SimNode,
 } from "../../sim/index.ts";
-import { type AdminWorkloadOptions, adminWorkload } from "../../workloads/admin.ts";
+import { type AdminWorkloadOptions, adminWorkload, OPERATOR } from "../../workloads/admin.ts";
 import type { ClientLibrary } from "../../workloads/client-factory.ts";
 import { consumeWorkload } from "../../workloads/consume.ts";
 import { consumeInGroup } from "../../workloads/consume-in-group.ts";
@@ -213,7 +213,7 @@ export function addOperator(
 ): SimNode | null {
   if (parts.scenario.admin.length === 0) return null;
   const factory = adminWorkload(operatorOptions(parts, running, view));
-  return parts.cluster.world.addNode({ name: "operator", group: "client", factory });
+  return parts.cluster.world.addNode({ name: OPERATOR, group: "client", factory });
 }
 
 export function operatorOptions(
@@ -237,7 +237,8 @@ export function operatorOptions(
     deleted: new Set(),
     livePartitions: (topic) =>
       view.deletions.has(topic) ? 0 : (view.topics.get(topic)?.length ?? 0),
-    unfinished: new Set(),
+    formerMoves: scenario.cluster.formerMoves === true,
+    unfinished: new Map(),
     begun: new Set(),
     clock: { from: null },
     reconfigure: (broker, settings) => cluster.reconfigure(broker, settings),

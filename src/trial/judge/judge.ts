@@ -13,6 +13,7 @@ import { getOrCreate } from "../../util/maps.ts";
 import { imitatedRelease, unusedFeatureLevels } from "../assemble/feature-levels.ts";
 import type { Assembly } from "../assembly.ts";
 import { NO_ZNODE_WRITE } from "../ensemble/znode-clients.ts";
+import type { ActionResult } from "../outcome/actions/action-result.ts";
 import { RECORD_FIGURES, type RecordFigure } from "../outcome/harm-names.ts";
 import type { LagChange } from "../outcome/lags.ts";
 import type { Outcome, StuckClient } from "../outcome/outcome.ts";
@@ -88,6 +89,7 @@ export class Judge {
   #accounted: RecordAccount | null = null;
   readonly #harmed = new Map<RecordFigure, readonly HarmedRecords[]>();
   #summarized: Outcome | null = null;
+  #actions: readonly ActionResult[] | null = null;
 
   constructor(parts: Assembly, unrecovered: readonly Unrecovered[], narrate: Narrate) {
     this.#narrate = narrate;
@@ -433,6 +435,7 @@ export class Judge {
       timeline: () => told().timeline,
       story: () => told().story,
       outcome,
+      actions: () => (this.#actions ??= scenario.admin.length === 0 ? [] : this.#tally().actions()),
       faultEffects: () => faultEffectsOf(parts.injector.applied, parts.watch.traffic),
       harmedRecords: () => RECORD_FIGURES.flatMap((figure) => this.#harmedBy(figure)),
       lostRecords: () => lostRecordsOf(this.#harmedBy("lost")),

@@ -8,6 +8,8 @@ import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { PROPERTY_DESCRIPTION } from "../../scenario/unapplied/index.ts";
+import { planWarnings } from "../outcome/actions/plan-warnings.ts";
+import type { ClusterWatch } from "../outcome/cluster-watch.ts";
 import type { OperatorLog } from "../outcome/operator-log.ts";
 import type { TrialResult } from "../result.ts";
 import { expiringSessions } from "../settle/blocking-settings.ts";
@@ -182,12 +184,15 @@ export function missedInputs({ options, phases, injector, operator }: FinishedTr
     return reason === null ? [] : formatUnfired(fault, reason);
   });
   const actions = isGenerated(drawn, "admin") ? [] : scenario.admin;
-  return [...unfired, ...operator.problemsOf(actions).flatMap((problem) => problem ?? [])];
+  return [...unfired, ...operator.warningsOf(actions)];
 }
 
 /** Returns all warnings of a trial. A replay gets the recorded ones as `notes`, and may find some again. */
-export function warningsOf(trial: FinishedTrial, notes: readonly string[]): string[] {
-  const { scenario, notes: ofSettings = [] } = trial.options.scenario;
+export function warningsOf(
+  trial: FinishedTrial & { readonly watch: ClusterWatch },
+  notes: readonly string[],
+): string[] {
+  const { scenario, drawn, notes: ofSettings = [] } = trial.options.scenario;
   const all = [
     ...settingWarnings(ofSettings),
     ...unusedProducerSettings(scenario),
@@ -197,6 +202,9 @@ export function warningsOf(trial: FinishedTrial, notes: readonly string[]): stri
     ...ignoredReconfigurations(scenario),
     ...notes,
     ...missedInputs(trial),
+    ...(isGenerated(drawn, "admin") || scenario.cluster.formerMoves
+      ? []
+      : planWarnings(trial.watch.actions.requests)),
   ];
   return [...new Set(all)];
 }

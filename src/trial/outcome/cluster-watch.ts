@@ -16,6 +16,8 @@ import {
   type World,
 } from "../../sim/index.ts";
 import { listOf } from "../../util/maps.ts";
+import { ActionLog } from "./actions/action-log.ts";
+import { ThrottleUse } from "./actions/throttle-use.ts";
 import { Backoffs } from "./backoffs.ts";
 import { type ErrorCounts, watchRejections } from "./error-counts.ts";
 import { type Freeze, watchFrozenTimers } from "./frozen-timers.ts";
@@ -125,6 +127,8 @@ export class ClusterWatch {
   readonly libraries: LibraryErrors;
   readonly stalls: ReplicationStalls;
   readonly operator: OperatorLog;
+  readonly actions: ActionLog;
+  readonly throttles: ThrottleUse;
   readonly transactions: OpenTransactions;
   readonly groups: GroupReaders;
   readonly freezes: readonly Freeze[];
@@ -165,6 +169,8 @@ export class ClusterWatch {
       listOf(this.#registrations, broker).push({ at, isLive });
     });
     this.operator = new OperatorLog(observers);
+    this.actions = new ActionLog(world, view);
+    this.throttles = new ThrottleUse(world, view);
     for (const [kind, state] of Object.entries(STATES)) {
       observers.on(kind as ObservationKind, ({ kind }, node, at) => {
         listOf(this.#machines, world.node(node).name).push({ at, state, kind });
@@ -318,6 +324,11 @@ export class ClusterWatch {
     return (
       changes.slice(changes.indexOf(stop)).find(({ state }) => state === "running")?.at ?? Infinity
     );
+  }
+
+  /** The name of every broker that has registered. */
+  get brokers(): string[] {
+    return [...this.#registrations.keys()].map(brokerName);
   }
 
   hasNode(name: string): boolean {

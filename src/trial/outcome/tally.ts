@@ -14,6 +14,8 @@ import { distinctBy } from "../../util/group-by.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import type { TrialPhase } from "../result.ts";
 import type { FinalReads } from "../settle/final-reads.ts";
+import type { ActionResult } from "./actions/action-result.ts";
+import { actionResults } from "./actions/action-results.ts";
 import { actuallyAvailable, available } from "./availability.ts";
 import { causesOf, errorsDuring } from "./causes.ts";
 import { ClientErrors } from "./client-errors.ts";
@@ -153,6 +155,10 @@ export class Tally {
     return divideOutage(stall, this.#circumstances())
       .filter(({ state }) => state !== "unknown")
       .sort((a, b) => b.to - b.from - (a.to - a.from))[0]?.description;
+  }
+
+  actions(): ActionResult[] {
+    return actionResults(this.#circumstances(), this.#parts.end);
   }
 
   #circumstances(): Evidence {

@@ -94,6 +94,8 @@ export interface FailureFile extends KafkaChanges {
   readonly restartsAsKafka?: true;
   /** Set if the trial ran without `cluster.formerElections`, which older files imply. */
   readonly electionsAsKafka?: true;
+  /** Set if the operator ran moves without `cluster.formerMoves`, which older files imply. */
+  readonly movesAsPlans?: true;
   /** The result's `lateLoad`. Without it, a replay ends the load as release 1.0.0 did. */
   readonly lateLoad?: true;
   /** What external clients sent. Only format version 2 has it. */
@@ -231,6 +233,7 @@ export const failureFileSchema = z.strictObject({
   clientStalls: z.literal(true).optional(),
   restartsAsKafka: z.literal(true).optional(),
   electionsAsKafka: z.literal(true).optional(),
+  movesAsPlans: z.literal(true).optional(),
   lateLoad: z.literal(true).optional(),
   startDate: z.int().min(0).optional(),
   real: z.string().min(1).optional(),
@@ -326,6 +329,7 @@ export function failureFile(
     ...(!scenario.cluster.formerClients && { clientStalls: true }),
     ...(result.real === undefined && !scenario.cluster.formerRestarts && { restartsAsKafka: true }),
     ...(!scenario.cluster.formerElections && { electionsAsKafka: true }),
+    ...(hasMoves(scenario) && !scenario.cluster.formerMoves && { movesAsPlans: true }),
     ...(result.lateLoad && { lateLoad: true }),
     ...realKafkaOf(result),
     ...(dependencies ? { dependencies } : {}),
@@ -369,6 +373,17 @@ function withRestartsOfRelease(file: FailureFile): FailureFile {
 function withElectionsOfRelease(file: FailureFile): FailureFile {
   if (file.electionsAsKafka) return file;
   const cluster = { formerElections: true, ...file.scenario.cluster };
+  return { ...file, scenario: { ...file.scenario, cluster } };
+}
+
+function hasMoves({ admin }: Scenario): boolean {
+  return admin.some(({ reassign }) => reassign !== undefined);
+}
+
+/** In earlier releases, the operator sent each move separately. */
+function withMovesOfRelease(file: FailureFile): FailureFile {
+  if (file.movesAsPlans || !hasMoves(file.scenario)) return file;
+  const cluster = { formerMoves: true, ...file.scenario.cluster };
   return { ...file, scenario: { ...file.scenario, cluster } };
 }
 
@@ -476,6 +491,7 @@ export function parseFailureFile(text: string, name: string): FailureFile {
     withClientsOfRelease,
     withRestartsOfRelease,
     withElectionsOfRelease,
+    withMovesOfRelease,
   ].reduce((older, migrate) => migrate(older), result.data as FailureFile);
   // Files of earlier releases name neither, because they had no choice.
   return { ...file, scenario: withIsolation(file.scenario, "real", "credentials") };

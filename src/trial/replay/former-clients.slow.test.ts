@@ -111,6 +111,27 @@ faults: [{ stop: leader(orders-0), at: 1s, for: 2s }]`;
   },
 );
 
+test("a plan is one request, except in an older file", () => {
+  const text = `timeouts: fast
+duration: 2s
+cluster: { brokers: 4 }
+topics: [{ name: orders, replicas: [[1, 2], [1, 2]] }]
+producers: [{ rate: 2 }]
+admin:
+  - { at: 1s, reassign: orders-0, to: [3, 4], throttle: 100000 }
+  - { at: 1s, reassign: orders-1, to: [3, 4], throttle: 100000 }`;
+  const trial = (overrides) =>
+    runTrial({
+      scenario: resolveScenario(parseScenarioFile(text, "case.yaml"), "1", overrides),
+      seed: "1",
+    });
+  const [current, former] = [trial([]), trial([{ key: "cluster.formerMoves", value: "true" }])];
+  const file = failureFile(current, { version: "0", build: "test" });
+  expect(former.fingerprint).not.toBe(current.fingerprint);
+  expect(replay(file).fingerprint).toBe(current.fingerprint);
+  expect(replay({ ...file, movesAsPlans: undefined }).fingerprint).toBe(former.fingerprint);
+});
+
 test.each([
   ["500ms", 4],
   ["2s", 0],

@@ -8,7 +8,7 @@ export interface SummaryRow {
   /** A shorter form for a screen that is full. It is empty if the row only repeats the story. */
   readonly brief?: readonly string[];
   /** Set if screens and pages treat the row in a way of its own. */
-  readonly role?: "story" | "outage" | "warning" | "property" | "link" | "statuses";
+  readonly role?: "story" | "outage" | "actions" | "warning" | "property" | "link" | "statuses";
   /** For a story, the events from which it selects. */
   readonly narrative?: readonly NarratedEvent[];
 }

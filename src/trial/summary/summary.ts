@@ -26,6 +26,7 @@ import { eventLines, omissionLines, withWrittenFaults } from "../story/budget.ts
 import { retold } from "../story/narrator.ts";
 import { variantLines } from "../variant/report.ts";
 import { damageRows, delayRows, formatPossibleBug } from "./finding-rows.ts";
+import { actionLines } from "./format-actions.ts";
 import { formatCoverage, formatExemptions } from "./format-coverage.ts";
 import { formatBacklog, formatLateMember, formatTwins, shortened } from "./format-outcome.ts";
 import { changeLines, otherTrialLines, serverErrorLines } from "./format-real.ts";
@@ -98,6 +99,11 @@ export function summarize(
     { label: "No effect", lines: idleFaultLines(result) },
     ...clientRows(result),
     ...delayRows(printing),
+    {
+      label: "Operator",
+      role: "actions" as const,
+      lines: actionLines(result.actions ?? [], verbose),
+    },
     { label: "Health", lines: [formatHealth(result.outcome)] },
     { label: "Steps", lines: stepLines(result.steps) },
     { label: "Runbook", lines: runbookLines(result.runbook) },

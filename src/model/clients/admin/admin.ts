@@ -18,10 +18,11 @@ import {
   UNCLEAN_ELECTION,
 } from "../../../protocol/constants.ts";
 import { ErrorCode, errorName, isRetriable, refreshesMetadata } from "../../../protocol/errors.ts";
-import type { CreateTopicsResponse } from "../../../protocol/messages/admin.ts";
+import type { AlterableResource, CreateTopicsResponse } from "../../../protocol/messages/admin.ts";
 import type { MetadataResponse } from "../../../protocol/messages/cluster.ts";
 import type { QuorumReplica } from "../../../protocol/messages/quorum.ts";
 import type { Flow } from "../../../sim/index.ts";
+import { groupBy } from "../../../util/group-by.ts";
 import {
   type Admin,
   type ClusterDescription,
@@ -196,6 +197,30 @@ class KafkaAdmin implements Admin {
     );
   }
 
+  *alterPartitionReassignments<
+    Move extends { readonly of: TopicPartition; readonly to: readonly number[] },
+  >(moves: readonly Move[]): Flow<ReadonlyMap<Move, string>> {
+    const topics = [...groupBy(moves, ({ of }) => of.topic)].map(([name, own]) => ({
+      name,
+      partitions: own.map(({ of, to }) => ({ partitionIndex: of.partition, replicas: to })),
+    }));
+    const { responses } = yield* this.#transport.perform(
+      "controller",
+      "AlterPartitionReassignments",
+      { timeoutMs: this.#transport.requestTimeoutMs, topics },
+      ({ errorCode, responses }) =>
+        errorCode === ErrorCode.NONE
+          ? misdirected(responses.flatMap(({ partitions }) => partitions))
+          : { errorCode },
+    );
+    const codes = new Map(
+      responses.flatMap(({ name, partitions }) =>
+        partitions.map(({ partitionIndex, errorCode }) => [`${name}-${partitionIndex}`, errorCode]),
+      ),
+    );
+    return errorsOf(moves, ({ of }) => codes.get(`${of.topic}-${of.partition}`));
+  }
+
   *listPartitionReassignments(): Flow<readonly PartitionReassignment[]> {
     const { topics } = yield* this.#transport.perform(
       "controller",
@@ -218,17 +243,30 @@ class KafkaAdmin implements Admin {
     return this.#alterConfig(TOPIC_RESOURCE, topic, settings);
   }
 
+  *alterTopicConfigs(
+    topics: ReadonlyMap<string, ChangedSettings>,
+  ): Flow<ReadonlyMap<string, string>> {
+    const resources = [...topics].map(([name, settings]) =>
+      resourceOf(TOPIC_RESOURCE, name, settings),
+    );
+    const { responses } = yield* this.#transport.perform(
+      "any",
+      "IncrementalAlterConfigs",
+      { resources, validateOnly: false },
+      ({ responses }) => misdirected(responses),
+    );
+    const codes = new Map(
+      responses.map(({ resourceName, errorCode }) => [resourceName, errorCode]),
+    );
+    return errorsOf([...topics.keys()], (name) => codes.get(name));
+  }
+
   alterBrokerConfig(broker: number, settings: ChangedSettings): Flow<void> {
     return this.#alterConfig(BROKER_RESOURCE, `${broker}`, settings);
   }
 
   *#alterConfig(resourceType: number, resourceName: string, settings: ChangedSettings): Flow<void> {
-    const configs = Object.entries(settings).map(([name, value]) => ({
-      name,
-      configOperation: value === null ? CONFIG_DELETE : CONFIG_SET,
-      value,
-    }));
-    const resource = { resourceType, resourceName, configs };
+    const resource = resourceOf(resourceType, resourceName, settings);
     yield* this.#transport.perform(
       resourceType === BROKER_RESOURCE ? Number(resourceName) : "any",
       "IncrementalAlterConfigs",
@@ -367,6 +405,41 @@ const SPECIAL_TIMESTAMPS = {
   latest: LATEST_TIMESTAMP,
   "max-timestamp": MAX_TIMESTAMP,
 } as const;
+
+function resourceOf(
+  resourceType: number,
+  resourceName: string,
+  settings: ChangedSettings,
+): AlterableResource {
+  const configs = Object.entries(settings).map(([name, value]) => ({
+    name,
+    configOperation: value === null ? CONFIG_DELETE : CONFIG_SET,
+    value,
+  }));
+  return { resourceType, resourceName, configs };
+}
+
+/** Of the errors of a request's items, only NOT_CONTROLLER concerns the whole request. */
+function misdirected(items: readonly ResponseError[]): ResponseError {
+  return (
+    items.find(({ errorCode }) => errorCode === ErrorCode.NOT_CONTROLLER) ?? {
+      errorCode: ErrorCode.NONE,
+    }
+  );
+}
+
+/** An item that the response leaves out has failed too. */
+function errorsOf<Item>(
+  items: readonly Item[],
+  codeOf: (item: Item) => number | undefined,
+): Map<Item, string> {
+  const errors = new Map<Item, string>();
+  for (const item of items) {
+    const code = codeOf(item) ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+    if (code !== ErrorCode.NONE) errors.set(item, errorName(code));
+  }
+  return errors;
+}
 
 function createBody(topics: readonly NewTopic[], timeoutMs: number): RequestBody["CreateTopics"] {
   return {

@@ -23,7 +23,7 @@ import { type Blockage, firstOf, type Instant } from "./instant.ts";
 
 type Obstacle = Omit<Blockage, "partition">;
 
-function lostQuorum(now: Instant): Obstacle | null {
+export function lostQuorum(now: Instant): Obstacle | null {
   const name = usesZooKeeper(now) ? "ZooKeeper" : "KRaft";
   if (now.isDuring(now.evidence.noQuorum))
     return { state: "no-quorum", description: `${name} has no quorum` };

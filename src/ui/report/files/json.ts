@@ -45,6 +45,7 @@ export function runJson(
     outcome: result.outcome,
     lostRecords: result.lostRecords ?? [],
     faultEffects: result.faultEffects ?? [],
+    actions: result.actions ?? [],
     damagedRecords: result.damagedRecords ?? [],
     violations: result.violations,
     outside: result.outside,

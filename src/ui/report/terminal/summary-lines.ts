@@ -28,7 +28,7 @@ export function headlineLine(summary: Omit<Summary, "rows">, colors: Paint): str
 export function rowLines(rows: readonly SummaryRow[]): string[] {
   return rows.flatMap(({ label, lines, role }) => {
     const plain = lines.length === 1 ? field : item;
-    const format = role === "story" || role === "outage" ? timedItem : plain;
+    const format = role === "story" || role === "outage" || role === "actions" ? timedItem : plain;
     return lines.map((line, i) => format(i === 0 ? label : "", line));
   });
 }
