@@ -15,7 +15,7 @@ import {
 import type { Answer } from "../../explore/partition/partition-answer.ts";
 import {
   claimResults,
-  FAULT_NAMES,
+  faultList,
   guaranteeResults,
   headlineOf,
   inputsPhrase,
@@ -51,7 +51,7 @@ export function answerLines(
   const isOutageShown = outages?.decides && !(sample?.found?.decides && !isOutage(sample.found));
   const main = violationOf(answer) ?? (isOutageShown ? outages.counterexamples[0] : undefined);
   const subject = namesInputs ? `${inputsPhrase(answer.inputs, true)}: ` : "";
-  const reach = { faults: FAULT_NAMES, briefly: leftOutBriefly(answer.premise), isVerbose };
+  const reach = { faults: faultList(answer), briefly: leftOutBriefly(answer.premise), isVerbose };
   const statesBound = verdict !== "violated" || (main !== undefined && isKnownBug(main));
   return [
     ...headlineLines(answer, subject + headlineOf(answer), colors),

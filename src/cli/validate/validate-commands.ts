@@ -144,7 +144,7 @@ function registerExplore({ command, flags, end, io }: Registrar): void {
     .addOption(
       repeated(
         "--also <fault>",
-        "also allow power-off, wipe-disk, the failure of a rack, or reassign; may be repeated",
+        "also allow power-off, wipe-disk, the failure of a rack, reassign, or a lasting-cut that never heals; may be repeated",
       ),
     )
     .addOption(repeated("--only <faults>", ONLY_HELP))

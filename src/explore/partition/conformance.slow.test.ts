@@ -132,6 +132,24 @@ it("agrees for up to five replicas whose racks fail", () => {
   expect([...kinds]).toEqual(expect.arrayContaining(["kill-rack", "power-off-rack"]));
 }, 3_600_000);
 
+it("agrees after faults that last, for generated settings and variants", () => {
+  const kinds = new Set();
+  const changes = fc.array(fc.constantFrom(...ALL_CHANGES), { maxLength: 1 });
+  const property = fc.property(settingsArbitrary, changes, fc.nat(), (settings, changed, seed) => {
+    const question = questionWith(settings, changed, { added: ["lasting-cut"] });
+    const conformance = new Conformance(question, true);
+    const random = new RandomStreams(String(seed)).stream("paths");
+    const start = conformance.randomPath(random, random.below(10), 2);
+    const lasting = { kind: random.pick(["cut-off", "hang-disk"]), brokers: [1 + random.below(3)] };
+    const path = conformance.randomPath(random, 18, 5, [...start, lasting]);
+    const found = conformance.compare(path);
+    expect(found?.full, found?.steps.map(formatStep).join(", ")).toBe(found?.small);
+    for (const { kind } of path) kinds.add(kind);
+  });
+  fc.assert(property, { numRuns: sized(15, 200), endOnFailure: true });
+  expect([...kinds]).toEqual(expect.arrayContaining(["cut-off", "hang-disk"]));
+}, 3_600_000);
+
 it("agrees on reassignments, for generated settings and variants", () => {
   const kinds = new Set();
   const changes = fc.array(fc.constantFrom(...ALL_CHANGES), { maxLength: 1 });

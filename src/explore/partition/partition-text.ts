@@ -23,11 +23,12 @@ import {
   decidingRows,
   downPhrase,
   exhaustedIn,
+  healingPhrase,
   overallBound,
   provisoOf,
   untimedFaults,
 } from "./premise-text.ts";
-import { damageOf } from "./rules/premise.ts";
+import { allowsKind, damageOf, USUAL_PREMISE } from "./rules/premise.ts";
 import { STEP_RULES } from "./rules/step-rules.ts";
 import { TIMEOUT_MOVE_KINDS } from "./rules/timeout-moves.ts";
 
@@ -47,7 +48,12 @@ function faultNames(kinds: readonly StepKind[]): string {
 }
 
 /** The faults of the rows, and those of the search with timeouts. */
-export const FAULT_NAMES: string = `${faultNames(Object.keys(STEP_RULES) as StepKind[])}. With timeouts: ${faultNames(TIMEOUT_MOVE_KINDS)}`;
+export function faultList({ premise: { added } }: Answer): string {
+  const kinds = (Object.keys(STEP_RULES) as StepKind[]).filter((kind) =>
+    allowsKind({ ...USUAL_PREMISE, added }, kind),
+  );
+  return `${faultNames(kinds)}. With timeouts: ${faultNames(TIMEOUT_MOVE_KINDS)}`;
+}
 
 function rulesOf({ harms }: Answer): RecordHarmRule[] {
   return RECORD_HARMS.filter(({ name }) => harms.includes(name));
@@ -104,7 +110,7 @@ function claimPass(answer: Answer): string {
   const claim =
     harm === "property"
       ? `${name} is true after each step of`
-      : `writes and reads recover ${downPhrase(answer, exhaustedIn(decidingRows(answer)))}, after`;
+      : `writes and reads recover ${healingPhrase(answer, exhaustedIn(decidingRows(answer)))}, after`;
   return `${claim} every sequence of ${overallBound(answer)}${provisoOf(answer)}`;
 }
 
@@ -176,7 +182,7 @@ function variantPass(answer: Answer): string {
       : `${listPhrase(verbsOf(rules, "s"), "or")} records only in ways that Kafka does too`;
   const { outages } = answer;
   const recovery = outages?.decides
-    ? `, and with ${boundPhrase(outages.exhausted)} it adds no outage that lasts ${downPhrase(answer, outages.exhausted)}`
+    ? `, and with ${boundPhrase(outages.exhausted)} it adds no outage that lasts ${healingPhrase(answer, outages.exhausted)}`
     : "";
   return `with ${overallBound(answer)}, your variant ${result}${recovery}${asLongAs(answer.provisos)}`;
 }

@@ -7,7 +7,7 @@ import { listPhrase } from "../engine/answer-text.ts";
 import { OUTAGES } from "./harms/outage-harms.ts";
 import type { Answer } from "./partition-answer.ts";
 import { splitOf } from "./placements.ts";
-import { damageOf, mostOfKind, standsFor } from "./rules/premise.ts";
+import { damageOf, hasLastingFaults, mostOfKind, standsFor } from "./rules/premise.ts";
 import { mostReassignments } from "./rules/reassignments.ts";
 import { TIMEOUT_MOVE_KINDS } from "./rules/timeout-moves.ts";
 
@@ -99,20 +99,33 @@ export function provisoOf(answer: Answer): string {
   ]);
 }
 
-/** Only these faults leave a broker down. Every other fault heals. */
+/** Only these faults leave a broker down. */
 const CRASHES: readonly StepKind[] = ["kill", "stop", "power-off", "wipe-disk"];
 
-/** It names no more brokers than a search with that many faults can have taken down. */
-export function downPhrase(answer: Answer, faults: number): string {
+/** No more brokers or racks than a search with that many faults can have taken down. */
+function mostDown(answer: Answer, faults: number): number {
   const { premise } = answer;
-  const hasRacks = premise.added.includes("rack");
-  const crashes = (hasRacks ? ["kill-rack" as const] : CRASHES)
+  const crashes = premise.added.includes("rack") ? ["kill-rack" as const] : CRASHES;
+  const possible = [...crashes, "hang-disk" as const]
     .filter((kind) => decidingRows(answer).some(({ damage }) => damage === damageOf(kind)))
     .reduce((total, kind) => total + mostOfKind(premise, kind), 0);
-  const down = Math.min(answer.down, faults, crashes);
-  const unit = hasRacks ? "rack" : "broker";
+  return Math.min(answer.down, faults, possible);
+}
+
+export function downPhrase(answer: Answer, faults: number): string {
+  const down = mostDown(answer, faults);
   if (down <= 0) return "once every fault has healed";
-  return down === 1 ? `while 1 ${unit} stays down` : `while up to ${down} ${unit}s stay down`;
+  const unit = answer.premise.added.includes("rack") ? "rack" : "broker";
+  const state = hasLastingFaults(answer.premise) ? "down, cut off or hung" : "down";
+  return down === 1
+    ? `while 1 ${unit} stays ${state}`
+    : `while up to ${down} ${unit}s stay ${state}`;
+}
+
+/** Like `downPhrase`, for a headline, which must be true by itself. */
+export function healingPhrase(answer: Answer, faults: number): string {
+  const others = mostDown(answer, faults) > 0 ? " and all other faults heal" : "";
+  return downPhrase(answer, faults) + others;
 }
 
 /** Both settings that a search may assume have the default 1. */

@@ -44,6 +44,8 @@ const FAULTS = {
   "wipe-disk": "% loses its disk",
   "kill-rack": "every broker in the rack of % is killed",
   "power-off-rack": "the rack of % loses power",
+  "cut-off": "% stays cut off from the other replicas",
+  "hang-disk": "the disk of % hangs for good",
 } as const;
 
 /**

@@ -17,6 +17,8 @@ export class FetchSteps {
   readonly #stage: Stage;
   /** The last request that each follower sent to a former leader or before a crash, as `follower>leader`. */
   readonly #late = new Map<string, HeldMessage>();
+  /** The functions that end the rules of `holdFetches`. */
+  readonly #holds: (() => void)[] = [];
 
   constructor(stage: Stage) {
     this.#stage = stage;
@@ -28,11 +30,23 @@ export class FetchSteps {
     const nodes = stage.replicas.map((id) => stage.node(id));
     for (const from of nodes) {
       for (const to of nodes.filter((node) => node !== from)) {
-        stage.hold({ type: REQUEST, from, to });
-        stage.hold({ type: RESPONSE, from, to });
+        for (const type of [REQUEST, RESPONSE]) this.#holds.push(stage.hold({ type, from, to }));
         if (from.id < to.id) stage.world.reset(from, to);
       }
     }
+  }
+
+  /** Lets the followers fetch for a while. The requests and responses that were held are lost. */
+  *fetchFreely(duration: Micros): Script {
+    const stage = this.#stage;
+    for (const end of this.#holds.splice(0)) end();
+    for (const id of stage.replicas) {
+      stage.discard({ type: REQUEST, from: stage.node(id) });
+      stage.discard(this.#responses(id));
+    }
+    this.#late.clear();
+    yield duration;
+    this.holdFetches();
   }
 
   /**

@@ -66,7 +66,9 @@ export function watchSteps(
     const { role, leaderEpoch, isr, highWatermark } = history.replica(id);
     const isWiped = wiped.has(`b${broker}`);
     return {
-      isUp: !injector.inForce.some(({ targets }) => targets.includes(`b${broker}`)),
+      isUp: !injector.inForce.some(
+        ({ fault, targets }) => effectsOf(fault).node?.stopsAs && targets.includes(`b${broker}`),
+      ),
       leadership: role === "leader" ? { leaderEpoch, isr } : null,
       highWatermark: isWiped ? 0 : highWatermark,
       log: isWiped ? [] : history.records(id).map(({ value }) => nameOfValue(String(value))),

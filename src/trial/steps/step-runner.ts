@@ -30,6 +30,7 @@ import { StateComparison } from "./checks/state-comparison.ts";
 import { StepCheck } from "./checks/step-check.ts";
 import { ControllerSteps } from "./controller-steps.ts";
 import { FetchSteps } from "./fetch-steps.ts";
+import { LastingSteps } from "./lasting-steps.ts";
 import { REACTION_TIME, type Script, startScript } from "./message-gate.ts";
 import { ProducerSteps } from "./producer-steps.ts";
 import { Stage } from "./stage.ts";
@@ -38,14 +39,16 @@ import { TimeoutSteps } from "./timeout-steps.ts";
 
 const SETUP_LIMIT: Micros = 120 * SECOND;
 
-/** The injector reports these faults itself. */
-const INJECTED: readonly Step["kind"][] = [
+const ENDS_PROCESS: readonly Step["kind"][] = [
   "kill",
   "stop",
   "fast-restart",
   "power-off",
   "wipe-disk",
 ];
+
+/** The injector reports these faults itself. */
+const INJECTED: readonly Step["kind"][] = [...ENDS_PROCESS, "cut-off", "hang-disk"];
 
 export class StepRunner implements Participant {
   readonly #steps: readonly Step[];
@@ -54,6 +57,7 @@ export class StepRunner implements Participant {
   /** Null unless a step changes the controller. */
   readonly #controller: ControllerSteps | null;
   readonly #fetches: FetchSteps;
+  readonly #lasting: LastingSteps;
   readonly #producers: ProducerSteps;
   /** Null unless writes time out in the steps. */
   readonly #timeouts: TimeoutSteps | null;
@@ -73,6 +77,7 @@ export class StepRunner implements Participant {
     this.#stage = new Stage(parts);
     this.#brokers = new BrokerSteps(this.#stage);
     this.#fetches = new FetchSteps(this.#stage);
+    this.#lasting = new LastingSteps(this.#stage, this.#brokers, this.#fetches);
     this.#producers = new ProducerSteps(this.#stage, schedules);
     this.#timeouts = hasTimeoutSteps(parts.scenario.steps ?? [])
       ? new TimeoutSteps(this.#stage, () => this.#producers.sendRecord(STEP_PRODUCERS[0]))
@@ -142,7 +147,9 @@ export class StepRunner implements Participant {
     this.#producers.disconnectAll();
     stage.holdNothing();
     this.#announceHold(false);
-    if (this.#check !== null) yield* this.#check.afterSteps(this.#producers, this.#client);
+    if (this.#check !== null)
+      yield* this.#check.afterSteps(this.#producers, this.#client, this.#lasting.conditions);
+    this.#lasting.endAll();
     yield* this.#brokers.restartAll();
     yield* stage.until(
       () => stage.partition.state?.isr.length === stage.assigned.length,
@@ -194,7 +201,7 @@ export class StepRunner implements Participant {
     if (isUnnoticed(kind)) return yield* this.#restartUnnoticed(broker, UNNOTICED_CRASHES[kind]);
     if (kind === "slow-takeover") return yield* brokers.slowTakeover(broker);
     if (isTimeoutStep(kind)) return false;
-    if (INJECTED.includes(kind)) this.#producers.brokerLost(broker);
+    if (ENDS_PROCESS.includes(kind)) this.#producers.brokerLost(broker);
     switch (kind) {
       case "write":
         return yield* this.#producers.write(broker);
@@ -219,9 +226,12 @@ export class StepRunner implements Participant {
       case "check-isr":
         return yield* brokers.checkIsr();
       case "checkpoint":
-        return yield* brokers.checkpoint();
       case "stall":
-        return yield* brokers.stall();
+        return yield* brokers[kind]();
+      case "cut-off":
+        return yield* this.#lasting.cutOff(broker);
+      case "hang-disk":
+        return yield* this.#lasting.hangDisk(broker);
       case "elect":
       case "rebalance":
         return yield* brokers.elect(() => this.#client.electPreferredLeader());
@@ -231,19 +241,16 @@ export class StepRunner implements Participant {
         return yield* brokers.publish(this.#client.alterReassignment(null));
       case "delay-metadata":
         return brokers.delayMetadata(broker);
-      case "resume":
-        return yield* brokers.resume(broker);
       case "change-controller":
         brokers.controllerChanged();
         return this.#controller !== null && (yield* this.#controller.change());
       case "late-metadata":
         return this.#controller?.lateMetadata(broker) ?? false;
+      case "resume":
       case "isolate":
-        return yield* brokers.isolate(broker);
       case "reconnect":
-        return yield* brokers.reconnect(broker);
       case "stop":
-        return yield* brokers.stop(broker);
+        return yield* brokers[kind](broker);
       case "fast-restart":
         return yield* brokers.fastRestart(broker);
       case "kill-rack":

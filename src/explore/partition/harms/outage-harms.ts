@@ -3,6 +3,7 @@
 import { RECOVERY_CHECKS } from "../../../trial/steps/checks/step-check.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import type { State } from "../../engine/search.ts";
+import { isSeparated } from "../rules/lasting-faults.ts";
 import { NONE } from "../rules/messages.ts";
 import type { Parts } from "../rules/parts.ts";
 import { brokerRacksOf } from "../rules/reassignments.ts";
@@ -39,18 +40,30 @@ export function outageHarms(mostDown: number): StateHarmRule[] {
   });
 }
 
+/** A broker with a lasting fault counts as down. */
 function downIn(parts: Parts, state: State): number {
   const { claim } = parts;
-  const down = parts.brokers.filter((id) => !isRunning(parts.summaryIn(state, id)));
+  const down = parts.brokers.filter((id) => !isWorking(parts, state, id));
   return claim.premise.added.includes("rack")
     ? new Set(down.map((id) => brokerRacksOf(claim)[id - 1])).size
     : down.length;
 }
 
+function isWorking(parts: Parts, state: State, broker: number): boolean {
+  return (
+    isRunning(parts.summaryIn(state, broker)) && !isSeparated(parts.controllerIn(state), broker)
+  );
+}
+
 /** It names no broker, so it is the same for a variant that only chooses other leaders. */
 function reasonOf(parts: Parts, state: State): string {
-  const { leader, isr, elr, assignment } = parts.controllerIn(state);
-  const running = assignment.replicas.filter((id) => isRunning(parts.summaryIn(state, id)));
+  const { leader, isr, elr, assignment, cutOff, hung } = parts.controllerIn(state);
+  const running = assignment.replicas.filter((id) => isWorking(parts, state, id));
   const hasCandidate = running.some((id) => isr.includes(id) || elr.includes(id));
-  return `${running.length} running, ${leader === NONE ? "no" : "a"} leader, ${hasCandidate ? "a" : "no"} candidate`;
+  const kindOfLeader = hung.includes(leader)
+    ? "a hung"
+    : cutOff.includes(leader)
+      ? "a cut-off"
+      : "a";
+  return `${running.length} running, ${leader === NONE ? "no" : kindOfLeader} leader, ${hasCandidate ? "a" : "no"} candidate`;
 }

@@ -1,30 +1,23 @@
 /**
- * Decides whether clients recover from a state, if the brokers that are down stay down and all else
- * heals.
+ * Decides whether clients recover from a state, if the brokers that are down stay down, the lasting faults
+ * go on, and all else heals.
  */
 
-import type { StepKind } from "../../../scenario/steps/steps.ts";
 import type { RECOVERY_CHECKS } from "../../../trial/steps/checks/step-check.ts";
 import { NumberCache } from "../../engine/number-cache.ts";
 import { copyState, type State } from "../../engine/search.ts";
 import { newClients, RECORDS } from "../rules/client-rules.ts";
+import { silenceUnreachable } from "../rules/lasting-faults.ts";
 import { NONE } from "../rules/messages.ts";
 import type { Take } from "../rules/moves.ts";
 import type { Parts, ToReplica } from "../rules/parts.ts";
-import { isRunning, recordsIn } from "../rules/replica.ts";
-import { movesOf } from "../rules/step-rules.ts";
+import { recordsIn } from "../rules/replica.ts";
+import { movesOfKind, type UntimedKind } from "../rules/step-rules.ts";
 
 export type Access = keyof typeof RECOVERY_CHECKS;
 
-/** The usual order of healing. */
-const HEALING: readonly StepKind[] = [
-  "register",
-  "reconnect",
-  "resume",
-  "alter-isr",
-  "fetch",
-  "check-isr",
-];
+/** The usual order of healing. The leaders then look for followers that lag. */
+const HEALING: readonly UntimedKind[] = ["register", "reconnect", "resume", "alter-isr", "fetch"];
 
 /** The usual order is given up after this many rounds. */
 const MOST_ROUNDS = 8;
@@ -37,15 +30,13 @@ export class Recovery {
   readonly #newClients: number;
   readonly #write: ToReplica;
   readonly #producerGone: ToReplica;
-  /** By broker ID minus one. */
-  readonly #silences: readonly ToReplica[];
+  readonly #silence: Take;
   readonly #hasRecord = new NumberCache((id) =>
     Number(recordsIn(this.#parts.replicas.states.at(id)).includes(RECORDS)),
   );
 
   constructor(parts: Parts, access: Access) {
     const { claim, replicas } = parts;
-    const moves = movesOf(parts);
     const sequence = claim.producer["enable.idempotence"] ? 0 : NONE;
     const batch = {
       record: RECORDS,
@@ -58,12 +49,14 @@ export class Recovery {
     this.#newClients = parts.clients.states.of(newClients(claim)).id;
     this.#write = replicas.input({ kind: "produce", batch });
     this.#producerGone = replicas.input({ kind: "producer-gone" });
-    this.#silences = parts.brokers.map((follower) =>
-      replicas.input({ kind: "follower-silent", follower }),
-    );
+    this.#silence = silenceUnreachable(parts);
     this.#healing = [
-      ...HEALING.flatMap((kind) => moves.filter(({ step }) => step.kind === kind)).map(
-        ({ take }) => take,
+      ...HEALING.flatMap((kind) => movesOfKind(parts, kind)).map(({ take }) => take),
+      // In Kafka 2.8, a proposal can add a broker that is down, and only the leader removes it again.
+      ...movesOfKind(parts, "check-isr").map(
+        ({ take }): Take =>
+          (state) =>
+            this.#silence(state) && take(state),
       ),
       ...(access === "writes" ? [(state: State) => this.#writeOnce(state)] : []),
     ];
@@ -74,12 +67,8 @@ export class Recovery {
     const parts = this.#parts;
     const told = parts.clientsIn(from).promised.length;
     const start = from.slice();
-    const silences = this.#silences.filter(
-      (_, index) => !isRunning(parts.summaryIn(from, index + 1)),
-    );
-    for (const broker of parts.brokers) {
-      for (const input of [this.#producerGone, ...silences]) parts.toReplica(start, broker, input);
-    }
+    for (const broker of parts.brokers) parts.toReplica(start, broker, this.#producerGone);
+    this.#silence(start);
     start[parts.clientsIndex] = this.#newClients;
     const hasRecovered = (state: State): boolean =>
       this.#access === "writes"
@@ -112,9 +101,14 @@ export class Recovery {
     return false;
   }
 
+  #servingLeader(state: State): number {
+    const leader = this.#parts.currentLeader(state);
+    return this.#parts.controllerIn(state).hung.includes(leader) ? NONE : leader;
+  }
+
   /** A new producer writes to the current leader, unless its record is there already. */
   #writeOnce(state: State): boolean {
-    const leader = this.#parts.currentLeader(state);
+    const leader = this.#servingLeader(state);
     if (leader === NONE || this.#hasRecord.at(state[leader] as number) === 1) return false;
     return this.#parts.toReplica(state, leader, this.#write) !== null;
   }
@@ -122,7 +116,7 @@ export class Recovery {
   /** A record that the leader lacks is lost, which is no outage. */
   #readsAll(state: State, told: number): boolean {
     const parts = this.#parts;
-    const leader = parts.currentLeader(state);
+    const leader = this.#servingLeader(state);
     if (leader === NONE) return false;
     // Whatever a leader handles, it reports what a consumer can read.
     const report = parts.replicas.react(state[leader] as number, this.#producerGone)?.report?.value;

@@ -7,6 +7,7 @@ import { isTimeoutStep, type Step } from "../../../scenario/steps/steps.ts";
 import { RandomStreams } from "../../../sim/index.ts";
 import { Conformance } from "../conformance.ts";
 import { type Question, withTimeouts } from "../question.ts";
+import { standsFor } from "../rules/premise.ts";
 import { withoutNewDirectories } from "./new-directories.ts";
 import { type Outcome, OutcomeTracer } from "./outcomes.ts";
 
@@ -68,7 +69,7 @@ export class CoveringPaths {
     const own: CoveringPath[] = [];
     for (let index = 0; index < shape.candidates; index++) {
       const start = index % 2 === 1 && own.length > 0 ? this.#upToRarest(random.pick(own)) : [];
-      const whole = conformance.randomPath(random, shape.steps, shape.faults, start);
+      const whole = conformance.randomPath(random, shape.steps, shape.faults, start, heals);
       const steps = withoutNewDirectories(conformance.partition, whole);
       yield;
       // A trial knows only from its steps that writes time out.
@@ -88,6 +89,11 @@ export class CoveringPaths {
   #countOf(outcome: Outcome): number {
     return this.#counts.get(outcome) ?? 0;
   }
+}
+
+/** A hung disk stops less of a real broker than of the model's, so the paths leave out the faults that last. */
+function heals({ kind }: Step): boolean {
+  return !standsFor("lasting-cut", kind);
 }
 
 function outcomesOf({ outcomes }: CoveringPath): Outcome[] {

@@ -32,6 +32,9 @@ export interface Controller {
   delayed: readonly number[];
   /** The broker that has restarted within a session that has not ended yet, or NONE. */
   restarted: number;
+  /** The brokers that stay cut off from the other replicas, and those whose disks hang for good. */
+  cutOff: readonly number[];
+  hung: readonly number[];
   /** The number of `check-isr` steps so far. */
   isrChecks: number;
 }

@@ -25,6 +25,7 @@ type BrokerEvent =
 
 type Event =
   | { readonly kind: BrokerEvent; readonly broker: number }
+  | { readonly kind: "cut-off" | "hang-disk"; readonly broker: number }
   | { readonly kind: "reassign"; readonly from: number; readonly to: number }
   | { readonly kind: "cancel-reassignment" }
   | { readonly kind: "elect" }
@@ -84,6 +85,8 @@ export function newController(claim: Claim): Controller {
     late: brokers.map(() => null),
     delayed: [],
     restarted: NONE,
+    cutOff: [],
+    hung: [],
     isrChecks: 0,
   };
 }
@@ -164,6 +167,13 @@ export class ControllerRules {
     switch (input.kind) {
       case "check-isr":
         return ++controller.isrChecks <= MOST_ISR_CHECKS;
+      case "cut-off":
+      case "hang-disk": {
+        const list = input.kind === "cut-off" ? "cutOff" : "hung";
+        if (controller[list].includes(input.broker)) return false;
+        controller[list] = [...controller[list], input.broker].sort((a, b) => a - b);
+        return registrationOf(controller, input.broker).isActive;
+      }
       case "elect": {
         const { leader } = controller;
         if (leader === NONE || leader === controller.assignment.replicas[0]) return false;

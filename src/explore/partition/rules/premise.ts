@@ -11,7 +11,7 @@ import { DAMAGES, type Damage } from "../../engine/answer.ts";
 import type { Move, State } from "../../engine/search.ts";
 
 /** The words of `--also` that add steps to every row. */
-export const OPTIONAL_STEPS = ["rack", "reassign"] as const;
+export const OPTIONAL_STEPS = ["rack", "reassign", "lasting-cut"] as const;
 
 export interface Premise {
   /** The words for the only kinds of fault, or null for all. */
@@ -48,19 +48,26 @@ const GROUPS: { readonly [word: string]: readonly StepKind[] } = {
   "wipe-disk": ["wipe-disk", "wipe-disk-unnoticed"],
   rack: ["kill-rack", "power-off-rack"],
   reassign: ["reassign", "cancel-reassignment"],
+  "lasting-cut": ["cut-off", "hang-disk"],
 };
 
 export const FAULT_WORDS: readonly string[] = [
   ...new Set([
     ...Object.keys(GROUPS),
-    ...STEP_KINDS.filter(
-      (kind) => isFault({ kind }) && !standsFor("rack", kind) && !isUnnoticed(kind),
-    ),
+    ...STEP_KINDS.filter((kind) => isFault({ kind }) && !isOptional(kind) && !isUnnoticed(kind)),
   ]),
 ];
 
 export function standsFor(word: string, kind: StepKind): boolean {
   return GROUPS[word]?.includes(kind) ?? word === kind;
+}
+
+function isOptional(kind: StepKind): boolean {
+  return OPTIONAL_STEPS.some((word) => standsFor(word, kind));
+}
+
+export function hasLastingFaults({ added }: Premise): boolean {
+  return added.includes("lasting-cut");
 }
 
 /** The row that a kind of step belongs to. */
@@ -70,8 +77,7 @@ export function damageOf(kind: StepKind): Damage {
 
 /** The rows decide about the faults that destroy data. */
 export function allowsKind({ only, added }: Premise, kind: StepKind): boolean {
-  if (OPTIONAL_STEPS.some((word) => standsFor(word, kind)))
-    return added.some((word) => standsFor(word, kind));
+  if (isOptional(kind)) return added.some((word) => standsFor(word, kind));
   if (only === null || !isFault({ kind }) || damageOf(kind) !== "none") return true;
   return only.some((word) => standsFor(word, kind));
 }

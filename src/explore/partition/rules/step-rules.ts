@@ -12,13 +12,15 @@ import {
 } from "../../../scenario/steps/steps.ts";
 import type { Move } from "../../engine/search.ts";
 import type { Claim } from "./claim.ts";
+import { cutOff, hangDisk, underLastingFaults } from "./lasting-faults.ts";
 import { NONE } from "./messages.ts";
 import * as moves from "./moves.ts";
 import type { Parts } from "./parts.ts";
+import { hasLastingFaults } from "./premise.ts";
 import type { Crash } from "./replica-rules.ts";
 
 /** The other kinds have their moves in `timeout-moves.ts`. */
-type UntimedKind = Exclude<StepKind, TimeoutStepKind>;
+export type UntimedKind = Exclude<StepKind, TimeoutStepKind>;
 
 export interface StepRule {
   /** Creates the move for the brokers that the step names. */
@@ -122,21 +124,32 @@ export const STEP_RULES: {
   "wipe-disk": crash("wipe-disk"),
   "kill-rack": crashRack("kill"),
   "power-off-rack": crashRack("power-off"),
+  "cut-off": {
+    move: cutOff,
+    isSlow: true,
+    spares: "no-leader",
+    applies: ({ replicas }) => replicas.length > 1,
+  },
+  "hang-disk": { move: hangDisk, isSlow: true, spares: "no-leader" },
 };
 
 export function movesOf(parts: Parts): Move<Step>[] {
+  return (Object.keys(STEP_RULES) as UntimedKind[])
+    .filter((kind) => STEP_RULES[kind].applies?.(parts.claim) !== false)
+    .flatMap((kind) => movesOfKind(parts, kind));
+}
+
+export function movesOfKind(parts: Parts, kind: UntimedKind): Move<Step>[] {
   const { claim } = parts;
-  return (Object.keys(STEP_RULES) as UntimedKind[]).flatMap((kind) => {
-    const { move, isSlow, applies } = STEP_RULES[kind];
-    if (applies?.(claim) === false) return [];
-    const waits = typeof isSlow === "boolean" ? isSlow : isSlow(claim);
-    return stepsAmong(kind, parts.brokers).map((step) => {
-      const [broker = NONE, other = NONE] = step.brokers;
-      const take = onceAssigned(parts, step, move(parts, broker, other));
-      const slowly: moves.Take = (state) =>
-        parts.controllerIn(state).restarted === NONE && take(state);
-      return { step, isFault: isFault(step), take: waits ? slowly : take };
-    });
+  const { move, isSlow } = STEP_RULES[kind];
+  const waits = typeof isSlow === "boolean" ? isSlow : isSlow(claim);
+  return stepsAmong(kind, parts.brokers).map((step) => {
+    const [broker = NONE, other = NONE] = step.brokers;
+    const plain = onceAssigned(parts, step, move(parts, broker, other));
+    const take = hasLastingFaults(claim.premise) ? underLastingFaults(parts, step, plain) : plain;
+    const slowly: moves.Take = (state) =>
+      parts.controllerIn(state).restarted === NONE && take(state);
+    return { step, isFault: isFault(step), take: waits ? slowly : take };
   });
 }
 

@@ -27,8 +27,10 @@ import { watchSnapshots } from "./watch-snapshots.ts";
 /** The checks that heal everything after the steps, except that the brokers that are down stay down. */
 export const RECOVERY_CHECKS = { writes: "WritesRecover", reads: "ReadsRecover" } as const;
 
-/** After healing, a client keeps trying for this long. */
+/** After healing, a client keeps trying for at least this long. */
 const RECOVERY_LIMIT: Micros = 60 * SECOND;
+/** The time that a write gets after the followers that it waits for have left the ISR. */
+const AFTER_SHRINKING: Micros = 15 * SECOND;
 
 export class StepCheck {
   readonly #stage: Stage;
@@ -42,8 +44,8 @@ export class StepCheck {
     if (!this.#isOfRecovery) this.#watch(findProperty(name, extensions));
   }
 
-  /** Call it once no message is held back. */
-  *afterSteps(producers: ProducerSteps, client: StepClient): Script {
+  /** Call it once no message is held back. `lasting` describes the faults besides crashes that go on. */
+  *afterSteps(producers: ProducerSteps, client: StepClient, lasting: readonly string[]): Script {
     if (!this.#isOfRecovery) return;
     const stage = this.#stage;
     // An old session ends, and the followers that do not fetch leave the ISR.
@@ -51,24 +53,37 @@ export class StepCheck {
     yield stallTime(stage.config);
     // The claim is that both recover, so a change that trades one outage for the other has fixed nothing.
     const isOfWrites = this.#name === RECOVERY_CHECKS.writes;
-    yield* this.#awaitRecovery(isOfWrites, producers, client);
-    if (!this.#hasFailed) yield* this.#awaitRecovery(!isOfWrites, producers, client);
+    yield* this.#awaitRecovery(isOfWrites, producers, client, lasting);
+    if (!this.#hasFailed) yield* this.#awaitRecovery(!isOfWrites, producers, client, lasting);
   }
 
-  *#awaitRecovery(isOfWrites: boolean, producers: ProducerSteps, client: StepClient): Script {
+  *#awaitRecovery(
+    isOfWrites: boolean,
+    producers: ProducerSteps,
+    client: StepClient,
+    lasting: readonly string[],
+  ): Script {
     const stage = this.#stage;
-    for (const end = stage.world.now + RECOVERY_LIMIT; stage.world.now < end; yield SECOND) {
+    // A follower that has every record starts to lag only with the next write.
+    const limit = Math.max(RECOVERY_LIMIT, stallTime(stage.config) + AFTER_SHRINKING);
+    for (const end = stage.world.now + limit; stage.world.now < end; yield SECOND) {
       if (yield* isOfWrites ? producers.writeLast() : this.#readsAll(client)) return;
     }
     const down = stage.replicas.filter((id) => !stage.node(id).running).map(brokerName);
+    const conditions = [
+      ...(down.length > 0
+        ? [`${down.join(" and ")} ${down.length === 1 ? "is" : "are"} down`]
+        : []),
+      ...lasting,
+    ];
     const blocked = isOfWrites
       ? "no write is acknowledged"
       : "consumers cannot read every acknowledged record";
     this.#report(
       "Clients recover while the failed brokers stay down.",
-      down.length === 0
+      conditions.length === 0
         ? `${blocked}, although every broker is up`
-        : `${blocked} for as long as ${down.join(" and ")} ${down.length === 1 ? "is" : "are"} down`,
+        : `${blocked} for as long as ${conditions.join(" and ")}`,
       RECOVERY_CHECKS[isOfWrites ? "writes" : "reads"],
     );
   }
