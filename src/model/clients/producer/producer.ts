@@ -13,6 +13,7 @@ import {
   type ProcessContext,
   type Timer,
 } from "../../../sim/index.ts";
+import { Fifo } from "../../../util/fifo.ts";
 import { withReplaced } from "../../decisions.ts";
 import {
   type ClusterAddresses,
@@ -80,7 +81,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
   readonly #sender: Sender;
   readonly #transactions: TransactionManager | null;
   /** Blocked sends in call order. `max.block.ms` runs for the first one. */
-  readonly #blocked: BlockedSend[] = [];
+  readonly #blocked = new Fifo<BlockedSend>();
   readonly #blockTimer: Timer;
   /** Resolved when no send is blocked. Null if nothing is waiting for that. */
   #unblocked: Completion<void> | null = null;
@@ -160,8 +161,10 @@ class KafkaProducer<K, V> implements Producer<K, V> {
 
   *flush(): Flow<void> {
     this.#sender.beginFlush();
-    const waits: Completion<unknown>[] = this.#blocked.map((blocked) => blocked.completion);
-    const batches = [...this.#accumulator.incomplete];
+    const waits: Completion<unknown>[] = this.#blocked
+      .toArray()
+      .map((blocked) => blocked.completion);
+    const batches = this.#accumulator.incomplete.toArray();
     for (const batch of batches) {
       for (const completion of batch.completions) waits.push(completion);
     }
@@ -271,7 +274,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     if (this.#closed) return;
     this.#closed = true;
     this.#blockTimer.cancel();
-    for (const { topic, partition, record, completion } of this.#blocked.splice(0)) {
+    for (const { topic, partition, record, completion } of this.#blocked.drain()) {
       const message = "the producer was closed";
       this.#accumulator.reject(
         topic,
@@ -284,7 +287,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     }
     this.#noteUnblocked();
     this.#sender.close();
-    assertClosed(this.#context, this.#accumulator.incomplete);
+    assertClosed(this.#context, this.#accumulator.incomplete.toArray());
   }
 
   /**
@@ -357,7 +360,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
   }
 
   #unblock(): void {
-    let head = this.#blocked[0];
+    let head = this.#blocked.first;
     let moved = false;
     while (head !== undefined) {
       const metadata = this.#metadata(head.topic, head.partition);
@@ -367,7 +370,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
       if (!this.#append(metadata, partition, record, completion, onBuffered)) break;
       this.#blocked.shift();
       moved = true;
-      head = this.#blocked[0];
+      head = this.#blocked.first;
     }
     if (!moved) return;
     this.#noteUnblocked();
