@@ -38,6 +38,21 @@ test("every shipped scenario fits into 200 MB", () => {
 
 test.each([
   ["topics: [{ name: a, partitions: 6000 }]", 300e6, /up to 0.7 GB .*size=800$/],
+  [
+    "duration: 30s\ntopics: [{ name: a }]\nproducers: [{ rate: 500, padding: 20KB }]",
+    300e6,
+    /up to 0.7 GB/,
+  ],
+  [
+    "duration: 1h\ntopics: [{ name: a }]\nproducers: [{ rate: 100 }]\nconsumers: [{ count: 90 }]",
+    16e9,
+    /50,000,000 events/,
+  ],
+  [
+    "duration: 30s\ntopics: [{ name: a }]\nproducers: [{ rate: 3000 }]\nfaults: [{ kill: b1, at: 1s }]",
+    230e6,
+    /size=400$/,
+  ],
   ["duration: 24h\ntopics: [{ name: a }]\nproducers: [{ rate: 100 }]", 16e9, /50,000,000 events/],
 ])("a scenario that may not finish is accepted with a warning (%#)", (text, limit, warning) => {
   expect(memoryError(scenarioOf(text), "large.yaml", limit)).toBeNull();

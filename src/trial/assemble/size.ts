@@ -1,6 +1,9 @@
 /** Estimates a trial's memory and events from its scenario, before anything is built. */
+
+import { hasCapacity } from "../../scenario/cluster/traffic-limits.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
+import { padsHeader } from "./padding.ts";
 
 /**
  * Sizes in bytes, measured on trials with up to 60 brokers, 4,000 partitions and 20,000 records.
@@ -11,12 +14,19 @@ const OF_A_REPLICA = 8_000;
 const OF_METADATA = 500;
 /** A record is held in the logs and twice in the history. */
 const OF_A_RECORD = 350;
-/** A failover copies every partition's state several times, and an outage keeps its records in flight. */
+/** A failover copies every partition's state several times, and the checks index every record. */
 const PEAK_FACTOR = 4;
+/** What a record takes in addition while its send is open. An outage or a limited network can hold up all. */
+const OF_AN_OPEN_SEND = 1_200;
+/** The logs share a value with its padding, and a second copy exists while it is in flight. */
+const COPIES_OF_PADDING = 2;
+/** The history has a record again for each reader that polls it. */
+const OF_A_READ = 100;
 /** The program itself. */
 const OF_THE_PROGRAM = 100e6;
 /** A record takes this many events if it has a batch to itself, and fewer in a busy partition. */
 const EVENTS_OF_A_RECORD = 11;
+const EVENTS_OF_A_READ = 2;
 const EVENTS_OF_A_BROKER_PER_SECOND = 20;
 
 /** How long a load goes on after healing, at most. */
@@ -35,7 +45,8 @@ export interface TrialSize {
   readonly records: number;
 }
 
-export function sizeOf({ cluster, topics, producers, duration }: Scenario): TrialSize {
+export function sizeOf(scenario: Scenario): TrialSize {
+  const { cluster, topics, producers, consumers, faults, nemesis, duration } = scenario;
   let partitions = 0;
   let replicas = 0;
   for (const topic of topics) {
@@ -43,17 +54,31 @@ export function sizeOf({ cluster, topics, producers, duration }: Scenario): Tria
     replicas += topic.replicas?.flat().length ?? topic.partitions * topic.replicationFactor;
   }
   const seconds = (parseDuration(duration) ?? 0) / 1e6;
-  const records = producers.reduce(
-    (sum, { count, rate, sends }) => sum + (sends?.length ?? count * rate * seconds),
-    0,
-  );
+  let records = 0;
+  let padded = 0;
+  for (const { count, rate, sends, padding } of producers) {
+    const own = sends?.length ?? count * rate * seconds;
+    records += own;
+    if (!padsHeader(scenario, padding)) padded += own * padding;
+  }
+  // A group reads each record once. The figures for a record include its first reader.
+  const readers = consumers.reduce((sum, { group, count }) => sum + (group ? 1 : count), 0);
+  const furtherReads = records * Math.max(0, readers - 1);
+  const mayPileUp = faults.length > 0 || nemesis !== undefined || hasCapacity(scenario);
   const ofPartitions = replicas * OF_A_REPLICA + partitions * cluster.brokers * OF_METADATA;
   const ofRecords = records * OF_A_RECORD;
   return {
     bytes: ofPartitions + ofRecords,
-    peakBytes: OF_THE_PROGRAM + PEAK_FACTOR * (ofPartitions + ofRecords),
+    peakBytes:
+      OF_THE_PROGRAM +
+      PEAK_FACTOR * (ofPartitions + ofRecords) +
+      (mayPileUp ? records * OF_AN_OPEN_SEND : 0) +
+      COPIES_OF_PADDING * padded +
+      furtherReads * OF_A_READ,
     events:
-      records * EVENTS_OF_A_RECORD + seconds * cluster.brokers * EVENTS_OF_A_BROKER_PER_SECOND,
+      records * EVENTS_OF_A_RECORD +
+      furtherReads * EVENTS_OF_A_READ +
+      seconds * cluster.brokers * EVENTS_OF_A_BROKER_PER_SECOND,
     most: ofPartitions > ofRecords ? "partitions" : "records",
     partitions,
     records,
