@@ -9,7 +9,7 @@ import {
   workloads,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS, replay } from "./support/runs.js";
+import { counterexample, PAST_KNOWN_BUGS, RUNS, replay } from "./support/runs.js";
 
 const workload = workloads({ kind: "group", rate: 5 });
 const targets = ["coordinator(billing)", "c1", "leader(orders-0)", "controller"];
@@ -25,7 +25,7 @@ function keepsOffsets(result: TrialResult) {
 }
 
 test("committed offsets survive the failure of coordinators and members", () => {
-  fc.assert(trialProperty({ faults, workload }, keepsOffsets), RUNS);
+  fc.assert(trialProperty({ faults, workload }, keepsOffsets, PAST_KNOWN_BUGS), RUNS);
 });
 
 test("a consumer that commits before processing does skip records when it crashes", () => {

@@ -8,7 +8,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS, replay, SMALL } from "./support/runs.js";
+import { counterexample, PAST_KNOWN_BUGS, RUNS, replay, SMALL } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "duplicate-messages", "pause"] });
 
@@ -19,7 +19,10 @@ function storesEachRecordOnce(result: TrialResult) {
 
 test("retries create no duplicates", () => {
   const idempotent = settings({ "enable.idempotence": true });
-  fc.assert(trialProperty({ faults, settings: idempotent }, storesEachRecordOnce), RUNS);
+  fc.assert(
+    trialProperty({ faults, settings: idempotent }, storesEachRecordOnce, PAST_KNOWN_BUGS),
+    RUNS,
+  );
 });
 
 test("without idempotence, one fault is enough for a duplicate", () => {

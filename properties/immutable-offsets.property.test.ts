@@ -8,7 +8,14 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { CONTROL_PLANES, counterexample, replay, runs, SMALL } from "./support/runs.js";
+import {
+  CONTROL_PLANES,
+  counterexample,
+  PAST_KNOWN_BUGS,
+  replay,
+  runs,
+  SMALL,
+} from "./support/runs.js";
 
 function offsetsAreImmutable(result: TrialResult) {
   assertChecksHeld(result, "OffsetImmutability", "inconsistent-offsets");
@@ -32,7 +39,7 @@ test.each(CONTROL_PLANES)(
     });
     const flushed = settings({ "min.insync.replicas": 2, "flush.messages": 1 });
     fc.assert(
-      trialProperty({ cluster, faults, settings: flushed }, offsetsAreImmutable),
+      trialProperty({ cluster, faults, settings: flushed }, offsetsAreImmutable, PAST_KNOWN_BUGS),
       runs(6, 1),
     );
   },

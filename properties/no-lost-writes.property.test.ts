@@ -9,7 +9,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS, replay, SMALL } from "./support/runs.js";
+import { counterexample, PAST_KNOWN_BUGS, RUNS, replay, SMALL } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "pause", "stop"] });
 const durable = settings({ acks: "all", "min.insync.replicas": 2 });
@@ -21,7 +21,10 @@ function losesNothing(result: TrialResult) {
 
 test("acks=all loses no acknowledged write while an operator moves leaders", () => {
   const actions = operatorActions({ kinds: ["elect", "add-partitions"] });
-  fc.assert(trialProperty({ faults, actions, settings: durable }, losesNothing), RUNS);
+  fc.assert(
+    trialProperty({ faults, actions, settings: durable }, losesNothing, PAST_KNOWN_BUGS),
+    RUNS,
+  );
 });
 
 test("acks=all survives the power loss of one broker", () => {
@@ -30,7 +33,10 @@ test("acks=all survives the power loss of one broker", () => {
     targets: ["leader(orders-0)", "b2"],
     maxFaults: 1,
   });
-  fc.assert(trialProperty({ faults: powerLoss, settings: durable }, losesNothing), RUNS);
+  fc.assert(
+    trialProperty({ faults: powerLoss, settings: durable }, losesNothing, PAST_KNOWN_BUGS),
+    RUNS,
+  );
 });
 
 test("acks=1 does lose writes, and one partition is enough", () => {

@@ -9,7 +9,7 @@ import {
   workloads,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { CONTROL_PLANES, counterexample, replay, runs } from "./support/runs.js";
+import { CONTROL_PLANES, counterexample, PAST_KNOWN_BUGS, replay, runs } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition"], maxFaults: 1 });
 const workload = workloads({ keys: [1, 3], rate: 20 });
@@ -37,7 +37,7 @@ test.each(CONTROL_PLANES)("an idempotent producer keeps the order per key on %s"
     workload: impatient,
     settings: settings({ "min.insync.replicas": 2 }),
   };
-  fc.assert(trialProperty(parts, keepsOrder), runs(6, 3));
+  fc.assert(trialProperty(parts, keepsOrder, PAST_KNOWN_BUGS), runs(6, 3));
 });
 
 test("without idempotence, a retry can be overtaken by a later record", () => {

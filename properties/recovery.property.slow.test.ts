@@ -9,7 +9,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS, replay } from "./support/runs.js";
+import { counterexample, PAST_KNOWN_BUGS, RUNS, replay } from "./support/runs.js";
 
 const faults = faultPlans({
   kinds: ["kill", "partition", "loss", "pause", "stop", "session-expiry", "clog"],
@@ -21,7 +21,7 @@ function recovers(result: TrialResult) {
 
 test("the cluster recovers from faults during maintenance", () => {
   const actions = operatorActions({ kinds: ["elect", "reassign"], minReplicas: 3 });
-  fc.assert(trialProperty({ faults, actions }, recovers), RUNS);
+  fc.assert(trialProperty({ faults, actions }, recovers, PAST_KNOWN_BUGS), RUNS);
 });
 
 test("the cluster does not recover if its only controller loses its disk", () => {

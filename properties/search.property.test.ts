@@ -9,7 +9,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { test } from "vitest";
-import { runs } from "./support/runs.js";
+import { PAST_KNOWN_BUGS, runs } from "./support/runs.js";
 
 const durable = settings({ acks: "all", "min.insync.replicas": 2 });
 
@@ -23,5 +23,5 @@ test("offsets are immutable, order holds per key, and acks=all loses no write", 
     settings: durable,
     faults: faultPlans({ mixed: true }),
   };
-  assertProperty(trialProperty(parts, keepsGuarantees), runs(60, 1));
+  assertProperty(trialProperty(parts, keepsGuarantees, PAST_KNOWN_BUGS), runs(60, 1));
 });

@@ -10,7 +10,7 @@ import {
   workloads,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS, replay } from "./support/runs.js";
+import { counterexample, PAST_KNOWN_BUGS, RUNS, replay } from "./support/runs.js";
 
 const cluster = clusters({ partitions: [2, 3] });
 const workload = workloads({ kind: "transactions", rate: 5 });
@@ -26,7 +26,11 @@ function isAtomic(result: TrialResult) {
 
 test("a transfer takes effect completely or not at all when clients and brokers crash", () => {
   fc.assert(
-    trialProperty({ cluster, workload, faults, settings: settings(small) }, isAtomic),
+    trialProperty(
+      { cluster, workload, faults, settings: settings(small) },
+      isAtomic,
+      PAST_KNOWN_BUGS,
+    ),
     RUNS,
   );
 });

@@ -9,19 +9,19 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, inTemporaryFolder, runs } from "./support/runs.js";
+import { counterexample, inTemporaryFolder, PAST_KNOWN_BUGS, runs } from "./support/runs.js";
 
 const cluster = clusters({ brokers: 0 });
 const faults = faultPlans({ mixed: true });
-/** With these bugs, real ZooKeeper does serve a session an older state. See docs/finds.md. */
-const KNOWN_BUGS = ["zookeeper-kept-uncommitted", "zookeeper-snapshot-overwritten"];
 
 test("ZooKeeper keeps its writes in order, and no session goes back in time", () => {
   const keepsGuarantees = (result: TrialResult) => {
-    fc.pre(!result.outside.some(({ waiver }) => KNOWN_BUGS.includes(waiver)));
     assertChecksHeld(result, "ZnodeWritesPersist", "ZnodeWritesInOrder", "SingleSystemImage");
   };
-  assertProperty(trialProperty({ cluster, faults }, keepsGuarantees), runs(180, 4));
+  assertProperty(
+    trialProperty({ cluster, faults }, keepsGuarantees, PAST_KNOWN_BUGS),
+    runs(180, 4),
+  );
 });
 
 test("a session does go back in time if a server overwrites the snapshot from its leader", () => {

@@ -23,6 +23,9 @@ export function runs(numRuns: number, seed: number): typeof RUNS {
   return PROPERTY_RUNS === undefined ? { numRuns, seed } : RUNS;
 }
 
+/** Fresh seeds reach bugs that Kafka is known to have. A property names them, and goes on. */
+export const PAST_KNOWN_BUGS = { allowKnownBugs: true };
+
 /** The smallest clusters with a quorum, by the name of their control plane. */
 export const CONTROL_PLANES = [
   ["ZooKeeper", clusters({ mode: "zookeeper", brokers: 3, partitions: 1 })],

@@ -13,6 +13,7 @@ import type { TrialResult } from "../../trial/result.ts";
 import { formatSummary, type Summary, summarize } from "../../trial/summary/summary.ts";
 import { inlineVariantLines } from "../test-options.ts";
 import { type GeneratedTrial, SCENARIO_NAME } from "./generated-scenario.ts";
+import { blameBugs } from "./known-bugs.ts";
 import { ownPartLines } from "./own-parts.ts";
 
 const WITHOUT_PROPERTY = "This runs without the property, so it does not report the failure.";
@@ -30,6 +31,8 @@ interface Counterexample {
   readonly text: string;
   readonly result: TrialResult;
   readonly code: FailedCode | undefined;
+  /** The known bugs of Kafka that are the only reason for the failure. */
+  readonly knownBugs: readonly string[] | undefined;
 }
 
 interface Saved {
@@ -41,12 +44,12 @@ interface Saved {
 
 export function saveCounterexample(
   folder: string,
-  { generated, text, result, code }: Counterexample,
+  { generated, text, result, code, knownBugs }: Counterexample,
   property: PropertyFailure | null,
   options: { readonly cwd?: string; readonly real?: boolean | string },
 ): Saved {
   const { cwd = process.cwd(), real } = options;
-  const summary = summaryOf(result, property);
+  const summary = summaryOf(result, property, knownBugs);
   const parts = ownPartLines(generated);
   const hints = inlineVariantLines(result);
   // A file cannot hold functions, and would replay another trial without them.
@@ -98,8 +101,16 @@ export function saveCounterexample(
   return { report: formatSummary({ ...summary, rows: [...summary.rows, ...commands] }), file };
 }
 
-export function summaryOf(result: TrialResult, property: PropertyFailure | null): Summary {
-  return property === null
-    ? summarize(result)
-    : withPropertyFailure(summarize(result, false, { property }), property, "live");
+export function summaryOf(
+  result: TrialResult,
+  property: PropertyFailure | null,
+  knownBugs?: readonly string[],
+): Summary {
+  if (property === null) return summarize(result);
+  const summary = withPropertyFailure(summarize(result, false, { property }), property, "live");
+  if (knownBugs === undefined) return summary;
+  return {
+    ...summary,
+    headline: `the property failed ${blameBugs(knownBugs)}. ${property.message}`,
+  };
 }

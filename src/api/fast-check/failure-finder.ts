@@ -23,6 +23,7 @@ import { UnevaluatedCheck, unevaluatedWith } from "../assert-checks.ts";
 import { DAMAGE, damageOf, ruledOutBy } from "../ruled-out-damage.ts";
 import type { FailedCode } from "./counterexample.ts";
 import type { Effectiveness } from "./effectiveness.ts";
+import { bugsIn, withoutBugs } from "./known-bugs.ts";
 import { isMistake } from "./mistakes.ts";
 import { isPass } from "./options.ts";
 import { harmReadBy, type ReadHarm } from "./predicate-reads.ts";
@@ -44,7 +45,12 @@ export interface Failure {
   readonly mayYield?: true;
   /** The known Kafka bug that left a replica without records, if no record was lost in the end. */
   readonly harmlessBug?: string | undefined;
+  /** Set if these known bugs of Kafka are the only reason for the failure. */
+  readonly knownBugs?: readonly string[];
 }
+
+/** What a predicate is called with. */
+type Judged = Pick<Run, "result" | "generated">;
 
 const NO_FAULT = "No fault fired, so the trial tested nothing. To accept that, set allowNoFaults.";
 const NO_WRITE = "No write was acknowledged, so the trial tested nothing.";
@@ -55,6 +61,7 @@ export class FailureFinder {
   readonly #runner: TrialRunner;
   readonly #effectiveness: Effectiveness;
   readonly #warnings: PropertyWarnings;
+  readonly #allowed = new WeakMap<TrialResult, Failure>();
 
   constructor(
     predicate: TrialPredicate,
@@ -75,8 +82,51 @@ export class FailureFinder {
   }
 
   /** Leaves out whether the trial tested what the user wrote. */
-  claimFailure(run: Pick<Run, "result" | "generated">): Failure | null {
-    return this.#checkFailure(run.result) ?? this.#predicateFailure(run);
+  claimFailure(run: Judged): Failure | null {
+    const violation = this.#checkFailure(run.result);
+    if (violation !== null) return violation;
+    const failure = this.#predicateFailure(run);
+    return failure && this.#apartFromKnownBugs(run, failure);
+  }
+
+  /** True if a run fails in this way, whether or not because of a known bug that is allowed. */
+  hasFailure(run: Judged, { signature }: Failure): boolean {
+    const first = this.#checkFailure(run.result) ?? this.#predicateFailure(run);
+    if (first === null || first.signature === signature) return first !== null;
+    const allowed = bugsIn(run.result, this.#options.allowKnownBugs);
+    return allowed.length > 0 && this.#failureWithout(run, allowed)?.signature === signature;
+  }
+
+  /** The failure that a passing run would have had without the option `allowKnownBugs`. */
+  allowedFailureOf({ result }: Judged): Failure | undefined {
+    return this.#allowed.get(result);
+  }
+
+  /** Returns the failure that remains without the allowed bugs, and says if other known bugs explain it. */
+  #apartFromKnownBugs(run: Judged, failure: Failure): Failure | null {
+    const all = bugsIn(run.result, true);
+    if (all.length === 0 || !this.#isKafkasToo(run, failure, all)) return failure;
+    const allowed = bugsIn(run.result, this.#options.allowKnownBugs);
+    const rest = allowed.length === 0 ? failure : this.#failureWithout(run, allowed);
+    if (rest === null) {
+      this.#allowed.set(run.result, { ...failure, knownBugs: allowed });
+      return null;
+    }
+    const others = all.filter((bug) => !allowed.includes(bug));
+    const isExplained = others.length > 0 && this.#failureWithout(run, all) === null;
+    return isExplained ? { ...rest, knownBugs: others } : rest;
+  }
+
+  #failureWithout({ result, generated }: Judged, bugs: readonly string[]): Failure | null {
+    return this.#predicateFailure({ result: withoutBugs(result, bugs), generated });
+  }
+
+  /** A variant can cause a known bug's harm where Kafka does not. */
+  #isKafkasToo({ result, generated }: Judged, failure: Failure, bugs: readonly string[]): boolean {
+    if (result.variant === null) return true;
+    if (!this.#options.allowKnownBugs) return false;
+    const onKafka = this.#runner.run(generated, { isOnKafka: true });
+    return bugsIn(onKafka.result, bugs).length === bugs.length && this.hasFailure(onKafka, failure);
   }
 
   /** The harm whose figures a failed predicate read, if the trial has exactly one such harm. */
@@ -122,7 +172,7 @@ export class FailureFinder {
     return result.why === NOT_COMPARED ? { ...failure, mayYield: true } : failure;
   }
 
-  #predicateFailure({ result, generated }: Pick<Run, "result" | "generated">): Failure | null {
+  #predicateFailure({ result, generated }: Judged): Failure | null {
     let verdict: unknown;
     try {
       verdict = this.#predicate(this.#warnings.watch(result), generated);

@@ -3,7 +3,9 @@ import { type FaultKind, KINDS, MODEL_FAULT_KINDS } from "../../faults/plan.ts";
 import { REACHED_EVENTS } from "../../trial/outcome/reach.ts";
 import { formatSummary } from "../../trial/summary/summary.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import { plural } from "../../util/numbers.ts";
+import { describeBugs } from "./known-bugs.ts";
 import { nameOfInput } from "./origins.ts";
 import { DAMAGE_LABELS } from "./statistics.ts";
 import type { Run } from "./trial-runner.ts";
@@ -38,6 +40,7 @@ export class PassSummary {
   readonly #effects = new Map<string, boolean>();
   readonly #losses = new Tally();
   readonly #discarded = new Tally();
+  readonly #knownBugs = new Map<string, { runs: number; readonly file: string | null }>();
 
   add(run: Run, labels: readonly string[]): void {
     const { scenario, variantReport } = run.result;
@@ -49,6 +52,11 @@ export class PassSummary {
     this.#losses.count(run.losses);
     if (variantReport !== undefined)
       this.#differed = (this.#differed ?? 0) + Number(hasDiffered(variantReport));
+  }
+
+  /** Counts a run that passed in spite of an allowed bug. `save` is called for the first, and returns its file. */
+  addKnownBug(name: string, save: () => string | null): void {
+    getOrCreate(this.#knownBugs, name, () => ({ runs: 0, file: save() })).runs++;
   }
 
   addExample(): void {
@@ -65,7 +73,9 @@ export class PassSummary {
 
   format(): string {
     const stored = this.#examples > 0 ? `, and ${plural(this.#examples, "stored example")}` : "";
-    const headline = `no counterexample in ${plural(this.#runs, "run")}${stored}. A pass is not a proof.`;
+    const bugs = [...this.#knownBugs.keys()];
+    const apart = bugs.length > 0 ? `, apart from ${describeBugs(bugs)}` : "";
+    const headline = `no counterexample in ${plural(this.#runs, "run")}${stored}${apart}. A pass is not a proof.`;
     const rows = this.#runs === 0 ? [] : this.#rows();
     return formatSummary({
       status: "passed",
@@ -86,7 +96,12 @@ export class PassSummary {
     );
     const ineffective = [...this.#effects].flatMap(([name, hasEffect]) => (hasEffect ? [] : name));
     const differed = `differed from Kafka in ${this.#differed} of ${plural(this.#runs, "run")}`;
+    const bugs = [...this.#knownBugs].map(
+      ([name, { runs, file }]) =>
+        `${name} in ${plural(runs, "run")}${file === null ? "" : `: ${file}`}`,
+    );
     return [
+      { label: "Known bugs", lines: bugs },
       { label: "Runs with", lines: [this.#labels.format([...events, ...DAMAGE_LABELS])] },
       { label: "No run with", lines: [missed.join(", ")] },
       { label: "Lost data", lines: [this.#lossLine()] },

@@ -90,7 +90,7 @@ function callWith(
 }
 
 /** A spread would compute every field, including a story that the predicate never reads. */
-function lazyCopy<Part extends object>(part: Part, changes: Partial<Part> = {}): Part {
+export function lazyCopy<Part extends object>(part: Part, changes: Partial<Part> = {}): Part {
   const fields = Object.getOwnPropertyDescriptors(part);
   return Object.defineProperties({} as Part, {
     ...fields,

@@ -7,6 +7,7 @@ import type { TrialOptions } from "../../trial/trial.ts";
 import type { Variant } from "../../trial/variant/variant.ts";
 import { checkAnyVariant } from "../test-options.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
+import { checkAllowedBugs } from "./known-bugs.ts";
 import { checkOptions } from "./options.ts";
 import type { TrialStatistics } from "./statistics.ts";
 
@@ -28,6 +29,11 @@ export interface TrialPropertyOptions {
   readonly allowNoFaults?: boolean;
   /** Accept written faults that never fire, and operator actions that Kafka rejects, without a warning. */
   readonly allowMisses?: boolean;
+  /**
+   * Let a run pass if known bugs of Kafka are its only failure: true for all of them, or a list of names. With a
+   * variant, Kafka itself must fail on that run because of the same bugs.
+   */
+  readonly allowKnownBugs?: boolean | readonly string[];
   /** Fail if an input, such as a setting or a fault, has no effect. By default, that prints a warning. */
   readonly failOnUnused?: boolean;
   /**
@@ -59,6 +65,7 @@ export function checkPropertyOptions(options: TrialPropertyOptions): void {
     variant: ["string", "object"],
     allowNoFaults: ["boolean"],
     allowMisses: ["boolean"],
+    allowKnownBugs: ["boolean", "object"],
     failOnUnused: ["boolean"],
     invariants: ["object"],
     statistics: ["object"],
@@ -72,6 +79,7 @@ export function checkPropertyOptions(options: TrialPropertyOptions): void {
       `${name}: expected type ${expected.join(" or ")}, not ${JSON.stringify(value)}`,
     );
   }
+  checkAllowedBugs(options.allowKnownBugs);
   checkAnyVariant(options.variant);
   if (options.zookeeper !== undefined && !options.real)
     throw new RangeError("zookeeper: needs real");

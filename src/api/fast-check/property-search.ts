@@ -12,6 +12,7 @@ import { folderFor, saveCounterexample, summaryOf } from "./counterexample.ts";
 import { Effectiveness } from "./effectiveness.ts";
 import { type Failure, FailureFinder, unproven } from "./failure-finder.ts";
 import { type GeneratedTrial, SCENARIO_NAME } from "./generated-scenario.ts";
+import { blameBugs, describeBugs } from "./known-bugs.ts";
 import { PassSummary } from "./pass-summary.ts";
 import type { PropertyHost, TrialPredicate, TrialPropertyOptions } from "./property-options.ts";
 import { PropertyWarnings } from "./property-warnings.ts";
@@ -43,6 +44,12 @@ interface Saved extends Progress {
   readonly report: string;
 }
 
+interface Reported {
+  readonly trial: GeneratedTrial;
+  readonly knownBugs: Failure["knownBugs"];
+  readonly save: () => Progress;
+}
+
 export class PropertySearch {
   /** What the runs have done since it was last replaced. */
   summary = new PassSummary();
@@ -63,7 +70,7 @@ export class PropertySearch {
   #isSupervised = false;
   #shrinking: ShrinkingState | null = null;
   /** The counterexample that fast-check holds. */
-  #reported: { readonly trial: GeneratedTrial; readonly save: () => Progress } | null = null;
+  #reported: Reported | null = null;
   /** The trial whose smaller form a `path` has named. */
   #replayedFrom: GeneratedTrial | null = null;
   /** True if shrinking would not make the last error any clearer, as for an invalid trial. */
@@ -99,7 +106,7 @@ export class PropertySearch {
       assert();
     } catch (error) {
       // fast-check may give up because of the runs that were discarded after the failure.
-      if (this.#postponed === null) throw error;
+      if (this.#postponed === null) throw this.#withKnownBugs(error);
     } finally {
       this.#isSupervised = false;
     }
@@ -109,6 +116,17 @@ export class PropertySearch {
     const { text, report, error } = this.#save(failed, this.#folderOf(failed.run));
     const headline = "Property failed, and fast-check ended before the trial could be shrunk";
     throw new Error(`${headline}: ${firstLineOf(error)}\n\n${text}\n${report}`, { cause: error });
+  }
+
+  /** Says in the first line of fast-check's error if known bugs are the reason. */
+  #withKnownBugs(error: unknown): unknown {
+    const bugs = this.#reported?.knownBugs;
+    if (bugs === undefined || !(error instanceof Error)) return error;
+    const first = firstLineOf(error.message);
+    const [message, stack] = [error.message, error.stack ?? ""].map((text) =>
+      text.replace(first, () => `${first} ${blameBugs(bugs)}`),
+    );
+    return Object.assign(error, { message, stack });
   }
 
   /** Throws if a newly generated trial fails. */
@@ -238,6 +256,24 @@ export class PropertySearch {
     const labels = [...run.reachOf().keys(), ...labelsOf(result, attempts)];
     this.#options.statistics?.add(labels, this.#trials.situationsTriedFor(generated));
     this.summary.add(run, labels);
+    this.#countKnownBugs(run);
+  }
+
+  /** Saves the first run that each allowed bug would have failed. */
+  #countKnownBugs(run: Run): void {
+    const failure = this.#context.finder.allowedFailureOf(run);
+    if (failure?.knownBugs === undefined) return;
+    let saved: Saved | undefined;
+    for (const bug of failure.knownBugs) {
+      this.summary.addKnownBug(bug, () => {
+        saved ??= this.#save({ run, failure }, this.#folderOf(run));
+        // Only `assertProperty` prints the summary.
+        const where = saved.file === null ? "" : ` See ${saved.file}.`;
+        if (!this.#isSupervised)
+          this.#warnings.print([bug, `A run passed in spite of ${describeBugs([bug])}.${where}`]);
+        return saved.file;
+      });
+    }
   }
 
   #discard(reason: string): void {
@@ -271,7 +307,7 @@ export class PropertySearch {
     const result = runner.runStored(file);
     const failure = finder.claimFailure({ result, generated }) ?? finder.idleness(result);
     if (failure !== null) {
-      const summary = formatSummary(summaryOf(result, failure.property));
+      const summary = formatSummary(summaryOf(result, failure.property, failure.knownBugs));
       describeAs(generated, () => `${path}\n\n${summary}`);
       throw failure.error;
     }
@@ -321,7 +357,7 @@ export class PropertySearch {
   #fail(current: GeneratedTrial, failed: FailedRun, folder: string): never {
     const saved = this.#save(failed, folder);
     describeAs(current, () => `${saved.text}\n${saved.report}`);
-    this.#reported = { trial: current, save: () => saved };
+    this.#reported = { trial: current, knownBugs: failed.failure.knownBugs, save: () => saved };
     throw saved.error;
   }
 
@@ -331,15 +367,20 @@ export class PropertySearch {
     const save = (): Saved => (saved ??= write());
     const isHeld = (): boolean => this.#reported?.trial === current;
     describeAs(current, () => (isHeld() ? `${run.text}\n${save().report}` : run.text));
-    this.#reported = { trial: current, save };
+    this.#reported = { trial: current, knownBugs: failure.knownBugs, save };
     throw failure.error;
   }
 
   #save({ run, failure }: FailedRun, folder: string): Saved {
-    const { property, error, code } = failure;
+    const { property, error, code, knownBugs } = failure;
     const harm = this.#context.finder.harmOf(run, failure);
     const recorded = property && { ...property, ...harm };
-    const { report, file } = saveCounterexample(folder, { ...run, code }, recorded, this.#options);
+    const { report, file } = saveCounterexample(
+      folder,
+      { ...run, code, knownBugs },
+      recorded,
+      this.#options,
+    );
     return { error, file, report, text: run.text };
   }
 }

@@ -79,9 +79,9 @@ export class VariantBlame {
     return null;
   }
 
-  #hasFailure(twin: Run, { signature }: Failure): boolean {
+  #hasFailure(twin: Run, failure: Failure): boolean {
     try {
-      return this.#finder.claimFailure(twin)?.signature === signature;
+      return this.#finder.hasFailure(twin, failure);
     } catch (error) {
       if (fc.PreconditionFailure.isFailure(error)) return false;
       throw error;

@@ -1,0 +1,81 @@
+/**
+ * Lets a property tell a known bug of Kafka from other harm. A bug is the only reason for a failure if the
+ * predicate passes on the same result without that bug's findings and harmed records.
+ */
+import { KNOWN_BUGS } from "../../checks/bugs/catalog.ts";
+import type { HarmedRecords } from "../../trial/judge/lost-records.ts";
+import { knownBugsOf, statusOf } from "../../trial/judge/status-rules.ts";
+import { RECORD_FIGURES } from "../../trial/outcome/harm-names.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import { suggestion } from "../../util/nearest.ts";
+import { lazyCopy } from "./predicate-reads.ts";
+
+/** The value of the option `allowKnownBugs`. */
+export type AllowedBugs = boolean | readonly string[];
+
+/** Throws TypeError or RangeError. */
+export function checkAllowedBugs(allowed: AllowedBugs | undefined): void {
+  if (allowed === undefined || typeof allowed === "boolean") return;
+  if (!Array.isArray(allowed))
+    throw new TypeError(
+      `allowKnownBugs: expected true or a list of names, not ${JSON.stringify(allowed)}`,
+    );
+  const names = KNOWN_BUGS.map(({ name }) => name);
+  for (const name of allowed) {
+    if (names.includes(name)) continue;
+    const hint = suggestion(String(name), names) || " See docs/finds.md.";
+    throw new RangeError(`allowKnownBugs: unknown bug ${JSON.stringify(name)}.${hint}`);
+  }
+}
+
+/** The names of a trial's known bugs that are allowed. */
+export function bugsIn(result: TrialResult, allowed: AllowedBugs = false): string[] {
+  return knownBugsOf(result)
+    .map(({ name }) => name)
+    .filter((name) => (typeof allowed === "boolean" ? allowed : allowed.includes(name)));
+}
+
+/** The history and the outages stay as they are, because no record of theirs names its cause. */
+export function withoutBugs(result: TrialResult, bugs: readonly string[]): TrialResult {
+  const isOfBug = (name = ""): boolean => bugs.includes(name);
+  const { harmedRecords = [], lostRecords = [], damagedRecords = [] } = result;
+  const removed = harmedRecords.filter(({ cause }) => isOfBug(cause?.name));
+  const partitions = result.outcome.partitions.map((counts) =>
+    minus(
+      counts,
+      removed.filter(({ partition }) => partition === counts.partition),
+    ),
+  );
+  const outcome = lazyCopy(minus(result.outcome, removed), { partitions });
+  const outside = result.outside.filter(({ bug }) => !isOfBug(bug?.name));
+  const rest = lazyCopy(result, {
+    outcome,
+    outside,
+    harmedRecords: harmedRecords.filter(({ cause }) => !isOfBug(cause?.name)),
+    lostRecords: lostRecords.filter(({ cause }) => !isOfBug(cause)),
+    damagedRecords: damagedRecords.filter(({ cause }) => !isOfBug(cause)),
+  });
+  return lazyCopy(rest, { status: statusOf(rest) });
+}
+
+function minus<Counts extends object>(counts: Counts, removed: readonly HarmedRecords[]): Counts {
+  const lower = RECORD_FIGURES.flatMap((figure) => {
+    const count: unknown = Reflect.get(counts, figure);
+    const own = removed.filter((harmed) => harmed.figure === figure);
+    return typeof count === "number"
+      ? [[figure, own.reduce((left, { records }) => left - records, count)]]
+      : [];
+  });
+  return lazyCopy(counts, Object.fromEntries(lower));
+}
+
+/** Such as `Kafka's known bug gap-between-segments`. */
+export function describeBugs(bugs: readonly string[]): string {
+  return `Kafka's known ${bugs.length === 1 ? "bug" : "bugs"} ${bugs.join(" and ")}`;
+}
+
+/** Continues a first line that says that the property failed. */
+export function blameBugs(bugs: readonly string[]): string {
+  const them = bugs.length === 1 ? "it" : "them";
+  return `because of ${describeBugs(bugs)} (allowKnownBugs lets a property go on past ${them})`;
+}
