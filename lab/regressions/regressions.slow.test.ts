@@ -18,7 +18,7 @@ it("runs every stored trial", () => {
   expect(listed.sort()).toEqual(readdirSync(FOLDER).sort());
 });
 
-it.each(Object.entries(SITUATIONS))("%s", (name, { seed, detect, waiver }) => {
+it.each(Object.entries(SITUATIONS))("%s", (name, { seed, detect, waiver, isIdle }) => {
   const file = parseScenarioFile(readFileSync(join(FOLDER, `${name}.yaml`), "utf8"), name);
   const scenario = resolveScenario(file, seed);
   expect([scenario.drawn, scenario.scenario.nemesis], "generated parts").toEqual([[], undefined]);
@@ -35,6 +35,6 @@ it.each(Object.entries(SITUATIONS))("%s", (name, { seed, detect, waiver }) => {
     });
   const { violations, verdict, outside } = runTrial({ scenario, seed, onWorld });
   expect(violations).toEqual([]);
-  expect({ isReached, verdict }).toEqual({ isReached: true, verdict: "held" });
+  expect({ isReached, verdict }).toEqual({ isReached: true, verdict: isIdle ? "unknown" : "held" });
   if (waiver !== undefined) expect(outside.map((one) => one.waiver)).toContain(waiver);
 });

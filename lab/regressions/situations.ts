@@ -13,6 +13,8 @@ interface Situation {
   readonly detect?: (detector: Detector) => void;
   /** A waiver that must have been used. */
   readonly waiver?: string;
+  /** Set if the trial has no clients, which makes it inconclusive. */
+  readonly isIdle?: true;
 }
 
 type Place = { readonly topic: string; readonly partition: number };
@@ -188,15 +190,27 @@ function compactedProducerForgotten({ on, onStep }: Detector): void {
   });
 }
 
+function deposedCoordinatorCompletes({ on }: Detector): void {
+  let loadedIn = -1;
+  on("TransactionsLoaded", ({ leaderEpoch }) => (loadedIn = leaderEpoch));
+  on("TransactionChanged", (o) => o.to === "CompleteCommit" && o.coordinatorEpoch < loadedIn);
+}
+
+function resetToEarlierOffset({ on }: Detector): void {
+  on("ConsumerReset", ({ from, to }) => to < from);
+}
+
 export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "commit-for-deleted-topic": { seed: "5232" },
   "controller-gives-up-session": { seed: "27", detect: electionWithoutSession },
   "controller-replaced": { seed: "25776", detect: partitionedControllerReplaced },
   "controller-session-expired": { seed: "930256", detect: electionWithoutSession },
   "crash-while-loading": { seed: "3" },
+  "deleted-by-partial-replica": { seed: "13500165", waiver: "last-known-leader" },
   "deleted-during-flush": { seed: "710203" },
   "deleted-topic-hint": { seed: "7", waiver: "hint-of-deleted-topic" },
   "deletion-inside-snapshot": { seed: "2", detect: commitInsideSnapshot },
+  "deposed-coordinator-completes": { seed: "13100097", detect: deposedCoordinatorCompletes },
   "dropped-after-failed-commit": { seed: "9765", detect: droppedAfterFailedCommit },
   "eligible-with-hole": { seed: "710617", waiver: "gap-between-segments" },
   "follower-deleted-more": { seed: "23224", detect: followerDeletedMore },
@@ -217,12 +231,18 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "older-marker": { seed: "60237", detect: olderMarkerReplicated },
   "past-torn-batch": { seed: "7000878", waiver: "hole-in-log" },
   "paused-coordinator-reports": { seed: "2", waiver: "member-without-session" },
+  "probe-topic-loses-leader": { seed: "1", isIdle: true, waiver: "last-known-leader" },
   "producer-compacted-away": { seed: "1", detect: compactedProducerForgotten },
   "producer-compacted-on-replicas": { seed: "1", detect: compactedProducerForgotten },
   "producer-compacted-twice": { seed: "1", detect: compactedProducerForgotten },
   "rejecting-replica-removed": { seed: "780490", waiver: "deleted-unread" },
   "repeated-vote": { seed: "760592" },
   "replaced-member-heartbeat": { seed: "750608" },
+  "reset-after-start-went-back": {
+    seed: "1",
+    detect: resetToEarlierOffset,
+    waiver: "deleted-unread",
+  },
   "reset-to-empty-log": { seed: "4904", detect: resetToEmptyLog },
   "second-shutdown": { seed: "3298", detect: stopsTwice },
   "session-end-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
@@ -243,5 +263,6 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
     detect: ({ on }) => on("PartitionTakenForDeleted", () => true),
   },
   "unreplicated-marker": { seed: "4094", detect: restartWithUnreplicatedMarker },
+  "voter-added-again": { seed: "2", isIdle: true },
   "wiped-twice": { seed: "22070" },
 };

@@ -81,6 +81,11 @@ export const CONSUMER_FACTS = {
           (t.has("LogStartMoved", { ...s, logStartOffset: s.offset }) ||
             t.has("LogLoaded", { ...s, logStartOffset: s.offset })) &&
           (s.since === undefined || t.has("ReplicaStopped", { ...s, at: s.since, deleted: true })),
+      "the log start offset of {log} on broker {broker} had advanced to {offset} before that replica restarted with an older one at {since}; {text}":
+        (s, t) =>
+          moved(s, t) &&
+          t.has("LogStartMoved", { ...s, logStartOffset: s.offset }) &&
+          t.has("LogLoaded", { ...s, at: s.since }, (e) => e.logStartOffset < s.offset),
     },
   },
   "skipped-by-reset": {

@@ -28,6 +28,8 @@ interface EarlierLog {
   readonly below: number;
   readonly until: Micros;
   readonly offsets: ReadonlyMap<string, number>;
+  /** Its broker never copied the offsets below this one, and the next leader still had them. */
+  readonly uncopiedBelow: number;
 }
 
 interface Removed {
@@ -69,11 +71,10 @@ export class Deletions {
       const removed = this.#removed.get(`${topic}-${partition}`);
       if (removed === undefined || logEndOffset >= removed.below) return;
       const log = shadow?.partition(topic, partition).replica(removed.by).log;
-      removed.earlier.push({
-        below: removed.below,
-        until: at,
-        offsets: log ? firstOffsets(log.everything()) : new Map(),
-      });
+      const offsets = log ? firstOffsets(log.everything()) : new Map<string, number>();
+      const [first = 0] = offsets.values();
+      const uncopiedBelow = Math.min(first, logEndOffset);
+      removed.earlier.push({ below: removed.below, until: at, offsets, uncopiedBelow });
       removed.below = logEndOffset;
     });
     observers.on(
@@ -124,10 +125,15 @@ export class Deletions {
     const removed = this.#removed.get(partitionNameOf(key));
     const log = this.#shadow?.partition(topicOfKey(key), partitionOfKey(key)).committed.log;
     if (removed === undefined || log === undefined) return null;
-    const deleted = removed.earlier.flatMap(({ offsets, below }) =>
-      [...offsets].flatMap(([value, offset]) => (offset < below ? value : [])),
+    const records = removed.earlier.reduceRight(
+      (later, { offsets, below, uncopiedBelow }) => [
+        ...later.filter(([, offset]) => offset < uncopiedBelow),
+        ...[...offsets].filter(([, offset]) => offset < below),
+        ...later.filter(([, offset]) => offset >= uncopiedBelow),
+      ],
+      [...firstOffsets(log.everything())],
     );
-    const values = new Set([...deleted, ...firstOffsets(log.everything()).keys()]);
+    const values = new Set(records.map(([value]) => value));
     return new Map([...values].map((value, rank) => [value, rank]));
   }
 

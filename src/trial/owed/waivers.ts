@@ -1,6 +1,7 @@
 /** Only the documented limits that a trial names, or that its settings ask for, may excuse a finding. */
 import { isUnder, type WaiverId } from "../../checks/waivers/table.ts";
 import { type FaultKind, KINDS } from "../../faults/plan.ts";
+import { PROBE_TOPIC_PREFIX } from "../../observe/probes.ts";
 import { brokerConfigs } from "../../scenario/facts.ts";
 import { distinctBy } from "../../util/group-by.ts";
 import type { Evidence, Promised } from "./promise.ts";
@@ -40,11 +41,14 @@ export const unlistedWaivers: Promised = (trial, except) => {
       ? trial.killed.includes(name)
       : KINDS[kind].effects.node?.shutdown === "crash" || losesData(kind),
   );
-  const allowed =
-    crashed < copiesOf(trial) ? listed : [...listed, "last-known-leader" satisfies WaiverId];
+  const allowedIn = (topic = ""): readonly string[] => {
+    // A probe's topic may have a single replica, whatever the scenario's topics have.
+    const copies = topic.startsWith(PROBE_TOPIC_PREFIX) ? 1 : copiesOf(trial);
+    return crashed < copies ? listed : [...listed, "last-known-leader" satisfies WaiverId];
+  };
   const unlisted = trial.waived
     .filter(({ kind, waiver }) => kind === "by-design" && !CHOSEN.includes(waiver))
-    .filter((finding) => !allowed.some((code) => isUnder(finding, code)));
+    .filter((finding) => !allowedIn(finding.topic).some((code) => isUnder(finding, code)));
   return distinctBy(unlisted, ({ waiver }) => waiver).map(({ at, check, waiver, because }) => ({
     at,
     observed: `${check} failed under the waiver ${waiver}, which this trial gives no reason for: ${because}`,

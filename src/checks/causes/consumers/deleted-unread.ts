@@ -1,5 +1,12 @@
 /** The log start offset advances without regard to consumers. */
-import type { Context, Micros, PartitionShadow, ReplicaShadow, Subject } from "../cause.ts";
+import type {
+  Context,
+  Micros,
+  OfReplica,
+  PartitionShadow,
+  ReplicaShadow,
+  Subject,
+} from "../cause.ts";
 import { defineCause, GONE, MISSED, REPEATS, SKIPS, time } from "../cause.ts";
 import { Moves, madeOf } from "../shared/moves.ts";
 
@@ -7,6 +14,8 @@ interface RemovedStart {
   readonly broker: number;
   readonly offset: number;
   readonly removedAt: Micros;
+  /** What happened to the replica. */
+  readonly how: "was removed" | "restarted with an older one";
   readonly topicId: string | null;
 }
 
@@ -70,23 +79,23 @@ export const DELETED_UNREAD = defineCause({
         }
         return;
       }
-      // The replica that rejected the position may have been reassigned before the reset completed.
+      // The replica that rejected the position may have been reassigned or restarted before the reset completed.
       const start = removedStarts(partition).find(
         ({ offset, removedAt }) => offset > from && removedAt > (last?.at ?? 0),
       );
       if (replaced !== null || start === undefined) return;
       const because =
         `the log start offset of ${partition.name} on broker ${start.broker} had advanced to ${start.offset} ` +
-        `before that replica was removed at ${time(start.removedAt)}; ${cause}`;
+        `before that replica ${start.how} at ${time(start.removedAt)}; ${cause}`;
       waive({ ...extent, because });
     });
   },
 });
 
-/** Remembers the log start offsets of the current topic's replicas that a reassignment has removed. */
+/** Remembers the log start offsets of the current topic's replicas that a reassignment or a crash has removed. */
 function trackRemovedStarts(context: Context): (of: PartitionShadow) => RemovedStart[] {
   const { observers, shadow } = context;
-  const starts = new Map<ReplicaShadow, Omit<RemovedStart, "removedAt">>();
+  const starts = new Map<ReplicaShadow, Omit<RemovedStart, "removedAt" | "how">>();
   const removed = new Map<PartitionShadow, RemovedStart[]>();
   observers.on("LogStartMoved", ({ topic, partition: index, broker, logStartOffset }) => {
     const partition = shadow.partition(topic, index);
@@ -94,14 +103,27 @@ function trackRemovedStarts(context: Context): (of: PartitionShadow) => RemovedS
     if (!replica.stray)
       starts.set(replica, { broker, offset: logStartOffset, topicId: partition.view.topicId });
   });
-  observers.on("ReplicaStopped", (o, _node, removedAt) => {
+  /** Removes the replica's log start offset, unless it is at most `kept`. */
+  const remove = (
+    o: OfReplica,
+    kept: number,
+    how: RemovedStart["how"],
+    removedAt: Micros,
+  ): void => {
     const partition = shadow.partition(o.topic, o.partition);
     const replica = partition.replica(o.broker);
     const start = starts.get(replica);
-    if (!o.deleted || start === undefined) return;
+    if (start === undefined || start.offset <= kept) return;
     starts.delete(replica);
-    removed.set(partition, [...(removed.get(partition) ?? []), { ...start, removedAt }]);
+    removed.set(partition, [...(removed.get(partition) ?? []), { ...start, removedAt, how }]);
+  };
+  observers.on("ReplicaStopped", (o, _node, at) => {
+    if (o.deleted) remove(o, 0, "was removed", at);
   });
+  // The log start offset is checkpointed only periodically.
+  observers.on("LogLoaded", (o, _node, at) =>
+    remove(o, o.logStartOffset, "restarted with an older one", at),
+  );
   return (partition) =>
     removed.get(partition)?.filter(({ topicId }) => topicId === partition.view.topicId) ?? [];
 }

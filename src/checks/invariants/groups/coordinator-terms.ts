@@ -23,10 +23,11 @@ export function onTransactionsLoaded(
   });
 }
 
-/** Changes that the current coordinator reports. */
+/** Passes the changes that the current coordinator reports to `listen`, and the others to `listenToDeposed`. */
 export function onTransactionChanged(
   observers: Observers,
   listen: (o: TransactionChanged, at: Micros) => void,
+  listenToDeposed?: (o: TransactionChanged) => void,
 ): void {
   /** By partition of `__transaction_state`. */
   const epochs = new Map<number, number>();
@@ -35,6 +36,7 @@ export function onTransactionChanged(
   });
   observers.on("TransactionChanged", (o, _node, at) => {
     if (o.coordinatorEpoch >= (epochs.get(o.home) ?? -1)) listen(o, at);
+    else listenToDeposed?.(o);
   });
 }
 

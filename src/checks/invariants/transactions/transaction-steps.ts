@@ -40,6 +40,18 @@ export const TRANSACTION_STEPS = {
   watch: watchTransactionSteps,
 } satisfies Invariants;
 
+function stateAfter({ to: state, producerId, producerEpoch }: TransactionChanged): Known {
+  return { state, producerId, producerEpoch };
+}
+
+function fallsFrom(next: Known, { producerId, producerEpoch }: Known): boolean {
+  return producerId === next.producerId && next.producerEpoch < producerEpoch;
+}
+
+function follows(next: Known, earlier: Known): boolean {
+  return !fallsFrom(next, earlier) && BEFORE[next.state].includes(earlier.state);
+}
+
 function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("TransactionSteps");
   /** For each id, the last replicated state and the states that coordinators have loaded since. */
@@ -54,27 +66,30 @@ function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContex
     const last = earlier.at(-1);
     if (last === undefined) return;
     check.evaluated++;
-    const fallsFrom = ({ producerId, producerEpoch }: Known) =>
-      producerId === next.producerId && next.producerEpoch < producerEpoch;
-    const follows = (one: Known) =>
-      !fallsFrom(one) &&
-      (BEFORE[next.state].includes(one.state) || (loaded && one.state === next.state));
-    if (loaded ? earlier.some(follows) : follows(last)) return;
-    const what = fallsFrom(last)
+    const continues = (one: Known) =>
+      follows(next, one) || (one.state === next.state && !fallsFrom(next, one));
+    if (loaded ? earlier.some(continues) : follows(next, last)) return;
+    const what = fallsFrom(next, last)
       ? `the epoch of ${id} fell from ${last.producerEpoch} to ${next.producerEpoch}`
       : `${id} went from ${last.state} to ${next.state}`;
     const observed = loaded ? `${what} when another coordinator took over` : what;
-    const step = fallsFrom(last) ? "epoch-fell" : `${last.state}:${next.state}`;
+    const step = fallsFrom(next, last) ? "epoch-fell" : `${last.state}:${next.state}`;
     const problem = failure(loaded ? `loaded:${step}` : step, observed);
     const partition = kafka.partition(TRANSACTIONS_TOPIC, home);
     // A fault that loses a decision also loses transitions.
     check.fail(at, problem, { partition, excusedAs: "DecisionsCarriedOut" });
   };
 
-  onTransactionChanged(observers, (o, at) => {
-    const { transactionalId, home, to: state, producerId, producerEpoch } = o;
-    evaluate(transactionalId, home, { state, producerId, producerEpoch }, false, at);
-  });
+  onTransactionChanged(
+    observers,
+    (o, at) => evaluate(o.transactionalId, o.home, stateAfter(o), false, at),
+    // This transition was replicated too, so a later coordinator may continue from it.
+    (o) => {
+      const [earlier = [], next] = [known.get(o.transactionalId), stateAfter(o)];
+      if (earlier.some((one) => follows(next, one)))
+        known.set(o.transactionalId, [next, ...earlier]);
+    },
+  );
   onTransactionsLoaded(observers, ({ broker, partition, leaderEpoch, transactions }, at) => {
     // A stale leader with a shortened log decides nothing [K-20]. An epoch bump for the same leader
     // during the load does not make it stale.

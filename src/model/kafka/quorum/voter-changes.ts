@@ -88,6 +88,13 @@ export class VoterChanges {
       respond(rejection(ErrorCode.DUPLICATE_VOTER, `The voter id for ${nameOf(voter)} is taken.`));
       return;
     }
+    // The request of an earlier attempt can still be in flight, or have just failed.
+    if (peers.freeIn(voter.voterId, quorum.now) > 0) {
+      respond(
+        rejection(ErrorCode.REQUEST_TIMED_OUT, `${nameOf(voter)} is not ready for requests.`),
+      );
+      return;
+    }
     const requested = this.#begin(respond);
     if (!quorum.options.voters.some(({ id }) => id === voter.voterId)) return;
     peers.ask(voter.voterId, "ApiVersions", {}, () => {
