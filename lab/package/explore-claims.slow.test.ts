@@ -357,7 +357,9 @@ it("a pass says that it has searched a variant for only one of several partition
     folder,
     `${variant} --set partitions=4 --faults 0 --only kill`,
   );
-  expect(screen).toMatch(/^HOLDS .* as long as every partition is treated like partition 0/);
+  expect(screen).toMatch(
+    /^HOLDS .* Assumed .* in the search, every partition is treated like partition 0/,
+  );
 });
 
 describe("settings that the search does not read", () => {

@@ -64,6 +64,7 @@ function counterexampleLines(io: Io, colors: Paint): string[] {
     only: ["kill", "stall"],
     failOn: ["loss"],
     sampler: sampleVariant,
+    hasTrials: false,
     threads: 0,
     extensions: [],
     store,

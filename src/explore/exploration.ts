@@ -16,6 +16,7 @@ import {
   UNAVAILABLE,
 } from "./engine/inquiry.ts";
 import type { UnsavedFailure } from "./engine/report.ts";
+import type { SampleReport } from "./engine/sought.ts";
 import { readFailOn } from "./partition/fail-on.ts";
 import { questionsOf } from "./partition/question.ts";
 import { scenarioDoubts } from "./partition/reach.ts";
@@ -26,10 +27,10 @@ import type { Sampler } from "./partition/sample-job.ts";
 import {
   type AnyAnswer,
   type ExplorationPlan,
-  inquiriesOf,
   loadCode,
   type ScenarioRequest,
   scenarioOf,
+  workOf,
 } from "./plan.ts";
 import { needsPartition } from "./quorum/quorum-question.ts";
 import { Deadline } from "./running/deadline.ts";
@@ -50,6 +51,8 @@ export interface ExplorationRequest
   readonly budgetMs: number | null;
   /** True if what the search leaves of the budget is for paths on real Kafka, and not for further faults. */
   readonly hasRealPaths?: boolean;
+  /** False leaves out the ordinary trials of the scenario, for a caller that shows only the search. */
+  readonly hasTrials?: boolean;
   readonly store: Store;
   readonly sampler: Sampler;
   /** With 0, the jobs run on the calling thread. By default, the cores and the memory decide. */
@@ -68,6 +71,9 @@ const BYTES_PER_THREAD = 300 * 2 ** 20;
  */
 const LONGEST_SILENCE_MS = 120_000;
 
+/** A search of this many faults takes long enough for its ordinary trials to get a thread. */
+const DEEP_FAULTS = 3;
+
 /** Worst first. */
 export const VERDICT_ORDER: readonly AnyAnswer["verdict"][] = ["violated", "unknown", "held"];
 
@@ -77,8 +83,11 @@ export class Exploration {
   readonly #deadline: Deadline;
   readonly #watch = newWatch();
   readonly #inquiries: readonly { inquiry: Inquiry<AnyAnswer>; tracker: JobTracker }[];
-  /** The jobs of all inquiries, each with its index in its own. */
-  readonly #jobs: readonly { job: Job; tracker: JobTracker; index: number }[];
+  readonly #jobs: readonly Job[];
+  /** For each of those, its inquiry's tracker and its index there. The shared sample has null. */
+  readonly #owners: readonly ({ tracker: JobTracker; index: number } | null)[];
+  /** For each inquiry. It is null until the shared sample has ended, and empty if there is none. */
+  #samples: readonly SampleReport[] | null;
   readonly #canceled: Int32Array;
   /** No command could load a variant or a property that has no file, so those get no failure files. */
   readonly #savesFailures: boolean;
@@ -105,15 +114,22 @@ export class Exploration {
       hasBudget: budgetMs !== null && !request.hasRealPaths,
       property,
       down: request.down ?? 1,
+      hasTrials: request.hasTrials ?? true,
       ...readPremise(request),
     };
-    this.#inquiries = inquiriesOf(this.#plan, this.#watch, request.sampler).map((inquiry) => ({
+    const { inquiries, sample, jobs } = workOf(this.#plan, this.#watch, request.sampler);
+    this.#inquiries = inquiries.map((inquiry) => ({
       inquiry,
-      tracker: new JobTracker(inquiry.jobs),
+      tracker: new JobTracker(inquiry.jobs, sample !== null),
     }));
-    this.#jobs = this.#inquiries.flatMap(({ inquiry, tracker }) =>
-      inquiry.jobs.map((job, index) => ({ job, tracker, index })),
-    );
+    this.#jobs = jobs;
+    this.#owners = [
+      ...(sample === null ? [] : [null]),
+      ...this.#inquiries.flatMap(({ inquiry, tracker }) =>
+        inquiry.jobs.map((_, index) => ({ tracker, index })),
+      ),
+    ];
+    this.#samples = sample === null ? [] : null;
     this.#canceled = sharedIntegers(this.#jobs.length);
   }
 
@@ -189,9 +205,10 @@ export class Exploration {
       warnings.push(
         `--faults ${faults} is too few for --down ${down}, because each crash is a fault`,
       );
-    const answers = this.#inquiries.map(({ inquiry, tracker }) =>
+    const answers = this.#inquiries.map(({ inquiry, tracker }, index) =>
       inquiry.answer({
         reports: tracker.reports(),
+        fileSample: inquiry.sought.length === 0 ? undefined : this.#sampleOf(index),
         stop: this.#stop,
         doubts: scenarioDoubts(resolved),
         warnings,
@@ -203,19 +220,26 @@ export class Exploration {
     );
   }
 
+  #sampleOf(inquiry: number): SampleReport | null | undefined {
+    return this.#samples === null ? null : this.#samples[inquiry];
+  }
+
   /** A user's file always gets a thread, because only then can a signal end its code if that loops. */
   #threadCount({ usable }: MemoryLimit): number {
     const given = [this.#plan.variant, this.#plan.property].filter((code) => code !== null);
     if (given.some((code) => typeof code !== "string")) return 0;
     const affordable = Math.min(availableParallelism(), Math.floor(usable / BYTES_PER_THREAD));
     if (given.length > 0) return Math.min(Math.max(1, affordable), this.#jobs.length);
-    const count = Math.min(affordable, this.#inquiries.length);
+    const sought = this.#inquiries.flatMap(({ inquiry }) => inquiry.sought);
+    const isBeside =
+      this.#samples === null && sought.some(({ limits }) => limits.faults >= DEEP_FAULTS);
+    const count = Math.min(affordable, this.#inquiries.length + Number(isBeside));
     return count > 1 ? count : 0;
   }
 
   /** Returns a function that runs the jobs on this thread, up to their next report or for `POLL_MS`. */
   #runHere(memory: MemoryLimit): () => JobMessage[] {
-    const jobs = this.#jobs.map(({ job }) => job);
+    const jobs = this.#jobs;
     const messages = interleave(jobs, [...jobs.keys()], (job) => this.#canceled[job] === 1);
     return () => {
       const slice = new Deadline(POLL_MS);
@@ -231,17 +255,32 @@ export class Exploration {
   }
 
   #note({ job, event }: JobMessage): void {
-    const own = this.#jobs[job];
+    const own = this.#owners[job];
     if (own === undefined || this.#canceled[job] === 1) return;
-    own.tracker.note(own.index, event);
-    if (own.tracker.failure !== null) throw errorOf(own.tracker.failure);
+    if (own === null) this.#noteSample(job, event);
+    else own.tracker.note(own.index, event);
+    for (const { tracker } of this.#inquiries)
+      if (tracker.failure !== null) throw errorOf(tracker.failure);
     if (event.kind === "out-of-memory") this.stop("memory");
     // A counterexample is saved at once, so that it survives if the process is killed.
     const found =
       event.kind === "report" ? event.report.rows.flatMap((row) => row.counterexamples) : [];
     for (const { failure } of found) if (failure !== null) this.#save(failure);
-    for (const [other, { tracker, index }] of this.#jobs.entries()) {
-      if (!tracker.isNeeded(index)) this.#canceled[other] = 1;
+    for (const [other, owner] of this.#owners.entries()) {
+      if (owner !== null && !owner.tracker.isNeeded(owner.index)) this.#canceled[other] = 1;
+    }
+  }
+
+  #noteSample(job: number, event: JobMessage["event"]): void {
+    if (event.kind === "failed") throw errorOf(event);
+    if (event.kind !== "report") return;
+    const samples = event.report.fileSamples ?? [];
+    this.#samples = samples;
+    this.#canceled[job] = 1;
+    for (const [index, { inquiry, tracker }] of this.#inquiries.entries()) {
+      const refuting = (samples[index]?.findings ?? []).filter(({ isTolerated }) => !isTolerated);
+      const bound = Math.min(...inquiry.sought.map(({ limits }) => limits.requiredFaults));
+      tracker.noteSample(refuting.filter(({ faults }) => faults <= bound));
     }
   }
 
@@ -253,8 +292,12 @@ export class Exploration {
   }
 
   #progress(): ExplorationProgress {
-    const all = this.#jobs.map(({ tracker, index }) => tracker.progressOf(index));
-    const running = all.filter((_, job) => this.#canceled[job] === 0);
+    const all = this.#owners.flatMap((owner) => owner?.tracker.progressOf(owner.index) ?? []);
+    const searching = this.#owners.flatMap((owner, job) =>
+      owner === null || this.#canceled[job] === 1 ? [] : owner.tracker.progressOf(owner.index),
+    );
+    // The sample may outlast every search.
+    const running = searching.length > 0 ? searching : all;
     const mean = running.reduce((sum, { done }) => sum + done, 0) / running.length;
     this.#done = Math.min(1, Math.max(this.#done, mean, this.#deadline.used));
     return {

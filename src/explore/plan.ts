@@ -12,7 +12,7 @@ import { isVariantPath } from "../trial/variant/names.ts";
 import type { LocatedVariant, Variant } from "../trial/variant/variant.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { withDescribedParts } from "./described-parts.ts";
-import { type Demand, type Inquiry, UNAVAILABLE } from "./engine/inquiry.ts";
+import { type Demand, type Inquiry, type Job, UNAVAILABLE } from "./engine/inquiry.ts";
 import type { Host } from "./engine/subject.ts";
 import { availabilityInquiry, propertyInquiry } from "./partition/claim-inquiry.ts";
 import type { Answer } from "./partition/partition-answer.ts";
@@ -27,6 +27,7 @@ import { quorumInquiries } from "./quorum/quorum-inquiry.ts";
 import { changesOnlyQuorums, needsPartition, quorumQuestionsOf } from "./quorum/quorum-question.ts";
 import type { Deadline } from "./running/deadline.ts";
 import { watched } from "./running/decision-watch.ts";
+import { fileSampleJob } from "./sample/file-sample-job.ts";
 
 /** The answer for a partition or for a quorum. Its `subject` says which. */
 export type AnyAnswer = Answer | QuorumAnswer;
@@ -42,6 +43,8 @@ interface SearchedScenario {
   readonly resolved: ResolvedScenario;
   /** The settings that the user has not given, and that do not have Kafka's default. */
   readonly assumed: readonly string[];
+  /** True if the user has given neither a scenario, nor a settings file, nor a number of brokers. */
+  readonly isInvented: boolean;
 }
 
 /**
@@ -53,6 +56,15 @@ export interface ExplorationPlan extends Demand, SearchedScenario {
   /** The name of a check, the path of a file, or a function. */
   readonly property: PartitionProperty | string | null;
   readonly variant: Variant | string | null;
+  readonly hasTrials: boolean;
+}
+
+export interface PlannedWork {
+  readonly inquiries: readonly Inquiry<AnyAnswer>[];
+  /** The ordinary trials of the whole scenario, which the inquiries share. */
+  readonly sample: Job | null;
+  /** That sample, and then the jobs of each inquiry. */
+  readonly jobs: readonly Job[];
 }
 
 /** A search uses only as many brokers as there are replicas. */
@@ -73,11 +85,7 @@ const LOADING_GRACE_MS = 5000;
 const GIVES_REPLICAS = /replicationFactor|default\.replication\.factor|(?<!insync\.)replicas"/;
 
 /** `watch` shows which decision is running. Throws UsageError or VariantError. */
-export function inquiriesOf(
-  plan: ExplorationPlan,
-  watch: Int32Array,
-  sampler: Sampler,
-): Inquiry<AnyAnswer>[] {
+export function workOf(plan: ExplorationPlan, watch: Int32Array, sampler: Sampler): PlannedWork {
   const { resolved, assumed } = plan;
   const located = locate(plan.variant);
   const variant = located && watched(located, watch);
@@ -94,7 +102,7 @@ export function inquiriesOf(
     : [];
   if (property !== null && partitions.length === 0)
     throw new UsageError("--property: applies to a partition, and this search has only a quorum");
-  return [
+  const inquiries = [
     ...quorums.flatMap((question) => quorumInquiries(question, plan, host)),
     ...partitions.flatMap((question, index) => {
       const suffix = partitions.length === 1 ? "" : `-${index + 1}`;
@@ -107,6 +115,14 @@ export function inquiriesOf(
       });
     }),
   ];
+  const sought = inquiries.map((inquiry) => inquiry.sought);
+  const { scenario } = resolved;
+  // The trials would have the model's clients in place of a library's, which makes the answer inconclusive.
+  const hasSample = plan.hasTrials && scenario.clients === undefined && sought.flat().length > 0;
+  const request = { ...plan, ...host, scenario, property: property?.name ?? null, sought };
+  const sample = hasSample ? fileSampleJob(request) : null;
+  const jobs = [...(sample === null ? [] : [sample]), ...inquiries.flatMap((own) => own.jobs)];
+  return { inquiries, sample, jobs };
 }
 
 /** A user who names a claim asks only about that. The outages of a variant are a part of its usual answer. */
@@ -178,6 +194,7 @@ export function scenarioOf(
   return {
     resolved:
       defaults.length > 0 ? prepareWith([...defaults, ...overrides]).scenarioFor("1") : plain,
+    isInvented: !hasFile && !overrides.some(({ key }) => key.endsWith("brokers")),
     assumed: [
       ...(isReplicated && !GIVES_REPLICAS.test(given) ? ["replicationFactor"] : []),
       ...(getsMinimum && !given.includes(USUAL_MINIMUM.key) ? [USUAL_MINIMUM.key] : []),

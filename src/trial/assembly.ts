@@ -58,6 +58,7 @@ import { expectGroups } from "./settle/group-liveness.ts";
 import { LastTransfers } from "./settle/last-transfers.ts";
 import { LateLoad } from "./settle/late-load.ts";
 import { NeededRestarts } from "./settle/needed-restarts.ts";
+import { propertyWatches } from "./steps/checks/property-watch.ts";
 import { QuorumStepRunner } from "./steps/quorum/quorum-step-runner.ts";
 import { StepRunner } from "./steps/step-runner.ts";
 import { EventLog } from "./story/event-log.ts";
@@ -196,6 +197,7 @@ export class Assembly {
       ...joined,
       ...ensembleParticipants(parts),
       ...(scenario.steps ? [new StepRunner(parts, schedules, this.options.extensions)] : []),
+      ...propertyWatches(parts, this.options.extensions),
       ...(scenario.quorumSteps ? [new QuorumStepRunner(parts)] : []),
       ...(variant ? [variant, new UndoneChanges(parts, variant.running)] : []),
     ];

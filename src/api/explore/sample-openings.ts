@@ -3,11 +3,11 @@
  * Each has at most three faults. `b1` is the first leader, and `b2` is next in line.
  */
 
+import type { SampleTimeouts } from "../../explore/sample/timeouts.ts";
 import type { FaultKind } from "../../faults/plan.ts";
 import { LEADER } from "../../scenario/situations/pattern.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { RaceStep } from "../fast-check/race-steps.ts";
-import type { SampleTimeouts } from "./sample-timeouts.ts";
 
 export interface Opening {
   readonly steps: readonly RaceStep[];

@@ -1,11 +1,11 @@
 /** Looks for an outage that a variant has only after more writes than the search takes. */
 
 import type { SampleFinding, SampleRequest } from "../../explore/partition/sample-job.ts";
+import { timeoutsOf } from "../../explore/sample/timeouts.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { formatDuration, type Micros, SECOND } from "../../sim/index.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { SampleRunner, Sampling } from "./sample-runner.ts";
-import { timeoutsOf } from "./sample-timeouts.ts";
 import { scenarioWithBrokerDown } from "./sample-trials.ts";
 
 /** Kills the leader in one trial, and a follower in another. Returns null if writes recover as on Kafka. */

@@ -3,11 +3,15 @@
  * cluster and the settings, because they are part of the question.
  */
 
+import {
+  countFaults,
+  injectedFaults,
+  narrowerForms,
+} from "../../explore/sample/injected-faults.ts";
 import type { Fault } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { type Breach, breachesIn, holdsOnKafka } from "./sample-blame.ts";
-import { countFaults, injectedFaults, narrowerForms } from "./sample-faults.ts";
 import type { SampleRunner, Sampling } from "./sample-runner.ts";
 
 /** Shrinking one trial may cost this many times the budget of the sample. */

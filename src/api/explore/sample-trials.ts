@@ -1,6 +1,7 @@
 /** Generates the trials of a variant's sample: the openings, and then plans of mixed faults. */
 
 import type { Question } from "../../explore/partition/question.ts";
+import { timeoutsOf } from "../../explore/sample/timeouts.ts";
 import { MODEL_FAULT_KINDS } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Dice } from "../../scenario/situations/schedule.ts";
@@ -12,7 +13,6 @@ import { LOAD } from "../fast-check/pace.ts";
 import { faultsOfRace } from "../fast-check/race-steps.ts";
 import { type Opening, openings } from "./sample-openings.ts";
 import { type SamplePlan, sampleScenario } from "./sample-scenario.ts";
-import { timeoutsOf } from "./sample-timeouts.ts";
 
 /** The styles take turns. Null stands for a plan of related faults. */
 const STYLES: readonly (Style | null)[] = ["races", "races", null, "races", "partition"];

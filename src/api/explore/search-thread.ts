@@ -1,11 +1,9 @@
 /** The entry point of a search's worker thread. */
 
-import { type ExplorationPlan, inquiriesOf } from "../../explore/plan.ts";
+import { type ExplorationPlan, workOf } from "../../explore/plan.ts";
 import { serveJobs, type ThreadTask } from "../../explore/running/threads.ts";
 import { sampleVariant } from "./variant-sample.ts";
 
 export function runSearchThread(task: ThreadTask<ExplorationPlan>): void {
-  serveJobs(task, () =>
-    inquiriesOf(task.plan, task.watch, sampleVariant).flatMap(({ jobs }) => jobs),
-  );
+  serveJobs(task, () => workOf(task.plan, task.watch, sampleVariant).jobs);
 }

@@ -3,8 +3,12 @@
  * longer logs, batches of several records, new producer epochs and real timeouts.
  */
 
-import type { Sample } from "../../explore/engine/answer.ts";
-import type { SampleFinding, SampleRequest } from "../../explore/partition/sample-job.ts";
+import type {
+  SampleFinding,
+  SampleRequest,
+  VariantSample,
+} from "../../explore/partition/sample-job.ts";
+import { countFaults, injectedFaults } from "../../explore/sample/injected-faults.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import {
   alwaysHoldsOnKafka,
@@ -13,7 +17,6 @@ import {
   describeBreach,
   holdsOnKafka,
 } from "./sample-blame.ts";
-import { countFaults, injectedFaults } from "./sample-faults.ts";
 import { sampleOutage } from "./sample-outages.ts";
 import { SampleRunner, type Sampling } from "./sample-runner.ts";
 import { SampleShrinker } from "./sample-shrinker.ts";
@@ -31,7 +34,7 @@ const EXTENDED_BUDGET = 3;
  *
  * @throws VariantError if the variant cannot be loaded, throws, or returns an impossible result.
  */
-export function* sampleVariant(request: SampleRequest): Sampling<Sample<SampleFinding>> {
+export function* sampleVariant(request: SampleRequest): Sampling<VariantSample> {
   const runner = new SampleRunner(request);
   let trials = 0;
   let best: Blamed | null = null;

@@ -4,6 +4,7 @@
  */
 import { CAUSES } from "../causes/index.ts";
 import { bugsOf } from "../waivers/description.ts";
+import { BUG_HARMS, type HarmKind } from "./bug-harms.ts";
 import type { BugEntries, BugEntry, Releases, ZooKeeperReleases } from "./entry.ts";
 import { FIXED_BUGS } from "./fixed.ts";
 import { STANDALONE_BUGS } from "./standalone.ts";
@@ -35,7 +36,9 @@ export interface KnownBug {
 }
 
 /** A known bug with the details that `trial list bugs` and docs/finds.md add. */
-export interface CatalogedBug extends KnownBug, Pick<BugEntry, "harm" | "aliases" | "scenario"> {
+export interface CatalogedBug extends KnownBug, Pick<BugEntry, "aliases" | "scenario"> {
+  /** The worst consequence, as a short phrase that starts with a verb, such as "skips records". */
+  readonly harm: string;
   readonly command?: string;
 }
 
@@ -53,6 +56,13 @@ const BUGS: BugEntries = {
 
 export function isBugName(name: string): boolean {
   return Object.hasOwn(BUGS, name);
+}
+
+/** The bugs that do one of these kinds of harm, with their names. */
+export function bugsThatDo(harms: readonly HarmKind[]): [name: string, bug: BugEntry][] {
+  return Object.entries(BUGS).filter(([, { harm }]) =>
+    BUG_HARMS[harm].some((kind) => harms.includes(kind)),
+  );
 }
 
 /** The Kafka releases on which we have reproduced a bug. Null for other evidence, and for ZooKeeper's bugs. */

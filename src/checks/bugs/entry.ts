@@ -1,5 +1,6 @@
 /** The shape of one entry in the catalog of known bugs. */
 import type { ClusterFacts } from "../invariants/facts.ts";
+import type { BugHarm } from "./bug-harms.ts";
 
 /** A Kafka release, such as `3.9`. */
 type Release = `${number}.${number}`;
@@ -21,8 +22,8 @@ interface Description {
   readonly name?: string;
   /** One sentence. */
   readonly summary: string;
-  /** The worst consequence, as a short phrase that starts with a verb, such as "skips records". */
-  readonly harm: string;
+  /** The worst consequence, such as "skips records". */
+  readonly harm: BugHarm;
   /** Other names that the bug's page, story or scenario has had. */
   readonly aliases?: readonly string[];
   /** The path of a scenario that shows the bug. `trial run NAME` runs it. */

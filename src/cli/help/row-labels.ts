@@ -75,7 +75,8 @@ const OF_TRIALS: Labels = {
     "The values of broker.rack, which Kafka uses to spread replicas. A fault can target the brokers of one as rack(a). To hit the quorum and the clients too, see zones.",
   records: "How many records were acknowledged, and what happened to them.",
   available: "The share of the time in which clients could write and read.",
-  trials: "The number of trials with each status. The counts add up to the campaign's total.",
+  trials:
+    "The number of trials with each status. The counts add up to the campaign's total. In a search, the ordinary trials that attack its answer.",
   time: "The simulated time of all trials, and the wall-clock time that they took.",
   reran: "Seeds that failed in an earlier campaign. They run first.",
   needs: "The kinds of faults that were left after shrinking a failure.",
@@ -126,7 +127,6 @@ const OF_SEARCHES: Labels = {
   timeouts:
     "What the search found if a fault lasts so long that requests time out and batches expire.",
   outages: "Whether your variant can keep clients waiting where Kafka would recover.",
-  sample: "The ordinary trials that a variant gets besides the search. They can only refute it.",
   "left out": "What the answer does not cover.",
   search: "With --real, the answer of the search by itself, if real Kafka gave a worse one.",
   "real paths":

@@ -12,6 +12,7 @@ import {
   headlineOf,
   mainCounterexample,
   questionSentence,
+  violationOf,
 } from "../../explore/partition/partition-text.ts";
 import type { RealAnswer } from "../../explore/partition/real/real-answer.ts";
 import type { AnyAnswer } from "../../explore/plan.ts";
@@ -194,9 +195,12 @@ function readFaults(text: string | undefined): number | null {
 }
 
 function mainFileOf(answer: AnyAnswer): string | null {
+  const sampled = answer.sample?.found;
+  if (answer.subject === "partition" && sampled?.decides && !violationOf(answer))
+    return sampled.file;
   const main =
     answer.subject === "quorum" ? mainQuorumCounterexample(answer) : mainCounterexample(answer);
-  return (main ?? answer.sample?.found ?? answer.outages?.counterexamples[0])?.file ?? null;
+  return (main ?? sampled ?? answer.outages?.counterexamples[0])?.file ?? null;
 }
 
 /** The searches run side by side, so they share the time evenly. */

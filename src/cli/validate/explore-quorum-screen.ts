@@ -16,7 +16,14 @@ import { quorumStepTable } from "../../trial/steps/quorum/quorum-step-table.ts";
 import { field, items } from "../../ui/report/terminal/fields.ts";
 import type { Paint } from "../../ui/report/terminal/text.ts";
 import { plural } from "../../util/numbers.ts";
-import { commandsOf, headlineLines, reachLines, warningLines } from "./explore-screen.ts";
+import {
+  commandsOf,
+  headlineLines,
+  leadingTrial,
+  reachLines,
+  trialLines,
+  warningLines,
+} from "./explore-screen.ts";
 
 export function quorumAnswerLines(
   answer: QuorumAnswer,
@@ -33,19 +40,25 @@ export function quorumAnswerLines(
     briefly: quorumLeftOutBriefly(answer),
     isVerbose,
   });
+  const headline = quorumHeadline(answer);
+  const rows = [
+    ...answer.rows.concat(answer.outages ?? []),
+    { counterexamples: answer.sample?.harms ?? [] },
+  ];
   return [
-    ...headlineLines(answer, quorumHeadline(answer), colors),
+    ...headlineLines(answer, headline, colors),
     ...(main === undefined || main.steps.length === 0
       ? []
       : [...quorumStepTable(main, mode).map((line) => ` ${line}`.trimEnd()), ""]),
     ...warningLines(answer),
     ...(isAboutAvailability(answer) ? [] : items("Quorum", quorumSentences(answer))),
     ...items("Outages", outageSentences(answer)),
+    ...trialLines(answer, headline),
     ...(variant?.decisions.length ? [field("Your variant", variantSentence(variant))] : []),
     field("Question", quorumQuestionSentence(answer)),
     field("Searched", searchedSentence(answer, scope)),
     ...(main === undefined || isKnownBug(main) || isVerbose ? bound : []),
     "",
-    ...commandsOf(answer.rows.concat(answer.outages ?? []), main, false),
+    ...commandsOf(rows, main ?? leadingTrial(answer, headline), false),
   ];
 }

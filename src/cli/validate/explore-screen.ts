@@ -5,10 +5,12 @@ import {
   type Counterexample,
   isKnownBug,
   isOutage,
+  type SampledHarm,
 } from "../../explore/engine/answer.ts";
 import {
   STATUS_WORDS,
-  sampleSentence,
+  sampledClause,
+  sampleSentences,
   searchedSentence,
   variantSentence,
 } from "../../explore/engine/answer-text.ts";
@@ -53,8 +55,9 @@ export function answerLines(
   const subject = namesInputs ? `${inputsPhrase(answer.inputs, true)}: ` : "";
   const reach = { faults: faultList(answer), briefly: leftOutBriefly(answer.premise), isVerbose };
   const statesBound = verdict !== "violated" || (main !== undefined && isKnownBug(main));
+  const headline = headlineOf(answer);
   return [
-    ...headlineLines(answer, subject + headlineOf(answer), colors),
+    ...headlineLines(answer, subject + headline, colors),
     ...(main?.steps.length ? tableLines(main) : []),
     ...[...guaranteeResults(answer), ...claimResults(answer)].map(([label, result]) =>
       field(label, result),
@@ -64,26 +67,35 @@ export function answerLines(
     ...warningLines(answer),
     "",
     ...(answer.claims.length === 0 ? rowLines(answer) : []),
+    ...trialLines(answer, headline),
     ...(variant?.decisions.length ? [field("Your variant", variantSentence(variant))] : []),
     field("Question", questionSentence(answer)),
     field("Searched", searchedSentence(answer, scope)),
     ...(statesBound || isVerbose ? reachLines(answer, reach) : []),
     "",
     ...commandsOf(
-      [...rows, timeouts].concat(outages ?? []),
-      main ?? sample?.found,
+      [...rows, timeouts, ...(outages ? [outages] : []), { counterexamples: sample?.harms ?? [] }],
+      main ?? leadingTrial(answer, headline),
       variant === null && !answer.claims.some(({ name }) => isVariantPath(name)),
     ),
   ];
 }
 
 function rowLines(answer: Answer): string[] {
-  const { rows, timeouts, sample } = answer;
+  const { rows, timeouts } = answer;
   return [
     ...rows.flatMap((row) => items(ROW_LABELS[row.damage], rowSentences(row, answer))),
     ...items("Timeouts", rowSentences(timeouts, answer)),
-    ...(sample === null ? [] : [field("Sample", sampleSentence(sample))]),
   ];
+}
+
+export function trialLines({ sample }: CommonAnswer, headline: string): string[] {
+  return sample === null ? [] : items("Trials", sampleSentences(sample, headline));
+}
+
+/** The harm of an ordinary trial that is in the headline, if there is one. */
+export function leadingTrial({ sample }: CommonAnswer, headline: string): SampledHarm | undefined {
+  return sample?.harms.find((harm) => headline.includes(sampledClause(harm)));
 }
 
 interface Reach {
@@ -102,7 +114,7 @@ export function reachLines(
       ? [field("Faults", faults), ...items("Left out", leftOut)]
       : [field("Left out", `${briefly}. --verbose has the full list`)]),
     ...(knownBugs.length > 0
-      ? [field("Known bugs", `beyond this bound: ${knownBugs.join(", ")}`)]
+      ? [field("Known bugs", `beyond this search: ${knownBugs.join(", ")}`)]
       : []),
   ];
 }
@@ -128,7 +140,7 @@ function tableLines(counterexample: Counterexample): string[] {
 
 /** `main` is the counterexample in the headline, if there is one. */
 export function commandsOf(
-  rows: CommonAnswer["rows"],
+  rows: readonly { readonly counterexamples: readonly Pick<Counterexample, "file">[] }[],
   main: Pick<Counterexample, "file"> | null | undefined,
   runsOnRealKafka: boolean,
 ): string[] {

@@ -62,13 +62,15 @@ describe("settings", { timeout: 300_000 }, () => {
   });
 
   it.each([
-    ["", "none destroys data"],
-    [" --also power-off", "no disk is lost"],
-    [" --also wipe-disk", "no broker loses power"],
-    [" --also wipe-disk --also power-off", "both a power loss and a lost disk"],
-  ])("hold with a headline that names what does not count%s", async (flags, proviso) => {
+    ["", "that spare the disks"],
+    [" --also power-off", "(including power losses)"],
+    [" --also wipe-disk", "(including lost disks)"],
+    [" --also wipe-disk --also power-off", "(including either power losses or lost disks)"],
+  ])("hold with a headline that names the faults that count%s", async (flags, scope) => {
     const { screen, answers } = await explore(`--set replicationFactor=1 --faults 0${flags}`);
-    expect(screen.split("Loss none")[0]).toMatch(new RegExp(`^HOLDS .*${proviso} $`));
+    expect(screen.split("Loss none")[0]).toBe(
+      `HOLDS no loss, reordering or duplicate with up to 0 faults ${scope}, in one partition with 3 records `,
+    );
     expect(answers[0].warnings).toEqual([]);
   });
 

@@ -1,7 +1,13 @@
 /** Words the parts that all answers have. */
 
 import { grouped, plural } from "../../util/numbers.ts";
-import { type CommonAnswer, isOutage, type Sample } from "./answer.ts";
+import {
+  type CommonAnswer,
+  isKnownBug,
+  isOutage,
+  type Sample,
+  type SampledHarm,
+} from "./answer.ts";
 import type { Doubt, Stop } from "./doubts.ts";
 
 export const STATUS_WORDS: { readonly [Verdict in CommonAnswer["verdict"]]: string } = {
@@ -88,7 +94,7 @@ export function unrefutedHeadline(
 ): string {
   const [outage] = outages?.counterexamples ?? [];
   const found = outage && sample?.found && isOutage(sample.found) ? null : sample?.found;
-  const sampled = found && `in a trial with ${plural(found.faults, "fault")}, ${found.description}`;
+  const sampled = found && sampledClause(found);
   const blocked =
     outage &&
     `after ${plural(outage.faults, "fault")}, ${outage.description}, an outage that does not happen without your variant`;
@@ -102,11 +108,23 @@ export function unrefutedHeadline(
   return `${verdict === "held" ? "only in part: " : ""}${besides}. Apart from that, ${own}`;
 }
 
-export function sampleSentence({ trials, found }: Sample): string {
+export function sampledClause(found: SampledHarm): string {
+  const { faults, description, cause } = found;
+  const trial = `in a trial with${faults === 0 ? "out faults" : ` ${plural(faults, "fault")}`}`;
+  return `${trial}, ${description}${isKnownBug(found) ? ` (known bug ${cause})` : ""}`;
+}
+
+/** The row `Trials`. A harm that is in the headline is not described again. */
+export function sampleSentences({ trials, harms, reductions }: Sample, headline: string): string[] {
   const ran = plural(trials, "ordinary trial");
-  if (found === null) return `no harm from your variant in ${ran}`;
-  if (isOutage(found)) return `no harm to records in ${ran}. With 1 fault, ${found.description}`;
-  return `after ${ran}, one was shrunk to ${plural(found.faults, "fault")}: ${found.description}`;
+  const others = harms.map(sampledClause).filter((clause) => !headline.includes(clause));
+  const result =
+    harms.length === 0 ? `no such harm in ${ran}` : `${plural(harms.length, "harm")} in ${ran}`;
+  return [
+    trials === 0 && harms.length === 0 ? "no ordinary trial ran to its end" : result,
+    ...others,
+    ...(reductions.length > 0 ? [`they ran your scenario ${listPhrase(reductions)}`] : []),
+  ];
 }
 
 /** `scope` says what the states are of. */

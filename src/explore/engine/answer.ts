@@ -67,24 +67,35 @@ export interface AnswerRow<Found = Counterexample> {
   readonly ofKafka: readonly Found[];
 }
 
-/** The harm that a variant has done in an ordinary trial, after shrinking. */
+/** The harm of an ordinary trial, after shrinking. */
 export interface SampledHarm
-  extends Pick<Counterexample, "harm" | "description" | "faults" | "file"> {
+  extends Pick<
+    Counterexample<Harm | BrokenClaim | "divergence">,
+    "harm" | "description" | "faults" | "cause" | "file"
+  > {
+  /** True for a known bug, unless `--fail-on` names it or its harm. */
+  readonly isTolerated: boolean;
   /**
-   * True if it takes no more faults than the bound, and so makes the verdict `violated`. An outage does so
-   * only with `--fail-on unavailable`.
+   * True if it makes the verdict `violated`. It must not be tolerated, or take more faults than the bound. An
+   * outage also needs `--fail-on unavailable`.
    */
   readonly decides: boolean;
 }
 
-export function isOutage({ harm }: Pick<SampledHarm, "harm">): boolean {
-  return harm === "write-outage";
+export function isOutage({ harm }: { readonly harm: string }): boolean {
+  return harm === "write-outage" || harm === "read-outage";
 }
 
-/** The ordinary trials that a variant gets in addition to the search. They can only refute it. */
-export interface Sample<Found = SampledHarm> {
+/** The ordinary trials that a question gets in addition to the search. They can only refute it. */
+export interface Sample {
+  /** The number of trials that ran to their end. */
   readonly trials: number;
-  readonly found: Found | null;
+  /** The first of `harms`, or null. */
+  readonly found: SampledHarm | null;
+  /** One for each kind of harm and each cause. Those that decide come first, and then the worst. */
+  readonly harms: readonly SampledHarm[];
+  /** How the trials differ from your scenario, such as `at 10% of the load`. */
+  readonly reductions: readonly string[];
 }
 
 /** What the answers for a partition and for a quorum have in common. */
@@ -108,7 +119,7 @@ export interface CommonAnswer<Found = Counterexample<unknown, unknown>> {
    * `--fail-on unavailable`. It is null without a variant.
    */
   readonly outages: AnswerRow<Found> | null;
-  /** Null unless a sample has run to its end. */
+  /** Null unless its ordinary trials have run to their end. */
   readonly sample: Sample | null;
   /** The number of states that were visited, over all rows and bounds. */
   readonly states: number;
@@ -116,6 +127,6 @@ export interface CommonAnswer<Found = Counterexample<unknown, unknown>> {
   readonly comparedPaths: number;
   /** The behavior that no bound covers. */
   readonly leftOut: readonly string[];
-  /** The known bugs of this release that need more faults, or something that is left out. */
+  /** The known bugs of this cluster that do the harm in question, and that the answer has not shown. */
   readonly knownBugs: readonly string[];
 }

@@ -2,6 +2,7 @@
 import type { Damage } from "./answer.ts";
 import type { Doubt, Stop } from "./doubts.ts";
 import type { Report, UnsavedFailure } from "./report.ts";
+import type { SampleReport, Sought } from "./sought.ts";
 
 /** A search of one replica has no new states long before this, and no other search gets this far. */
 export const MOST_FAULTS = 20;
@@ -64,6 +65,8 @@ export interface Job {
 export interface Results {
   /** One for each job. */
   readonly reports: readonly Report[];
+  /** The ordinary trials of the whole scenario. Null if they were stopped, and absent if there are none. */
+  readonly fileSample?: SampleReport | null | undefined;
   readonly stop: Stop | null;
   readonly doubts: readonly Doubt[];
   readonly warnings: readonly string[];
@@ -74,5 +77,7 @@ export interface Results {
 export interface Inquiry<Answer> {
   /** If several refute a variant at one bound, the first of them gives the answer. */
   readonly jobs: readonly Job[];
+  /** The harms for which the ordinary trials of the whole scenario look, worst first. */
+  readonly sought: readonly Sought[];
   answer(results: Results): Answer;
 }

@@ -3,15 +3,11 @@ import { TOOL } from "../../campaign/version.ts";
 import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { DecisionCount } from "../../trial/variant/report.ts";
-import type { AnswerRow, Counterexample, Sample, SampledHarm } from "./answer.ts";
+import type { AnswerRow, Counterexample } from "./answer.ts";
 import type { Doubt } from "./doubts.ts";
+import type { SampleReport, UnsavedFailure } from "./sought.ts";
 
-/** A failure file that the calling thread has yet to write. */
-export interface UnsavedFailure {
-  readonly label: string;
-  readonly variant: string | null;
-  readonly text: string;
-}
+export type { UnsavedFailure };
 
 export interface Found extends Omit<Counterexample<string, unknown>, "file"> {
   /** Null for harm that a variant shares with Kafka. */
@@ -35,9 +31,10 @@ export interface RowReport extends AnswerRow<Found> {
 
 export interface Report {
   readonly rows: readonly RowReport[];
-  readonly sample?: Sample<
-    Omit<SampledHarm, "file" | "decides"> & { readonly failure: UnsavedFailure }
-  >;
+  /** The ordinary trials that are aimed at a variant. */
+  readonly sample?: SampleReport;
+  /** The ordinary trials of the whole scenario, for each inquiry. */
+  readonly fileSamples?: readonly SampleReport[];
   /** The bound at which the search refuted a variant, or null. */
   readonly refutedAt: number | null;
   /** True once the search has done all that a pass needs. */

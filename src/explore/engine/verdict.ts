@@ -3,17 +3,12 @@
 import type { Verdict } from "../../trial/result.ts";
 import type { DecisionCount } from "../../trial/variant/report.ts";
 import { groupBy } from "../../util/group-by.ts";
-import {
-  type AnswerRow,
-  type CommonAnswer,
-  type Counterexample,
-  isOutage,
-  type Sample,
-} from "./answer.ts";
+import type { AnswerRow, CommonAnswer, Counterexample, Sample } from "./answer.ts";
 import { doubtText, neverDifferedText } from "./answer-text.ts";
 import type { Doubt } from "./doubts.ts";
 import type { Limits, Results } from "./inquiry.ts";
 import type { Found, Report, RowReport, Unconfirmed } from "./report.ts";
+import { joinedSample } from "./sample-answer.ts";
 
 export interface Evidence extends Results {
   /** The rows of the answer, which the subject has put together from the reports. */
@@ -61,6 +56,7 @@ export function conclude<Kind, State>(given: Evidence): Conclusion<Kind, State> 
   if (isIdle && !isViolated && doubts.length === 0)
     doubts.push({ kind: "never-differed", from: unmodified, decisions: idle });
   const warnings = [...evidence.warnings, ...reports.flatMap((report) => report.warnings)];
+  warnings.push(...(evidence.fileSample?.warnings ?? []));
   if (idle.length > 0 && !isIdle && !isViolated)
     warnings.push(neverDifferedText(idle.join(", "), unmodified));
   return {
@@ -97,19 +93,20 @@ export function hasViolation({ decides, counterexamples }: RowReport): boolean {
 }
 
 /** With a budget, the search may have gone deeper than a pass needs. */
-function sampleIn({ reports, rows, outages, limits, save }: Evidence): Sample | null {
-  const sample = reports.find((report) => report.sample)?.sample;
-  if (sample === undefined) return null;
-  if (sample.found === null) return { ...sample, found: null };
-  const { failure, ...found } = sample.found;
+function sampleIn({ reports, fileSample, rows, outages, limits, save }: Evidence): Sample | null {
   const bound = Math.max(limits.requiredFaults, ...rows.map(({ exhausted }) => exhausted));
-  const decides = found.faults <= bound && (!isOutage(found) || outages?.row.decides === true);
-  return { ...sample, found: { ...found, decides, file: save(failure) } };
+  // The scenario's own faults may be more than the answer speaks of.
+  const ofFile = fileSample && {
+    ...fileSample,
+    findings: fileSample.findings.filter(({ faults }) => faults <= bound),
+  };
+  const samples = [...reports.map(({ sample }) => sample), ofFile].flatMap((one) => one ?? []);
+  return joinedSample(samples, bound, outages?.row, save);
 }
 
-function doubtsIn({ reports, rows, stop, limits, doubts: given }: Evidence): Doubt[] {
+function doubtsIn({ reports, fileSample, rows, stop, limits, doubts: given }: Evidence): Doubt[] {
   const doubts = [...given];
-  if (!reports.every(({ isSufficient }) => isSufficient)) {
+  if (fileSample === null || !reports.every(({ isSufficient }) => isSufficient)) {
     if (stop === null) throw new Error("a search has ended early without a reason");
     const { requiredFaults } = limits;
     const lacksBound = reports.some(

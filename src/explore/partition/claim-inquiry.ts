@@ -3,6 +3,7 @@
 import type { NamedProperty } from "../../trial/steps/checks/snapshot.ts";
 import type { Picture } from "../../trial/steps/pictures.ts";
 import type { AnswerRow, BrokenClaim } from "../engine/answer.ts";
+import { bugsOfCluster, outagesOf } from "../engine/bugs-beyond.ts";
 import { USUAL_TRIALS } from "../engine/explorer.ts";
 import type { Inquiry, Results } from "../engine/inquiry.ts";
 import { emptyReport, type Report } from "../engine/report.ts";
@@ -17,7 +18,9 @@ import {
   factsOf,
   type InquiryContext,
   jobsBySize,
+  OUTAGE_NAMES,
   outageJobs,
+  soughtClaims,
   timeoutJob,
 } from "./partition-jobs.ts";
 import type { SharedQuestion } from "./question.ts";
@@ -39,13 +42,17 @@ export function availabilityInquiry(
 ): Inquiry<Answer> {
   return {
     jobs: outageJobs(question, context),
+    sought: soughtClaims(question, context.demand, OUTAGE_NAMES),
     answer(results) {
       const claims = Object.entries(OUTAGES).map(([name, outage], index) => ({
         name,
         harm: outage.name,
         reports: results.reports.slice(index, index + 1),
       }));
-      return answerOf(question, context, { ...results, claims, timeouts: NO_TIMEOUTS });
+      const answer = answerOf(question, context, { ...results, claims, timeouts: NO_TIMEOUTS });
+      const shown = answer.sample?.harms.map(({ cause }) => cause) ?? [];
+      const bugs = bugsOfCluster(question.scenario, outagesOf(question.scenario));
+      return { ...answer, knownBugs: bugs.filter((name) => !shown.includes(name)) };
     },
   };
 }
@@ -72,6 +79,7 @@ export function propertyInquiry(
     jobs: misfit
       ? []
       : [...jobsBySize(question, harms, plan, context), timeoutJob(question, harms, plan, context)],
+    sought: misfit ? [] : soughtClaims(question, demand, [claim.harm]),
     answer: (results) =>
       answerOf(question, context, {
         ...results,

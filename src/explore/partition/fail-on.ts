@@ -1,5 +1,5 @@
 /** Reads `--fail-on` for a search: the harms to look for, and the known bugs that must fail it. */
-import { isBugName } from "../../checks/bugs/catalog.ts";
+import { bugsThatDo, isBugName } from "../../checks/bugs/catalog.ts";
 import { conditionsIn, parseFailOn } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { isKnownBug } from "../engine/answer.ts";
@@ -12,6 +12,8 @@ import { oneOf } from "./read-premise.ts";
 import type { Claim } from "./rules/claim.ts";
 
 const ANY_BUG = "known-bug";
+/** An ordinary trial may show any bug that does one of these. */
+const ASKED_HARMS = ["loss", "reorder", "duplicate", "quorum"] as const;
 
 /** Splits lists. Throws UsageError. */
 export function readFailOn(values: readonly string[]): string[] {
@@ -23,6 +25,7 @@ export function readFailOn(values: readonly string[]): string[] {
   ];
   return conditionsIn(values).map((written) => {
     const word = written === "outage" ? UNAVAILABLE : written;
+    if (bugsThatDo(ASKED_HARMS).some(([name]) => name === word)) return word;
     if (!words.includes(word) && parseFailOn(word) !== null)
       throw new UsageError(
         `--fail-on ${word}: the search cannot measure this, but trial run and trial campaign can. Here, expected one of ${words.join(", ")}`,
@@ -41,8 +44,11 @@ export function selectedHarms(
   return named.length === 0 || (namesBug && producer["enable.idempotence"]) ? RECORD_HARMS : named;
 }
 
-/** Kafka's defaults have known bugs that need a timeout, so those fail a search only on request. */
-export function isTolerated(found: Found, failOn: readonly string[]): boolean {
+/** Kafka's defaults have known bugs that timeouts and ordinary trials show. Those fail a search only on request. */
+export function isTolerated(
+  found: Pick<Found, "harm" | "cause">,
+  failOn: readonly string[],
+): boolean {
   return (
     isKnownBug(found) && !failOn.some((word) => [ANY_BUG, found.harm, found.cause].includes(word))
   );

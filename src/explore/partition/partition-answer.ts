@@ -1,15 +1,9 @@
 /** The answer of the search of a partition. It is plain data, which `--json` prints. */
 import type { AnswerRow, BrokenClaim, CommonAnswer, Counterexample } from "../engine/answer.ts";
+import type { AnsweredInput } from "../engine/sought.ts";
 import type { Premise } from "./rules/premise.ts";
 
-/** A part of a scenario that an answer is for. */
-export interface AnsweredInput {
-  readonly topic: string;
-  /** Null for all partitions of the topic. */
-  readonly partitions: readonly number[] | null;
-  /** It is empty if no producer writes to the topic. */
-  readonly producers: readonly string[];
-}
+export type { AnsweredInput };
 
 /** How far one claim has been searched. */
 export interface ClaimResult {
@@ -41,7 +35,7 @@ export interface Answer extends CommonAnswer<Counterexample> {
    * back by itself. It is null if that never counts.
    */
   readonly faultsWithRebalances: number | null;
-  /** What your scenario allows and the search leaves out, as conditions under which a pass holds. */
+  /** What the search assumes although your scenario allows otherwise. Its ordinary trials do not. */
   readonly provisos: readonly string[];
   /** The keys of the `settings` that you have not given, and that do not have Kafka's default. */
   readonly assumed: readonly string[];

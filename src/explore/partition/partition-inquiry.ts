@@ -12,6 +12,7 @@ import {
   UNAVAILABLE,
 } from "../engine/inquiry.ts";
 import type { Report } from "../engine/report.ts";
+import type { Sought } from "../engine/sought.ts";
 import { conclude } from "../engine/verdict.ts";
 import { selectedHarms } from "./fail-on.ts";
 import { OUTAGES } from "./harms/outage-harms.ts";
@@ -21,8 +22,10 @@ import {
   factsOf,
   type InquiryContext,
   jobsBySize,
+  OUTAGE_NAMES,
   outageJobs,
   SMALLEST_FETCH,
+  soughtClaims,
   timeoutJob,
 } from "./partition-jobs.ts";
 import type { SharedQuestion } from "./question.ts";
@@ -44,6 +47,7 @@ export class PartitionInquiry implements Inquiry<Answer> {
    * outages.
    */
   readonly jobs: readonly Job[];
+  readonly sought: readonly Sought[];
   readonly #question: SharedQuestion;
   readonly #context: InquiryContext;
   readonly #harms: readonly string[];
@@ -77,6 +81,12 @@ export class PartitionInquiry implements Inquiry<Answer> {
       jobs.push(sampleJob(sampler, request, suffix));
     }
     this.#firstOutageJob = jobs.length;
+    const damages = rows.flatMap(({ damage, decides }) => (decides ? damage : []));
+    const asksOutages = hasVariant && demand.failOn.includes(UNAVAILABLE);
+    this.sought = [
+      ...this.#harms.map((harm) => ({ harm, limits, damages, inputs: question.inputs })),
+      ...(asksOutages ? soughtClaims(question, demand, OUTAGE_NAMES) : []),
+    ];
     this.jobs = hasVariant ? [...jobs, ...outageJobs(question, context)] : jobs;
   }
 
@@ -106,7 +116,8 @@ export class PartitionInquiry implements Inquiry<Answer> {
     });
     const causes = rows
       .flatMap((row) => [...row.counterexamples, ...row.ofKafka])
-      .map(({ cause }) => cause);
+      .map(({ cause }) => cause)
+      .concat(conclusion.sample?.harms.map(({ cause }) => cause) ?? []);
     const mayRebalance = question.claim.rebalances && question.claim.replicas.length > 1;
     const facts = factsOf(question, this.#context, results.reports);
     return {
@@ -119,7 +130,7 @@ export class PartitionInquiry implements Inquiry<Answer> {
       hasBothRecordSizes: counted.length > 1,
       settings: { ...facts.settings, ...(counted[0] !== bySize[0] && SMALLEST_FETCH) },
       faultsWithRebalances: mayRebalance ? mostFaultsWithRebalances(question.claim) : null,
-      knownBugs: knownBugsBeyond(question, causes),
+      knownBugs: knownBugsBeyond(question, this.#harms as Harm[], causes),
     };
   }
 }

@@ -2,9 +2,10 @@
 import { type SearchPlan, searchJob, type Trials, USUAL_TRIALS } from "../engine/explorer.ts";
 import { type Demand, type Job, type Limits, limitsOf, UNAVAILABLE } from "../engine/inquiry.ts";
 import type { Report, RowPlan } from "../engine/report.ts";
+import type { Sought } from "../engine/sought.ts";
 import type { Host } from "../engine/subject.ts";
 import type { HarmRule } from "./harms/harm-rule.ts";
-import { outageHarms } from "./harms/outage-harms.ts";
+import { OUTAGES, outageHarms } from "./harms/outage-harms.ts";
 import type { Answer } from "./partition-answer.ts";
 import { PartitionSubject } from "./partition-subject.ts";
 import {
@@ -96,6 +97,18 @@ export function claimLimits({ replicas, premise }: Claim, demand: Demand): Limit
   const isLarge = replicas.length > 3 || mostReassignments(premise) > 0;
   const usual = isLarge && premise.only === null ? 1 : 2;
   return limitsOf(demand, Math.max(usual, Math.min(demand.down, replicas.length)));
+}
+
+export const OUTAGE_NAMES: readonly string[] = Object.values(OUTAGES).map(({ name }) => name);
+
+/** What the ordinary trials look for, if a claim is searched for these harms. */
+export function soughtClaims(
+  { claim, inputs }: SharedQuestion,
+  demand: Demand,
+  harms: readonly string[],
+): Sought[] {
+  const damages = demandedRows(demand).map(({ damage }) => damage);
+  return harms.map((harm) => ({ harm, limits: claimLimits(claim, demand), damages, inputs }));
 }
 
 /** One for writes and one for reads. Unless the user has asked for them, they search one fault. */

@@ -1,6 +1,5 @@
 /** Formats the parts of an answer as sentences and tables. */
 
-import { RESTART_UNNOTICED } from "../../checks/causes/replication/restart-unnoticed.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
 import { isFault, type StepKind } from "../../scenario/steps/steps.ts";
@@ -12,20 +11,20 @@ import {
   isKnownBug,
   isOutage,
 } from "../engine/answer.ts";
-import { listPhrase, unrefutedHeadline } from "../engine/answer-text.ts";
+import { listPhrase, sampledClause, unrefutedHeadline } from "../engine/answer-text.ts";
+import { isWorse } from "../engine/sample-answer.ts";
 import type { RecordHarmRule } from "./harms/harm-rule.ts";
 import { OUTAGES } from "./harms/outage-harms.ts";
 import { RECORD_HARMS } from "./harms/record-harms.ts";
 import type { Answer, AnsweredInput, ClaimResult } from "./partition-answer.ts";
+import { faultScope, lowestBound, partitionScope } from "./pass-scope.ts";
 import {
-  asLongAs,
   boundPhrase,
   decidingRows,
   downPhrase,
   exhaustedIn,
   healingPhrase,
   overallBound,
-  provisoOf,
   untimedFaults,
 } from "./premise-text.ts";
 import { allowsKind, damageOf, USUAL_PREMISE } from "./rules/premise.ts";
@@ -81,11 +80,12 @@ export function mainCounterexample(answer: Answer): Counterexample | undefined {
   )[0];
 }
 
-/** The counterexample of the rows that makes the verdict `violated`, if there is one. */
+/** The counterexample of the rows that makes the verdict `violated`, unless an ordinary trial has worse harm. */
 export function violationOf(answer: Answer): Counterexample | undefined {
-  return withinPremise(answer).some(({ isTolerated }) => !isTolerated)
-    ? mainCounterexample(answer)
-    : undefined;
+  if (withinPremise(answer).every(({ isTolerated }) => isTolerated)) return undefined;
+  const main = mainCounterexample(answer) as Counterexample;
+  const sampled = answer.sample?.found;
+  return sampled?.decides && isWorse(sampled.harm, main.harm) ? undefined : main;
 }
 
 export function headlineOf(answer: Answer): string {
@@ -95,13 +95,23 @@ export function headlineOf(answer: Answer): string {
 }
 
 function resultOf(answer: Answer): string {
+  const { sample } = answer;
   const main = violationOf(answer);
-  if (main !== undefined)
-    return isKnownBug(main) ? `${main.description} (known bug ${main.cause})` : main.description;
+  if (main !== undefined) {
+    const own = isKnownBug(main)
+      ? `${main.description} (known bug ${main.cause})`
+      : main.description;
+    const worse = sample?.harms.find(({ harm }) => isWorse(harm, main.harm));
+    return worse === undefined ? own : `${own}; and ${sampledClause(worse)}`;
+  }
   if (answer.claims.length > 0) return unrefutedHeadline(answer, claimPass(answer));
+  if (answer.variant !== null) return unrefutedHeadline(answer, variantPass(answer));
+  // The pass itself tells of the kinds of harm that known bugs do when writes time out.
+  const told = answer.verdict === "held" ? answer.timeouts.counterexamples : [];
+  const found = sample?.harms.find(({ harm }) => told.every((bug) => bug.harm !== harm)) ?? null;
   return unrefutedHeadline(
-    answer,
-    answer.variant === null ? settingsPass(answer) : variantPass(answer),
+    { ...answer, sample: sample && { ...sample, found } },
+    settingsPass(answer),
   );
 }
 
@@ -109,14 +119,15 @@ function claimPass(answer: Answer): string {
   const [{ name, harm }] = answer.claims as [ClaimResult];
   const claim =
     harm === "property"
-      ? `${name} is true after each step of`
-      : `writes and reads recover ${healingPhrase(answer, exhaustedIn(decidingRows(answer)))}, after`;
-  return `${claim} every sequence of ${overallBound(answer)}${provisoOf(answer)}`;
+      ? `${name} is true with`
+      : `writes and reads recover ${healingPhrase(answer, lowestBound(answer))}, after`;
+  return `${claim} ${faultScope(answer)}, ${partitionScope(answer)}`;
 }
 
 /** For each claim, its label and its result. */
 export function claimResults(answer: Answer): [label: string, result: string][] {
   return answer.claims.map(({ name, harm, exhausted }) => {
+    const sampled = answer.sample?.harms.find((other) => other.harm === harm);
     const [found] = withinPremise(answer)
       .filter((other) => other.harm === harm)
       .sort((a, b) => a.faults - b.faults);
@@ -129,6 +140,8 @@ export function claimResults(answer: Answer): [label: string, result: string][] 
             "blocked",
           ];
     if (found !== undefined) return [label, `${fails} after ${faultsPhrase(found)}`];
+    if (sampled !== undefined)
+      return [label, `${fails} in an ordinary trial with ${plural(sampled.faults, "fault")}`];
     return [
       label,
       exhausted < 0 ? "no bound was finished" : `${holds} with ${overallBound(answer, exhausted)}`,
@@ -144,7 +157,7 @@ function faultsPhrase(found: Counterexample, proviso: string = ""): string {
   return `${plural(faults, "fault")}${proviso}${faults > 0 ? `: ${names.join(", ")}` : ""}${notes.length > 0 ? ` (${notes.join(", ")})` : ""}`;
 }
 
-function nounOf({ harm }: Counterexample): string | undefined {
+function nounOf({ harm }: { readonly harm: string }): string | undefined {
   return [...RECORD_HARMS, ...Object.values(OUTAGES)].find(({ name }) => name === harm)?.noun;
 }
 
@@ -156,10 +169,10 @@ export function outageSentences(
     const hasRestart = found.steps.some(({ step }) => step.startsWith("restart"));
     return `${nounOf(found)}${hasRestart ? " after a restart" : ""} takes ${faultsPhrase(found)}`;
   };
+  const inTrial = answer.sample?.harms.find(isOutage);
   const sampled =
-    answer.sample?.found && isOutage(answer.sample.found)
-      ? "an outage of writes takes 1 fault, and more records than the search has"
-      : null;
+    inTrial &&
+    `${nounOf(inTrial)} takes ${plural(inTrial.faults, "fault")}, and more records than the search has`;
   const none =
     exhausted < 0
       ? "no bound was finished"
@@ -184,30 +197,27 @@ function variantPass(answer: Answer): string {
   const recovery = outages?.decides
     ? `, and with ${boundPhrase(outages.exhausted)} it adds no outage that lasts ${healingPhrase(answer, outages.exhausted)}`
     : "";
-  return `with ${overallBound(answer)}, your variant ${result}${recovery}${asLongAs(answer.provisos)}`;
+  return `with ${faultScope(answer)}, ${partitionScope(answer)}, your variant ${result}${recovery}`;
 }
 
 function settingsPass(answer: Answer): string {
   const bugs = answer.timeouts.counterexamples;
   const done = rulesOf(answer).filter(({ name }) => bugs.some(({ harm }) => harm === name));
   const denied = rulesOf(answer).filter((rule) => !done.includes(rule));
-  const pass = `no sequence of ${overallBound(answer)} ${listPhrase(verbsOf(denied, "s"), "or")} a record${provisoOf(answer)}`;
+  const scope = `with ${faultScope(answer)}, ${partitionScope(answer)}`;
+  const nouns = denied.map(({ noun }) => noun.replace(/^a /, ""));
+  const pass = `no ${listPhrase(nouns, "or")} ${scope}`;
   if (bugs.length === 0) return pass;
-  const names = [...new Set(bugs.map(({ cause }) => cause as string))];
-  const subject = `the known ${names.length === 1 ? "bug" : "bugs"} ${listPhrase(names)}`;
+  const [name, ...others] = new Set(bugs.map(({ cause }) => cause));
+  const subject = others.length === 0 ? `the known bug ${name}` : `${others.length + 1} known bugs`;
   const harm = `${subject} can ${listPhrase(verbsOf(done, ""))} records`;
-  if (denied.length === 0) return `with ${overallBound(answer)}, only ${harm}${provisoOf(answer)}`;
-  const waiting = names.includes(RESTART_UNNOTICED.name) ? "writes or sessions" : "writes";
-  return `${pass}, but ${harm} when ${waiting} time out`;
+  return denied.length === 0 ? `${scope}, only ${harm}` : `${pass}; ${harm}`;
 }
 
 /** For each guarantee, its label and its result within the premise of the answer. */
 export function guaranteeResults(answer: Answer): [label: string, result: string][] {
   const { variant, sample, timeouts } = answer;
-  const found = [
-    ...withinPremise(answer),
-    ...(sample?.found ? [{ ...sample.found, cause: null }] : []),
-  ];
+  const found = [...withinPremise(answer), ...(sample?.harms ?? [])];
   const isUnsearched = exhaustedIn([...decidingRows(answer), timeouts]) < 0;
   const none = isUnsearched
     ? "not known"

@@ -2,12 +2,16 @@
 import type { StepKind } from "../../scenario/steps/steps.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
-import type { AnswerRow, Damage } from "../engine/answer.ts";
+import type { AnswerRow } from "../engine/answer.ts";
 import { listPhrase } from "../engine/answer-text.ts";
-import { OUTAGES } from "./harms/outage-harms.ts";
 import type { Answer } from "./partition-answer.ts";
-import { splitOf } from "./placements.ts";
-import { damageOf, hasLastingFaults, mostOfKind, standsFor } from "./rules/premise.ts";
+import {
+  damageOf,
+  hasLastingFaults,
+  mostOfKind,
+  type Premise,
+  standsFor,
+} from "./rules/premise.ts";
 import { mostReassignments } from "./rules/reassignments.ts";
 import { TIMEOUT_MOVE_KINDS } from "./rules/timeout-moves.ts";
 
@@ -31,21 +35,28 @@ export function overallBound(
   faults: number = exhaustedIn(decidingRows(answer)),
 ): string {
   const { timeouts, premise } = answer;
-  const { reassign: _, ...limits } = premise.atMost;
   const reassignments = mostReassignments(premise);
   const untimed = untimedFaults(answer);
   const notes = [
-    ...(premise.only === null
-      ? premise.added.filter((word) => word !== "reassign").map((word) => `including ${word}`)
-      : [`only ${listPhrase(premise.only)}`]),
+    ...premiseNotes(premise),
     ...lowerBounds(answer, faults),
-    ...Object.entries(limits).map(([word, most]) => `at most ${most} ${word}`),
     ...(timeouts.decides && untimed.length > 0
       ? [`${listPhrase(untimed)} without lost requests or timeouts`]
       : []),
   ];
   const others = reassignments > 0 ? ` and ${plural(reassignments, "reassignment")}` : "";
   return boundPhrase(faults) + others + (notes.length > 0 ? ` (${notes.join("; ")})` : "");
+}
+
+/** The kinds of fault that the user has chosen, added or limited. */
+export function premiseNotes({ only, added, atMost }: Premise): string[] {
+  const { reassign: _, ...limits } = atMost;
+  return [
+    ...(only === null
+      ? added.filter((word) => word !== "reassign").map((word) => `including ${word}`)
+      : [`only ${listPhrase(only)}`]),
+    ...Object.entries(limits).map(([word, most]) => `at most ${most} ${word}`),
+  ];
 }
 
 /** The kinds of fault that the user has named, and that the search with timeouts lacks. */
@@ -68,35 +79,6 @@ function lowerBounds({ timeouts, faultsWithRebalances }: Answer, faults: number)
         "or",
       )}`,
   );
-}
-
-export function asLongAs(conditions: readonly string[]): string {
-  return conditions.length === 0 ? "" : `, as long as ${listPhrase(conditions)}`;
-}
-
-/** A rack or a broker that stays down could take a server of the quorum with it. */
-export function provisoOf(answer: Answer): string {
-  const allows = (damage: Damage): boolean =>
-    decidingRows(answer).some((row) => row.damage === damage);
-  const needsQuorum =
-    answer.premise.added.includes("rack") || answer.harms.includes(OUTAGES.writes.name);
-  const needsPlacement =
-    (answer.premise.added.includes("rack") || answer.harms.includes("property")) &&
-    new Set(answer.racks).size > 1;
-  const ofCluster = [
-    ...(needsPlacement ? [`the replicas are split ${splitOf(answer.racks)} over the racks`] : []),
-    ...(needsQuorum ? ["the quorum survives"] : []),
-    ...answer.provisos,
-  ];
-  // No row has both kinds of damage.
-  if (allows("power-off") && allows("wipe-disk"))
-    return asLongAs([...ofCluster, "no sequence has both a power loss and a lost disk"]);
-  if (answer.premise.only !== null) return asLongAs(ofCluster);
-  if (allows("power-off")) return asLongAs(["no disk is lost", ...ofCluster]);
-  return asLongAs([
-    allows("wipe-disk") ? "no broker loses power" : "none destroys data",
-    ...ofCluster,
-  ]);
 }
 
 /** Only these faults leave a broker down. */
@@ -129,10 +111,11 @@ export function healingPhrase(answer: Answer, faults: number): string {
 }
 
 /** Both settings that a search may assume have the default 1. */
-export function assumptionsOf({ assumed, settings, mode }: Answer): string[] {
+export function assumptionsOf({ assumed, settings, mode, provisos }: Answer): string[] {
   const values = listPhrase(assumed.map((key) => `${key}=${settings[key]}`));
   return [
     ...(assumed.length > 0 ? [`${values}, where Kafka's default is 1`] : []),
     `the ${mode === "kraft" ? "KRaft" : "ZooKeeper"} quorum survives`,
+    ...(provisos.length > 0 ? [`in the search, ${listPhrase(provisos)}`] : []),
   ];
 }

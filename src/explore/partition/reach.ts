@@ -1,9 +1,10 @@
 /** What an answer does not cover: parts of Kafka, known bugs, and what the user gave that is not varied. */
-import { knownBug } from "../../checks/bugs/catalog.ts";
 import { brokerDefaultsOf, releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import { hasThrottles } from "../../scenario/cluster/traffic-limits.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import { isOlder } from "../../util/versions.ts";
+import type { Harm } from "../engine/answer.ts";
+import { bugsOfCluster } from "../engine/bugs-beyond.ts";
 import type { Doubt } from "../engine/doubts.ts";
 import { unknownValues } from "../engine/unknown-values.ts";
 import { changedKeys, replacedFieldsWarning } from "../engine/unused-input.ts";
@@ -132,14 +133,29 @@ export function fixesOf({ broker }: Claim): { readonly name: string; readonly fi
   return BUGS.flatMap(({ name, fix }) => (fix === undefined || broker[fix] ? [] : { name, fix }));
 }
 
-/** `found` has the causes of the counterexamples. */
-export function knownBugsBeyond(question: Question, found: readonly (string | null)[]): string[] {
+/**
+ * `found` has the causes of the counterexamples. The bugs that the search could reach come first, each with
+ * what it needs. No bug counts against a variant, so its answer names no others.
+ */
+export function knownBugsBeyond(
+  question: Question,
+  harms: readonly Harm[],
+  found: readonly (string | null)[],
+): string[] {
   const release = releaseOf(question);
-  const { claim } = question;
-  return BUGS.filter(
+  const { claim, scenario } = question;
+  const ofCatalog = bugsOfCluster(scenario, harms);
+  const near = BUGS.filter(
     ({ name, fix, applies }) =>
-      applies(claim, release) && !(fix && claim.broker[fix]) && !found.includes(name),
-  ).map(({ name, needs }) => `${knownBug(name).name} (${needs(claim)})`);
+      applies(claim, release) && !(fix && claim.broker[fix]) && ofCatalog.includes(name),
+  );
+  // An operator can add the replicas and the reassignments that the searched partition lacks.
+  const listed = (scenario.admin.length > 0 ? near : BUGS).map(({ name }) => name);
+  const others = claim.variant === null ? ofCatalog.filter((name) => !listed.includes(name)) : [];
+  return [
+    ...near.flatMap(({ name, needs }) => (found.includes(name) ? [] : `${name} (${needs(claim)})`)),
+    ...others.filter((name) => !found.includes(name)),
+  ];
 }
 
 const UNVARIED_INPUTS: { readonly [Input in UnvariedInput]: (claim: Claim) => string } = {

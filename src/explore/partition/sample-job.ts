@@ -1,7 +1,7 @@
 /** Runs a variant's sample of ordinary trials as one of the jobs of its search. */
 
 import type { TrialResult } from "../../trial/result.ts";
-import { isOutage, type Sample, type SampledHarm } from "../engine/answer.ts";
+import { isOutage, type SampledHarm } from "../engine/answer.ts";
 import type { Job } from "../engine/inquiry.ts";
 import { emptyReport, unsavedFailure } from "../engine/report.ts";
 import type { Host } from "../engine/subject.ts";
@@ -21,15 +21,18 @@ export interface SampleFinding extends Pick<SampledHarm, "harm" | "description" 
   readonly failOn: readonly string[];
 }
 
-/** The generators of trials are in a higher layer, which passes this in. It yields the share that is done. */
-export type Sampler = (
-  request: SampleRequest,
-) => Generator<number, Sample<SampleFinding>, undefined>;
+export interface VariantSample {
+  readonly trials: number;
+  readonly found: SampleFinding | null;
+}
 
-/** It comes before the deepest bound, which is not searched if the sample needs fewer faults. */
+/** The generators of trials are in a higher layer, which passes this in. It yields the share that is done. */
+export type Sampler = (request: SampleRequest) => Generator<number, VariantSample, undefined>;
+
+/** It follows the search of one fault, which is quicker. Harm ends the search at its number of faults. */
 export function sampleJob(sampler: Sampler, request: SampleRequest, suffix: string): Job {
   const initial = emptyReport([]);
-  const faults = Math.max(0, request.faults - 1);
+  const faults = Math.min(1, Math.max(0, request.faults - 1));
   return {
     initial,
     *run() {
@@ -39,15 +42,13 @@ export function sampleJob(sampler: Sampler, request: SampleRequest, suffix: stri
       for (; !next.done; next = sampling.next())
         yield { kind: "progress", faults, states: 0, done: 0 };
       const { trials, found } = next.value;
-      const sample = {
-        trials,
-        found: found && {
-          harm: found.harm,
-          description: found.description,
-          faults: found.faults,
-          failure: unsavedFailure(found.result, found.failOn, `sampled-${found.harm}${suffix}`),
-        },
-      };
+      const findings = (found === null ? [] : [found]).map(({ result, failOn, ...harm }) => ({
+        ...harm,
+        cause: null,
+        isTolerated: false,
+        failure: unsavedFailure(result, failOn, `sampled-${harm.harm}${suffix}`),
+      }));
+      const sample = { trials, findings, reductions: [], warnings: [] };
       const refutedAt =
         found !== null && !isOutage(found) && found.faults <= request.faults
           ? Math.max(faults, found.faults)

@@ -3,7 +3,6 @@
 import { FEWEST_SERVERS, type Quorum } from "../../scenario/steps/quorum-steps.ts";
 import type { QuorumPicture } from "../../trial/steps/quorum/quorum-pictures.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import { isKnownBug } from "../engine/answer.ts";
 import { type SearchPlan, searchJob, USUAL_TRIALS } from "../engine/explorer.ts";
 import {
   type Demand,
@@ -14,6 +13,7 @@ import {
   UNAVAILABLE,
 } from "../engine/inquiry.ts";
 import type { RowReport } from "../engine/report.ts";
+import type { Sought } from "../engine/sought.ts";
 import type { Host } from "../engine/subject.ts";
 import { conclude } from "../engine/verdict.ts";
 import { QUORUM_HARMS, WRITES } from "./ledger.ts";
@@ -66,7 +66,8 @@ function availabilityInquiry(
   const searched = { limits, harms: [WRITE_OUTAGE], outageScope: scope };
   return {
     jobs: [job],
-    answer: (results) => ({ ...answerOf(question, demand, searched, results), knownBugs: [] }),
+    sought: soughtIn(question, [WRITE_OUTAGE], limits),
+    answer: (results) => answerOf(question, demand, searched, results),
   };
 }
 
@@ -89,8 +90,24 @@ function commitInquiry(
   const searched = { limits, harms: QUORUM_HARMS, outageScope: outages?.scope ?? null };
   return {
     jobs: [searchJob(plan, () => new QuorumSubject(question, host))].concat(outages?.job ?? []),
+    sought: [
+      ...soughtIn(question, QUORUM_HARMS, limits),
+      ...(outages && demand.failOn.includes(UNAVAILABLE)
+        ? soughtIn(question, [WRITE_OUTAGE], outages.limits)
+        : []),
+    ],
     answer: (results) => answerOf(question, demand, searched, results),
   };
+}
+
+/** A power loss is one of a quorum's faults. */
+function soughtIn(
+  { scenario }: QuorumQuestion,
+  harms: readonly string[],
+  limits: Limits,
+): Sought[] {
+  const damages = ["none", "power-off"] as const;
+  return scenario === null ? [] : harms.map((harm) => ({ harm, limits, damages, inputs: null }));
 }
 
 function answerOf(
@@ -110,7 +127,7 @@ function answerOf(
     warnings.push("the search of a quorum fails on any harm, whatever --fail-on names");
   if (premiseFlags.length > 0)
     warnings.push(`the search of a quorum does not use ${premiseFlags.join(", ")}`);
-  const hasBug = [...row.counterexamples, ...row.ofKafka].some(isKnownBug);
+  const shown = [...row.counterexamples, ...row.ofKafka, ...(results.fileSample?.findings ?? [])];
   return {
     subject: "quorum",
     ...conclude<QuorumCounterexample["harm"], QuorumPicture>({
@@ -131,6 +148,11 @@ function answerOf(
     servers: size,
     writes: WRITES,
     leftOut: quorumLeftOut(quorum, size),
-    knownBugs: hasBug ? [] : quorumBugsBeyond(quorum, row.exhausted),
+    knownBugs: quorumBugsBeyond(
+      question,
+      harms,
+      row.exhausted,
+      shown.map(({ cause }) => cause),
+    ),
   };
 }

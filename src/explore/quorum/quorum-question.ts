@@ -24,6 +24,8 @@ export interface QuorumQuestion {
   /** True if the scenario has fewer servers than the search takes. */
   readonly isEnlarged: boolean;
   readonly kafka: string;
+  /** Null if the scenario has the other kind of quorum. */
+  readonly scenario: Scenario | null;
   /** The scenario's `feature.*` settings, and its `kraft.version`. */
   readonly features: { readonly [key: string]: unknown };
   readonly variant: LocatedVariant | null;
@@ -107,6 +109,7 @@ function questionOf(
     size,
     isEnlarged,
     kafka,
+    scenario: quorumOf(scenario).quorum === quorum ? scenario : null,
     features: Object.fromEntries(features),
     variant,
     warnings,

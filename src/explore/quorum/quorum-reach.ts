@@ -1,7 +1,8 @@
 /** What the answer for a quorum does not cover. */
-import { knownBug } from "../../checks/bugs/catalog.ts";
 import { MOST_SERVERS, type Quorum } from "../../scenario/steps/quorum-steps.ts";
-import { SIZE_FIELDS } from "./quorum-question.ts";
+import { bugsOfCluster } from "../engine/bugs-beyond.ts";
+import { WRITE_OUTAGE } from "./outages/outage-system.ts";
+import { type QuorumQuestion, SIZE_FIELDS } from "./quorum-question.ts";
 import { KEPT_UNCOMMITTED } from "./small-zab.ts";
 
 const LEFT_OUT: { readonly [Name in Quorum]: readonly string[] } = {
@@ -31,8 +32,28 @@ export function quorumLeftOut(quorum: Quorum, size: number): string[] {
 
 const FAULTS_TO_KEEP_UNCOMMITTED = 2;
 
-/** The known bugs that need more faults than a search has exhausted. */
-export function quorumBugsBeyond(quorum: Quorum, exhausted: number): string[] {
-  if (quorum === "kraft" || exhausted >= FAULTS_TO_KEEP_UNCOMMITTED) return [];
-  return [`${knownBug(KEPT_UNCOMMITTED).name} (two faults)`];
+/**
+ * The known bugs that do one of the harms, apart from the causes in `found`. No bug counts against a variant, so
+ * its answer names only the one that the search could reach.
+ */
+export function quorumBugsBeyond(
+  { quorum, scenario, variant }: QuorumQuestion,
+  harms: readonly string[],
+  exhausted: number,
+  found: readonly (string | null)[],
+): string[] {
+  const isOfOutages = harms.includes(WRITE_OUTAGE);
+  const isNear =
+    quorum === "zookeeper" &&
+    !isOfOutages &&
+    exhausted < FAULTS_TO_KEEP_UNCOMMITTED &&
+    !found.includes(KEPT_UNCOMMITTED);
+  const all =
+    scenario === null || variant !== null
+      ? []
+      : bugsOfCluster(scenario, [isOfOutages ? "quorum-outage" : "quorum"]);
+  return [
+    ...(isNear ? [`${KEPT_UNCOMMITTED} (two faults)`] : []),
+    ...all.filter((name) => !found.includes(name) && !(isNear && name === KEPT_UNCOMMITTED)),
+  ];
 }

@@ -3,7 +3,11 @@
  *
  * Their work has one order: by the number of faults, and then by job. The first refutation or error in that
  * order decides. Its job goes on alone, and whatever the others have found after that point is dropped.
+ *
+ * If an ordinary trial refutes the answer, the jobs finish its number of faults. They go on only if they
+ * have a counterexample of their own by then.
  */
+import { isKnownBug, type SampledHarm } from "../engine/answer.ts";
 import type { Job, JobProgress } from "../engine/inquiry.ts";
 import type { Report } from "../engine/report.ts";
 import { errorOf, type JobFailure, type JobMessage } from "./interleave.ts";
@@ -22,8 +26,11 @@ const NEVER = Number.POSITIVE_INFINITY;
 
 export class JobTracker {
   readonly #jobs: readonly Tracked[];
+  /** The harms with which ordinary trials refute the answer, or null while those are running. */
+  #sampled: readonly Pick<SampledHarm, "harm" | "faults">[] | null;
 
-  constructor(jobs: readonly Job[]) {
+  constructor(jobs: readonly Job[], awaitsSample: boolean = false) {
+    this.#sampled = awaitsSample ? null : [];
     this.#jobs = jobs.map(({ initial }) => ({
       reports: new Map([[-1, initial]]),
       progress: { kind: "progress", faults: 0, states: 0, done: 0 },
@@ -46,6 +53,10 @@ export class JobTracker {
     if (event.kind === "finished" || event.kind === "failed") job.isRunning = false;
   }
 
+  noteSample(refuting: readonly Pick<SampledHarm, "harm" | "faults">[]): void {
+    this.#sampled = refuting;
+  }
+
   progressOf(index: number): JobProgress {
     return (this.#jobs[index] as Tracked).progress;
   }
@@ -58,14 +69,14 @@ export class JobTracker {
 
   /** The error that decides, once no other job can come before it. */
   get failure(): JobFailure | null {
-    return this.#jobs.some((_, index) => this.isNeeded(index)) ? null : this.#deciding.failure;
+    if (this.#jobs.length === 0 || this.#jobs.some((_, index) => this.isNeeded(index))) return null;
+    return this.#sampled === null && this.#deciding.decidedAt > 0 ? null : this.#error;
   }
 
   /** At most one of them is a refutation. Throws the error that decides. */
   reports(): Report[] {
     if (this.#jobs.length === 0) return [];
-    const deciding = this.#deciding;
-    if (deciding.failure !== null) throw errorOf(deciding.failure);
+    if (this.#error !== null) throw errorOf(this.#error);
     return this.#jobs.map((job, index) => {
       const lastBound = this.#lastBoundOf(index);
       const [, report] = [...job.reports].findLast(([faults]) => faults <= lastBound) as [
@@ -82,7 +93,28 @@ export class JobTracker {
     return this.#jobs.reduce((first, job) => (job.decidedAt < first.decidedAt ? job : first));
   }
 
+  get #error(): JobFailure | null {
+    return this.#sampledBound === NEVER ? this.#deciding.failure : null;
+  }
+
+  /** The bound after which the sample ends the jobs, once they have all finished it. */
+  get #sampledBound(): number {
+    const sampled = this.#sampled ?? [];
+    const bound = Math.min(...sampled.map(({ faults }) => faults));
+    if (bound === NEVER || this.#deciding.decidedAt <= bound) return NEVER;
+    if (this.#jobs.some(({ isRunning, progress }) => isRunning && progress.faults <= bound))
+      return NEVER;
+    const hasOwn = this.#jobs
+      .flatMap(({ reports }) => [...reports].filter(([faults]) => faults <= bound))
+      .flatMap(([, { rows }]) => rows.filter(({ decides }) => decides))
+      .flatMap(({ counterexamples }) => counterexamples)
+      .some((found) => !isKnownBug(found) || sampled.some(({ harm }) => harm === found.harm));
+    return hasOwn ? NEVER : bound;
+  }
+
   #lastBoundOf(index: number): number {
+    const sampled = this.#sampledBound;
+    if (sampled !== NEVER) return sampled;
     const deciding = this.#deciding;
     const position = this.#jobs.indexOf(deciding);
     if (index === position) return NEVER;

@@ -19,9 +19,9 @@ export function stepComplaints(scenario: Scenario): Complaint[] {
       { path: ["stepStates"], message: "stepStates needs steps, and one entry more than those" },
     ];
   if (steps === undefined)
-    return scenario.stepCheck === undefined || scenario.quorumSteps !== undefined
-      ? []
-      : [{ path: ["stepCheck"], message: "stepCheck needs steps" }];
+    return /^(Writes|Reads)Recover$/.test(scenario.stepCheck ?? "") && !scenario.quorumSteps
+      ? [{ path: ["stepCheck"], message: `stepCheck needs steps for ${scenario.stepCheck}` }]
+      : [];
   const complaint = (need: string): Complaint[] => [
     { path: ["steps"], message: `steps need ${need}` },
   ];

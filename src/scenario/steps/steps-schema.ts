@@ -18,7 +18,7 @@ export const stepsSchema = z
 export const stepCheckSchema = z
   .string()
   .describe(
-    "The [claim](explore-claims.md) that the `steps` refute, which `trial explore` writes. It is `WritesRecover`, `ReadsRecover`, the name of a check that can be searched, or the path of a property from the working directory. With `quorumSteps`, it can only be `WritesRecover`",
+    "The [claim](explore-claims.md) that the `steps` refute, which `trial explore` writes. It is `WritesRecover`, `ReadsRecover`, the name of a check that can be searched, or the path of a property from the working directory. With `quorumSteps`, it can only be `WritesRecover`. Without steps, it is a check or a property, which [an ordinary trial evaluates](explore-claims.md#a-property-in-an-ordinary-trial)",
   );
 
 export const stepStatesSchema = z

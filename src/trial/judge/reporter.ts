@@ -74,6 +74,12 @@ export class Reporter {
   /** Pass `waiver` if the cause is already known. */
   report(finding: Finding, waiver?: Outside | null): void {
     if (this.#options.judges?.(finding.check) === false) return;
+    const { stepCheck, steps } = this.#options.scenario.scenario;
+    // No waiver covers a check that the user has claimed.
+    if (finding.check === stepCheck && steps === undefined && !finding.isCustom) {
+      this.addViolation(finding);
+      return;
+    }
     const outside = waiver ?? this.#cluster.waivers?.outside(finding) ?? null;
     if (this.#variant?.admit(finding, outside) !== false) this.#add(finding, outside);
   }

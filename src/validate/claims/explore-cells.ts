@@ -55,6 +55,8 @@ async function answerOf(
       atMost: DAMAGES.slice(1).flatMap((damage) => (damage === only ? [] : `${damage}=0`)),
       failOn: ["loss"],
       sampler: sampleVariant,
+      // The cell has had its own sample.
+      hasTrials: false,
       extensions: [],
       store: new Store(folder),
     });

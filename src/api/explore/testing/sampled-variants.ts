@@ -1,9 +1,8 @@
 /** Variants for the tests of the sample. Most of the unsafe ones are harmless with only three records. */
 
 import { prepareText } from "../../../campaign/trial-request.ts";
-import type { Sample } from "../../../explore/engine/answer.ts";
 import { type Question, questionsOf } from "../../../explore/partition/question.ts";
-import type { SampleFinding } from "../../../explore/partition/sample-job.ts";
+import type { VariantSample } from "../../../explore/partition/sample-job.ts";
 import type { VariantDecisions } from "../../../model/variants/custom/decisions.ts";
 import { sampleVariant } from "../variant-sample.ts";
 
@@ -103,7 +102,7 @@ export function sampleOf(
   decisions: VariantDecisions,
   settings: object = {},
   faults = 3,
-): Sample<SampleFinding> & { shares: number[] } {
+): VariantSample & { shares: number[] } {
   const overrides = Object.entries(settings).map(([key, value]) => ({ key, value: String(value) }));
   const resolved = prepareText(SCENARIO, "question", { overrides, extensions: [] }).scenarioFor(
     "1",

@@ -70,7 +70,7 @@ export function watchSnapshots(
   });
 }
 
-function flushedOffset(disk: Disk, directory: string): number {
+export function flushedOffset(disk: Disk, directory: string): number {
   let end = 0;
   for (const base of segmentOffsets(disk, directory)) {
     const file = disk.appendFile<RecordBatch>(segmentPath(directory, base));

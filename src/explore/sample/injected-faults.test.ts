@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { planFromJson } from "../../faults/schema.ts";
-import { countFaults, injectedFaults, narrowerForms } from "./sample-faults.ts";
+import { countFaults, injectedFaults, narrowerForms } from "./injected-faults.ts";
 
 const faultsOf = (...faults) => planFromJson({ faults }).faults;
 

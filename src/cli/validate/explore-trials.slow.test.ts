@@ -1,0 +1,89 @@
+/** The ordinary trials of `trial explore` find harm that its small partition cannot have. */
+import { afterAll, describe, expect, it } from "vitest";
+import { soakOnly } from "../../util/testing/samples.ts";
+import { TestFolder } from "../testing/captured.ts";
+import { exploreIn, variantIn } from "../testing/explore.ts";
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+const START = `kafka: "4.4"\ntimeouts: fast\nduration: 6s\n`;
+const TOPIC = "topics: [{ name: a, replicas: [[3, 1, 2]], config: { min.insync.replicas: 2 } }]";
+
+function explore(text, flags) {
+  folder.write("file.yaml", `${START}${text}\n`);
+  return exploreIn(folder, `file.yaml ${flags}`);
+}
+
+const replayCode = async ({ sample }) => (await folder.trial("replay", sample.found.file)).code;
+
+describe("a known bug that only a trial shows", { timeout: 120_000 }, () => {
+  const flags = "gap-between-segments --also power-off --faults 1";
+  it.each([
+    [" --fail-on loss", 1, "VIOLATED"],
+    ...soakOnly(["", 0, "HOLDS only in part:"], [" --fail-on gap-between-segments", 1, "VIOLATED"]),
+  ])("is in the headline, and with%s the exit code is %i", async (failOn, code, start) => {
+    const run = await exploreIn(folder, flags + failOn);
+    expect(run.code).toBe(code);
+    expect(run.screen).toMatch(
+      new RegExp(`^${start} in a trial with 1 fault, .* lost \\(known bug gap-between-segments\\)`),
+    );
+    expect(await replayCode(run.answers[0])).toBe(1);
+  });
+});
+
+describe("a property", { timeout: 120_000 }, () => {
+  const load = `${TOPIC}\nproducers: [{ rate: 20 }]`;
+  const claim = (body) => {
+    folder.write("claim.mjs", `export default (now) => ${body};`);
+    return "--property ./claim.mjs";
+  };
+
+  it("that is true only of three records is refuted, and its file replays", async () => {
+    const { code, answers } = await explore(load, `${claim("now.read.length < 30")} --faults 1`);
+    expect([code, answers[0].sample.found.faults]).toEqual([1, 0]);
+    expect(await replayCode(answers[0])).toBe(1);
+  });
+
+  it("sees the names and the brokers of the search, and only warns if it throws", async () => {
+    const shape = `now.assigned.join() === "1,2,3" && now.leader === 1 &&
+      now.replicas.every(({ log }) => "abcd".startsWith(log.slice(0, 4).join(""))) &&
+      (now.read.length < 30 || now.missing)`;
+    // The search has no more than three records.
+    const ordered = `now.read.length <= 3 || (${shape})`;
+    const { code, answers } = await explore(load, `${claim(ordered)} --faults 0`);
+    expect(code).toBe(0);
+    expect(answers[0].warnings).toContainEqual(
+      expect.stringMatching(/^only in an ordinary trial, .*no field "missing"/),
+    );
+  });
+});
+
+describe("an outage", { timeout: 120_000 }, () => {
+  const group = `${TOPIC}\nproducers: [{ rate: 2 }]\nconsumers: [{ group: g }]`;
+  const flags = "--fail-on unavailable --faults 1";
+
+  it("of a group without a coordinator refutes availability", async () => {
+    const cluster = "cluster: { controllers: 1, config: { offsets.topic.replication.factor: 1 } }";
+    const { code, screen } = await explore(`${group}\n${cluster}`, flags);
+    expect(code).toBe(1);
+    expect(screen).toMatch(/^VIOLATED .* g could not read a-0 for as long as b\d was down/);
+  });
+
+  it.each([
+    "{ kill: b3, at: 5900ms }",
+    ...soakOnly("{ kill: brokers, at: 1s, for: 20s }", "{ partition: b3, peers: brokers, at: 1s }"),
+  ])("that ends, or is outside the question, does not: %s", async (fault) => {
+    const { code, answers } = await explore(`${group}\nfaults: [${fault}]`, flags);
+    expect([code, answers[0].sample.harms]).toEqual([0, []]);
+    expect(answers[0].sample.trials).toBeGreaterThan(2);
+  });
+});
+
+it("a variant gets trials although the faults are limited", async () => {
+  const decision = `truncate: ({ event, logEndOffset, highWatermark }, kafka) =>
+    event === "lead" && logEndOffset > 10 ? highWatermark - 5 : kafka()`;
+  const variant = variantIn(folder, "drops", decision);
+  const { code, answers } = await exploreIn(folder, `${variant} --only partition --faults 1`);
+  expect([code, answers[0].sample.found.harm]).toEqual([1, "loss"]);
+}, 120_000);

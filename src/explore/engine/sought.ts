@@ -1,0 +1,39 @@
+/** What an inquiry asks of the ordinary trials that attack its answer, and what they return to it. */
+import type { Damage, Sample, SampledHarm } from "./answer.ts";
+
+/** A failure file that the calling thread has yet to write. */
+export interface UnsavedFailure {
+  readonly label: string;
+  readonly variant: string | null;
+  readonly text: string;
+}
+
+/** A part of a scenario that an answer is for. */
+export interface AnsweredInput {
+  readonly topic: string;
+  /** Null for all partitions of the topic. */
+  readonly partitions: readonly number[] | null;
+  /** It is empty if no producer writes to the topic. */
+  readonly producers: readonly string[];
+}
+
+/** One kind of harm that a question asks about. */
+export interface Sought {
+  readonly harm: string;
+  /** A trial may have up to `faults`, and refutes the answer in any case with up to `requiredFaults`. */
+  readonly limits: { readonly faults: number; readonly requiredFaults: number };
+  /** The rows that decide the answer. */
+  readonly damages: readonly Damage[];
+  /** Null for a question about a quorum. */
+  readonly inputs: readonly AnsweredInput[] | null;
+}
+
+export interface UnsavedHarm extends Omit<SampledHarm, "file" | "decides"> {
+  readonly failure: UnsavedFailure;
+}
+
+/** The result of some ordinary trials for one inquiry. */
+export interface SampleReport extends Pick<Sample, "trials" | "reductions"> {
+  readonly findings: readonly UnsavedHarm[];
+  readonly warnings: readonly string[];
+}

@@ -1,0 +1,114 @@
+/** Runs the ordinary trials of a user's scenario, and adds up their cost. */
+import type { Fault } from "../../faults/plan.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { sizeOf } from "../../trial/assemble/size.ts";
+import type { ReviewOption, TrialExtension } from "../../trial/options.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import { evaluate, type NamedProperty } from "../../trial/steps/checks/snapshot.ts";
+import { runTrial, type TrialOptions } from "../../trial/trial.ts";
+import { applyTiming } from "../../trial/twins/twin.ts";
+import { VariantError } from "../../trial/variant/variant.ts";
+import type { Host } from "../engine/subject.ts";
+
+/** Yields after each trial, so that the caller can report progress or stop. */
+export type Running<Result> = Generator<void, Result, undefined>;
+
+export interface TrialInput {
+  readonly scenario: Scenario;
+  readonly seed: string;
+}
+
+type RunOptions = Partial<TrialOptions> & ReviewOption & { readonly isTwinOfVariant?: true };
+
+/** Building and checking a trial costs about as much as this many events, and each partition adds to that. */
+const TRIAL_COST = 2_000;
+const PARTITION_COST = 100;
+/** A trial that loops, or that is far larger than its estimate, ends here. */
+const MAX_EVENTS = 150_000;
+
+/** The trial with other faults, and without those that a nemesis would add. */
+export function withFaults({ scenario, seed }: TrialInput, faults: readonly Fault[]): TrialInput {
+  const { nemesis: _, ...rest } = scenario;
+  return { scenario: { ...rest, faults: [...faults] } as Scenario, seed };
+}
+
+export class FileRunner {
+  /** In events. A limit on time would make the result depend on the machine. */
+  cost = 0;
+  /** By the file of the user's code, its first mistake. */
+  readonly mistakes = new Map<string, string>();
+  readonly #host: Host;
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  /** Returns null if the variant has thrown. It leaves out the trial's own comparison with Kafka. */
+  run(input: TrialInput, maxEvents: number = MAX_EVENTS): Running<TrialResult | null> {
+    return this.#run(input, { needsReview: () => false, limits: { maxEvents } });
+  }
+
+  /** Gives the result that a replay has. */
+  *inFull(result: TrialResult): Running<TrialResult> {
+    if (this.#host.variant == null) return result;
+    return (yield* this.#run(result, {})) ?? result;
+  }
+
+  /** Timing 0 is the trial's own. */
+  runOnKafka(result: TrialResult, number: number): Running<TrialResult | null> {
+    const timing = number === 0 ? undefined : { from: result.phases[0]?.to ?? 0, number };
+    return this.#run(result, {
+      variant: null,
+      isTwinOfVariant: true,
+      onWorld: ({ world }) => applyTiming(world, timing),
+    });
+  }
+
+  *#run({ scenario, seed }: TrialInput, options: RunOptions): Running<TrialResult | null> {
+    let result: TrialResult | null = null;
+    try {
+      result = runTrial({
+        scenario: { scenario, drawn: [] },
+        seed,
+        variant: this.#host.variant ?? null,
+        extensions: this.#host.extensions.map((extension) => this.#lenient(extension)),
+        allowUnchanged: true,
+        ...options,
+      });
+    } catch (error) {
+      this.#note(error);
+    }
+    this.cost += TRIAL_COST + PARTITION_COST * sizeOf(scenario).partitions;
+    this.cost += result?.events ?? TRIAL_COST;
+    yield;
+    return result;
+  }
+
+  /** A property that throws is not called again in that trial, which goes on for the other questions. */
+  #lenient(extension: TrialExtension): TrialExtension {
+    const guarded = (property: NamedProperty): NamedProperty => {
+      let hasThrown = false;
+      const holds: NamedProperty["holds"] = (now, before) => {
+        try {
+          return hasThrown || evaluate(property, now, before);
+        } catch (error) {
+          this.#note(error);
+          hasThrown = true;
+          return true;
+        }
+      };
+      return { name: property.name, holds };
+    };
+    const locateProperty = (name: string): NamedProperty | null => {
+      const property = extension.locateProperty?.(name) ?? null;
+      return property && guarded(property);
+    };
+    return { ...extension, locateProperty };
+  }
+
+  #note(error: unknown): void {
+    if (!(error instanceof VariantError)) throw error;
+    const [problem = ""] = error.message.split("\n");
+    if (!this.mistakes.has(error.file)) this.mistakes.set(error.file, problem.replace(/\.$/, ""));
+  }
+}

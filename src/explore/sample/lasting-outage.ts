@@ -1,0 +1,68 @@
+/** Tells an outage that lasts from one that only outlasted the load, by letting the load go on. */
+import { brokerConfigOf } from "../../cluster/backend.ts";
+import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
+import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
+import { timeoutsOf } from "./timeouts.ts";
+import { durationOf, endOf, thinned, timeOf, withDuration } from "./trial-size.ts";
+
+/** The timers after which a broker or a client gives up on what it was waiting for, or tries again. */
+const TIMERS: readonly string[] = [
+  "zookeeper.session.timeout.ms",
+  "broker.session.timeout.ms",
+  "replica.lag.time.max.ms",
+  "replica.socket.timeout.ms",
+  "replica.fetch.backoff.ms",
+  "group.consumer.session.timeout.ms",
+  "request.timeout.ms",
+  "metadata.max.age.ms",
+  "transaction.timeout.ms",
+  "session.timeout.ms",
+  "max.poll.interval.ms",
+  "reconnect.backoff.max.ms",
+  "retry.backoff.ms",
+  "linger.ms",
+];
+
+/** The events of a prolonged load, for each of its seconds and topics. */
+const LOAD_EVENTS = 30;
+
+/** The time after which a cluster has usually worked around a fault. */
+export function recoveryTime(scenario: Scenario): Micros {
+  const { session, lag, request } = timeoutsOf(scenario, scenario.producers[0]?.config ?? {});
+  return session + lag + request;
+}
+
+/** An outage that is longer than this waits for no timer. */
+export function patienceOf(scenario: Scenario): Micros {
+  const { producers, consumers, transfers, streams, cluster } = scenario;
+  const { producer, consumer } = clientDefaults(scenario, false);
+  const readers = [...consumers, ...(streams ? [streams] : [])];
+  const writers = [...producers, ...(transfers ? [transfers] : [])];
+  const configs: readonly object[] = [
+    brokerConfigOf(scenario),
+    ...Object.values(cluster.brokerConfig),
+    ...writers.map(({ config }) => ({ ...PRODUCER_DEFAULTS, ...producer, ...config })),
+    ...readers.map(({ config }) => ({ ...CONSUMER_DEFAULTS, ...consumer, ...config })),
+  ];
+  const timers = configs
+    .flatMap((config) => Object.entries(config))
+    .flatMap(([key, value]) => (TIMERS.includes(key) ? Number(value) * MILLISECOND : []));
+  return Math.max(...timers) + recoveryTime(scenario);
+}
+
+/** Lets a light load go on for `wait` after the last fault or operation. */
+export function prolonged(scenario: Scenario, wait: Micros): Scenario {
+  const own = durationOf(scenario);
+  const admin = scenario.admin.filter((action) => timeOf(action) <= own);
+  const calm = Math.max(endOf(scenario.faults), ...admin.map(timeOf));
+  const seconds = Math.ceil(Math.max(own, calm + wait) / SECOND);
+  const longer = withDuration({ ...scenario, admin }, seconds * SECOND, SECOND);
+  const light = thinned(longer, seconds * LOAD_EVENTS * Math.max(1, scenario.topics.length));
+  // Without some of its listed records, it would be another trial.
+  const producers = light.producers.map((producer, index) =>
+    producer.sends ? (longer.producers[index] as typeof producer) : producer,
+  );
+  return { ...light, producers };
+}

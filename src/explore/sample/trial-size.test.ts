@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { prepareText } from "../../campaign/trial-request.ts";
+import { contradictions } from "../../scenario/validation/contradictions.ts";
+import { sizeOf } from "../../trial/assemble/size.ts";
+import { durationOf, reduced } from "./trial-size.ts";
+
+const scenarioOf = (text) =>
+  prepareText(text, "a.yaml", { overrides: [] }).scenarioFor("1").scenario;
+
+test("a small scenario stays as it is", () => {
+  const scenario = scenarioOf("topics: [{ name: a }]\nproducers: [{}]");
+  expect(reduced(scenario, 70_000)).toEqual({ scenario, reductions: [] });
+});
+
+test("a large scenario keeps its topics and what its faults name, and says what it loses", () => {
+  const whole = scenarioOf(`duration: 2h
+cluster: { brokers: 40 }
+topics: [{ name: a, partitions: 900 }, { name: b }]
+producers: [{ rate: 5000, count: 4 }]
+faults: [{ kill: b17, at: 1h, for: 10m }, { pause: leader(a-70), at: 90m, for: 1s }]`);
+  const { scenario, reductions } = reduced(whole, 70_000);
+  expect(contradictions(scenario)).toEqual([]);
+  expect(sizeOf(scenario).events).toBeLessThan(100_000);
+  expect(scenario.faults.map(({ at }) => at / durationOf(scenario))).toEqual([0.5, 0.75]);
+  expect(reductions).toEqual([
+    "on 17 brokers",
+    "with 72 partitions",
+    expect.stringMatching(/^in .* instead of 2h$/),
+    "at 1% of the load",
+  ]);
+});
