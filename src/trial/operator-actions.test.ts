@@ -81,6 +81,17 @@ describe("an action that is held up", () => {
     expect(lines.join()).not.toContain("under a throttle");
   });
 
+  it("runs a long backlog of moves to its end", () => {
+    const admin = moves("orders", 40, { to: [1, 2, 4], throttle: 1e7 }).map((move, i) => ({
+      ...move,
+      at: `${1000 + i}ms`,
+    }));
+    const { actions, lines } = run({ mode: "kraft", topics: [topic("orders", 40)], admin });
+    expect(actions.filter(({ moves }) => moves.completed === 1)).toHaveLength(40);
+    expect(lines[0]).toMatch(/; \d+ other reassignments took up to/);
+    expect(lines.join()).toContain("the operator is still busy with earlier actions");
+  });
+
   it("ends when it is canceled", () => {
     const { lines } = run({
       faults: [{ pause: "b4", at: "990ms", for: "6s" }],

@@ -41,6 +41,8 @@ export const OPERATOR = "operator";
 
 /** The delay between retries. */
 const RETRY_PAUSE = SECOND;
+/** Only a long list of actions has more requests than this waiting for one broker. */
+const MOST_SEEKING = 16;
 const PATIENCE = 180 * SECOND;
 
 /** An administrative operation. `at` is relative to the start of the workload. */
@@ -132,6 +134,7 @@ export function adminWorkload(options: AdminWorkloadOptions): ProcessFactory {
       clientId: "operator",
       addresses: options.addresses,
       config: options.config,
+      mostSeeking: options.formerMoves ? Infinity : MOST_SEEKING,
     });
     // An operator that was killed during an operation runs it again.
     const interrupted = new Set([...options.unfinished.values()].flatMap((alike) => [...alike]));

@@ -167,10 +167,14 @@ export function listOf(value: string): string[] {
 
 /** A parsed list of throttled replicas. That of a large plan has thousands, and each fetch consults it. */
 export class ThrottledReplicas {
-  readonly #items: ReadonlySet<string>;
+  readonly #items = new Set<string>();
 
   constructor(list: string) {
-    this.#items = new Set(listOf(list));
+    this.add(list);
+  }
+
+  add(list: string): void {
+    for (const item of listOf(list)) this.#items.add(item);
   }
 
   has(partition: number, broker: number): boolean {

@@ -12,6 +12,7 @@ import {
   type Micros,
   type ProcessContext,
 } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import type { ResponseListener } from "../../protocol/broker-connection.ts";
 import { type ClusterAddresses, KafkaClientError } from "../api.ts";
 import { ADMIN_DEFAULTS, type AdminConfig, withDefaults } from "../config.ts";
@@ -25,6 +26,18 @@ export interface AdminOptions {
   readonly addresses: ClusterAddresses;
   readonly config?: Partial<AdminConfig>;
   readonly clientId: string;
+  /**
+   * The most calls that look for a connection to one target. Further ones wait for their turn, so that a
+   * response does not wake a long backlog. The default is no limit.
+   */
+  readonly mostSeeking?: number;
+}
+
+/** The calls for one target that have not been sent yet. */
+interface Backlog {
+  seeking: number;
+  /** The turns of the others, oldest first. */
+  readonly queued: Set<Completion<void>>;
 }
 
 /** The destination of a request. A number is a broker id. */
@@ -48,12 +61,15 @@ export class AdminTransport implements NetworkUser, ResponseListener {
   readonly #reconnectBackoff: Micros;
   /** Flows that wait for the network or for metadata. */
   #waiting: Completion<void>[] = [];
+  readonly #backlogs = new Map<Target, Backlog>();
+  readonly #mostSeeking: number;
   #closed = false;
 
   constructor(options: AdminOptions) {
     const { context, addresses, clientId } = options;
     const config = withDefaults(ADMIN_DEFAULTS as AdminConfig, options.config ?? {});
     this.#context = context;
+    this.#mostSeeking = options.mostSeeking ?? Infinity;
     this.#apiTimeoutMs = config["default.api.timeout.ms"];
     this.requestTimeoutMs = config["request.timeout.ms"];
     this.retries = config.retries;
@@ -127,16 +143,33 @@ export class AdminTransport implements NetworkUser, ResponseListener {
     deadline: Micros,
     uncertain: boolean,
   ): Flow<ResponseBody[A] | null> {
+    const backlog = getOrCreate(this.#backlogs, target, () => ({
+      seeking: 0,
+      queued: new Set<Completion<void>>(),
+    }));
+    const turn = new Completion<void>();
+    const responded = new Completion<ResponseBody[A] | null>();
+    try {
+      if (backlog.seeking < this.#mostSeeking) backlog.seeking++;
+      else {
+        backlog.queued.add(turn);
+        yield* this.#within(turn, deadline, uncertain);
+      }
+      const broker = yield* this.#readyBroker(target, deadline, uncertain);
+      this.#network.send(broker, api, body, this, responded);
+    } finally {
+      leave(backlog, turn);
+    }
+    return yield* this.#onResponse(responded, deadline);
+  }
+
+  *#readyBroker(target: Target, deadline: Micros, uncertain: boolean): Flow<number> {
     for (;;) {
       if (this.#closed) {
         throw new KafkaClientError(ClientErrorCode.CLOSED, "the admin was closed", !uncertain);
       }
       const broker = this.#broker(target);
-      if (broker !== null && this.#network.ready(broker)) {
-        const responded = new Completion<ResponseBody[A] | null>();
-        this.#network.send(broker, api, body, this, responded);
-        return yield* this.#onResponse(responded, deadline);
-      }
+      if (broker !== null && this.#network.ready(broker)) return broker;
       const changed = new Completion<void>();
       this.#waiting.push(changed);
       // All brokers are in reconnect backoff and no event marks its end, so poll.
@@ -204,6 +237,17 @@ export class AdminTransport implements NetworkUser, ResponseListener {
     this.#updater.close();
     this.#network.close();
     this.networkChanged();
+  }
+}
+
+/** A call that was seeking a connection hands its place to the next one. */
+function leave(backlog: Backlog, turn: Completion<void>): void {
+  if (backlog.queued.delete(turn)) return;
+  const [next] = backlog.queued;
+  if (next === undefined) backlog.seeking--;
+  else {
+    backlog.queued.delete(next);
+    next.resolve();
   }
 }
 

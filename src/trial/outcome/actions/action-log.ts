@@ -3,6 +3,7 @@ import type { TopicDeletionIneligible } from "../../../model/kafka/observations.
 import type { ReplicaAssignment } from "../../../model/kafka/zookeeper/znodes.ts";
 import type { ClusterView } from "../../../observe/state/cluster-view.ts";
 import type { Micros, World } from "../../../sim/index.ts";
+import { groupBy } from "../../../util/group-by.ts";
 import { getOrCreate, listOf } from "../../../util/maps.ts";
 import { type AdminOperation, OPERATOR } from "../../../workloads/admin.ts";
 
@@ -21,6 +22,8 @@ export interface Request<Operation = AdminOperation> {
   /** Infinity while it is in progress. */
   to: Micros;
   error: string | null;
+  /** When the last of the operations with an earlier time ended. */
+  earlierEnd: Micros;
   readonly failures: { readonly at: Micros; readonly error: string }[];
   /** When it waited for a broker to change its own settings. */
   readonly configuring: { readonly broker: number; readonly from: Micros; to: Micros }[];
@@ -91,7 +94,13 @@ export class ActionLog {
 
   /** In the order of their start. */
   get requests(): Request[] {
-    return [...this.#requests.values()];
+    const requests = [...this.#requests.values()];
+    let end = 0;
+    for (const simultaneous of groupBy(requests, ({ from }) => from).values()) {
+      for (const request of simultaneous) request.earlierEnd = end;
+      end = simultaneous.reduce((latest, { to }) => Math.max(latest, to), end);
+    }
+    return requests;
   }
 
   /** Returns the committed assignments of a move's partition, from the one that its request found. */
@@ -117,6 +126,7 @@ export class ActionLog {
         from: at,
         to: Infinity,
         error: null,
+        earlierEnd: 0,
         failures: [],
         configuring: [],
         skipped: [],

@@ -112,7 +112,7 @@ function usedUpRate(
 /** Returns null if nothing that was observed explains the wait. */
 export function waitOfRequest(
   now: Instant,
-  { operation, configuring, failures, to }: Request,
+  { operation, configuring, failures, to, earlierEnd }: Request,
 ): string | null {
   const stop = stopOf(now, OPERATOR);
   if (stop !== null) return `the operator's machine ${stop}`;
@@ -129,7 +129,10 @@ export function waitOfRequest(
     client.unanswered(() => true)?.description ??
     (error === undefined ? null : `retrying after ${error}`) ??
     (awaited === undefined ? null : `waiting for a response from ${awaited}`) ??
-    reconnecting(now)
+    reconnecting(now) ??
+    (now.isBefore(Math.min(to, earlierEnd))
+      ? "the operator is still busy with earlier actions"
+      : null)
   );
 }
 
