@@ -43,6 +43,8 @@ export interface Counterexample<Kind = Harm | BrokenClaim, State = Picture> {
   readonly isTolerated?: boolean;
   /** True if the full model has shown such a bug only with other timeouts than those of the question. */
   readonly hasOtherTimeouts?: boolean;
+  /** True if it was found before every sequence with fewer faults had been tried. */
+  readonly mayNotBeShortest?: boolean;
 }
 
 export function isKnownBug({ cause }: Pick<Counterexample, "cause">): boolean {

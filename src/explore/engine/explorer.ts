@@ -3,8 +3,9 @@
 import { RandomStreams } from "../../sim/index.ts";
 import type { Doubt } from "./doubts.ts";
 import type { Job, JobEvent, JobProgress, Limits } from "./inquiry.ts";
-import { emptyReport, type Found, type RowPlan, unsavedFailure } from "./report.ts";
+import { emptyReport, type Found, type Report, type RowPlan, unsavedFailure } from "./report.ts";
 import { Row } from "./row.ts";
+import { Scout } from "./scout.ts";
 import type { Harmful } from "./search.ts";
 import type { Confirmed, Ending, Subject } from "./subject.ts";
 
@@ -17,6 +18,8 @@ export interface SearchPlan {
   readonly hasVariant: boolean;
   /** True if a counterexample in a row that decides ends the other searches for the same answer. */
   readonly endsOthers: boolean;
+  /** True if one that it finds by scouting ends those that are large too. */
+  readonly endsLargeOthers?: boolean;
   /** Keeps the failure files of several searches apart. */
   readonly suffix: string;
 }
@@ -48,6 +51,7 @@ class Explorer<Step> {
   readonly #plan: SearchPlan;
   readonly #first: Row;
   readonly #rows: readonly Row[];
+  readonly #scout: Scout<Step>;
   #faults = 0;
   /** The share of the current bound that has been searched. */
   #done = 0;
@@ -61,6 +65,7 @@ class Explorer<Step> {
     const first = new Row(plan.rows[0] as RowPlan);
     this.#subject = subject;
     this.#plan = plan;
+    this.#scout = new Scout(subject, plan.limits, plan.trials.attempts);
     this.#first = first;
     this.#rows = [first, ...plan.rows.slice(1).map((row) => new Row(row, first))];
   }
@@ -107,6 +112,8 @@ class Explorer<Step> {
       if (event.kind === "progress") {
         this.#done = (open.indexOf(row) + event.done) / open.length;
         yield this.#progress();
+        const isDue = row.decides && this.#scout.isDue(this.#faults, search.states);
+        if (isDue && (yield* this.#scoutAhead(row))) return;
       } else if (yield* this.#examine(row, event, attempts)) {
         yield this.#report();
         if (this.#ends(row, "at-once")) return;
@@ -116,6 +123,18 @@ class Explorer<Step> {
     // A row with damage leaves the paths without it to the first row.
     row.isComplete = search.isComplete && (row === this.#first || this.#first.isComplete);
     row.exhausted = row.isComplete ? this.#plan.limits.faults : this.#faults;
+  }
+
+  /** Returns true if it has found a counterexample that ends the row. */
+  *#scoutAhead(row: Row): Generator<JobEvent, boolean, void> {
+    const index = this.#scout.rounds;
+    const scouting = this.#scout.round(row.damage, this.#faults);
+    let next = scouting.next();
+    for (; !next.done; next = scouting.next()) yield this.#progress();
+    const refutes = next.value !== null;
+    if (next.value !== null) this.#add(row, next.value.harm, next.value);
+    yield this.#report(this.#plan.endsLargeOthers ? { round: { index, refutes } } : {});
+    return refutes;
   }
 
   /** Returns true if it has tried the path on the full model. */
@@ -186,7 +205,7 @@ class Explorer<Step> {
     const faults = this.#faults;
     const done =
       (1 + this.#done * (GROWTH - 1)) / GROWTH ** (this.#plan.limits.faults - faults + 1);
-    return { kind: "progress", faults, states: this.#states, done };
+    return { kind: "progress", faults, states: this.#states + this.#scout.states, done };
   }
 
   #sufficientReport(): JobEvent {
@@ -195,18 +214,19 @@ class Explorer<Step> {
     return this.#report();
   }
 
-  #report(): JobEvent {
+  #report(more: Pick<Report, "round"> = {}): JobEvent {
     const subject = this.#subject;
     const report = {
       rows: this.#rows.map((row) => row.report(subject.harms, this.#plan.hasVariant)),
       refutedAt: this.#refutedAt,
       isSufficient: this.#isSufficient,
-      states: this.#states,
+      states: this.#states + this.#scout.states,
       comparedPaths: this.#comparedPaths,
       decisions: subject.decisions(),
       doubts: subject.doubts().concat(this.#disagreement ?? []),
       warnings: subject.warnings(),
       provisos: subject.provisos?.() ?? [],
+      ...more,
     };
     return { kind: "report", report };
   }

@@ -37,6 +37,8 @@ export interface Report {
   readonly fileSamples?: readonly SampleReport[];
   /** The bound at which the search refuted a variant, or null. */
   readonly refutedAt: number | null;
+  /** Present just after a round of scouting, in a search that `endsLargeOthers`. */
+  readonly round?: { readonly index: number; readonly refutes: boolean };
   /** True once the search has done all that a pass needs. */
   readonly isSufficient: boolean;
   readonly states: number;

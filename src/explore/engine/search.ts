@@ -38,6 +38,8 @@ export interface Bound<Step> {
   readonly requires?: (move: Move<Step>) => boolean;
   /** Replaces a state in place with one that has the same moves and harms in all its future. */
   readonly reduce?: (state: State) => void;
+  /** The search gives up once it has found more states than this, and then proves nothing. */
+  readonly mostStates?: number | undefined;
 }
 
 /** A search reports these as it goes. `done` is an estimate, from 0 to 1. */
@@ -153,9 +155,12 @@ export class Search<Step, Harm> {
     spent: number,
   ): Generator<Progress | Harmful<Step, Harm>, void, void> {
     const { from = 0, to = 0 } = level ?? {};
-    for (let start = from; start < to; start += SLICE) {
+    const found = this.#found;
+    const { mostStates = Number.POSITIVE_INFINITY } = this.#bound;
+    for (let start = from; start < to && found.size <= mostStates; start += SLICE) {
       const end = Math.min(to, start + SLICE);
-      for (let index = start; index < end; index++) this.#expand(index, moves, spent);
+      for (let index = start; index < end && found.size <= mostStates; index++)
+        this.#expand(index, moves, spent);
       yield* this.#harmful.splice(0);
       yield { kind: "progress", states: this.#found.size, done: this.#done };
     }

@@ -51,7 +51,10 @@ export interface Subject<Step> {
   readonly isSearchable: boolean;
   /** Worst first. */
   readonly harms: readonly string[];
-  search(damage: Damage, faults: number): BoundSearch<Step>;
+  /** Once a bound has more states than this, the deeper ones are scouted. Without it, they never are. */
+  readonly largeBound?: number | undefined;
+  /** A subject with a `largeBound` gives up after `mostStates`. */
+  search(damage: Damage, faults: number, mostStates?: number): BoundSearch<Step>;
   explain(harmful: Harmful<Step, string>, damage: Damage): Generator<Progress, Explanation>;
   /** Returns null if the full model does not show the harm. */
   confirm(harmful: Harmful<Step, string>): Confirmed | null;

@@ -9,7 +9,7 @@ import {
   type Step,
 } from "../../scenario/steps/steps.ts";
 import { nameOfRecord, nameOfValue, type Picture, watchSteps } from "../../trial/steps/pictures.ts";
-import { promisesIn } from "../../trial/steps/promises.ts";
+import { type Promised, promisesIn } from "../../trial/steps/promises.ts";
 import { Trial } from "../../trial/trial.ts";
 import { isKnownBug } from "../engine/answer.ts";
 import type { Confirmed, Host } from "../engine/subject.ts";
@@ -42,7 +42,11 @@ export function confirm(
   for (const seed of SEEDS) {
     const pictures: Picture[] = [];
     const trial = new Trial({ scenario, seed, variant, extensions });
-    watchSteps(trial, (_, picture) => pictures.push(picture));
+    let promisedInSteps: Promised[] = [];
+    watchSteps(trial, (_, picture) => {
+      pictures.push(picture);
+      promisedInSteps = promisesIn(trial);
+    });
     const result = trial.run();
     if (expectedLogs.some((logs, index) => logs !== logsIn(pictures[index + 1]))) continue;
     const description = harm.describe({
@@ -51,6 +55,7 @@ export function confirm(
       isNoticed: result.violations.some(isItsCheck),
       observed: result.violations.find(isCustomCheck)?.observed ?? null,
       promises: promisesIn(trial),
+      promisedInSteps,
       afterSteps: pictures.at(-1) as Picture,
       finalLog: result.outcome.unreadable > 0 ? null : finalLog(trial),
       lostRecord,

@@ -124,6 +124,7 @@ export function outageJobs(question: Question, { demand, host, suffix }: Inquiry
     trials: { ...USUAL_TRIALS, comparedPaths: isAsked ? 2 : 0 },
     hasVariant: claim.variant !== null,
     endsOthers: false,
+    endsLargeOthers: claim.variant === null && !demand.hasBudget,
     suffix,
   };
   const jobsWith = (down: number, own: SearchPlan): Job[] =>

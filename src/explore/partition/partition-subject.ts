@@ -31,9 +31,13 @@ type Path = Harmful<Step, string>;
 
 const RANDOM_PATH = { steps: 16, faults: 4 };
 
+/** About a second's worth of states. Each takes longer in a search for outages, which has to heal it. */
+const LARGE_BOUND = { outages: 21_000, others: 150_000 };
+
 export class PartitionSubject implements Subject<Step> {
   readonly harms: readonly string[];
   readonly isSearchable: boolean;
+  readonly largeBound: number | undefined;
   readonly #question: Question;
   readonly #host: Host;
   readonly #partition: SmallPartition;
@@ -53,13 +57,16 @@ export class PartitionSubject implements Subject<Step> {
     this.#kafka = claim.variant === null || hasProperty ? null : new KafkaReasons(claim, harms);
     this.#bugs = new KnownBugs(this.#partition);
     this.harms = harms.map(({ name }) => name);
+    const kind = harms.some((harm) => "isInState" in harm) ? "outages" : "others";
+    // Harm counts against a variant only once Kafka's search has exhausted its bound, so scouting saves nothing.
+    this.largeBound = this.#kafka === null ? LARGE_BOUND[kind] : undefined;
     // Without an acknowledgment, there is nothing to lose, but there is an outage.
     this.isSearchable =
       this.#partition.acknowledges || this.#partition.harmOf(this.#partition.initial) !== null;
   }
 
-  search(damage: Damage, faults: number): BoundSearch<Step> {
-    return searchOf(this.#partition, damage, faults);
+  search(damage: Damage, faults: number, mostStates?: number): BoundSearch<Step> {
+    return searchOf(this.#partition, damage, faults, mostStates);
   }
 
   *explain(harmful: Path, damage: Damage): Generator<Progress, Explanation> {

@@ -142,6 +142,9 @@ export function claimResults(answer: Answer): [label: string, result: string][] 
     if (found !== undefined) return [label, `${fails} after ${faultsPhrase(found)}`];
     if (sampled !== undefined)
       return [label, `${fails} in an ordinary trial with ${plural(sampled.faults, "fault")}`];
+    const scouted = withinPremise(answer).find(({ mayNotBeShortest }) => mayNotBeShortest);
+    if (scouted !== undefined && exhausted < scouted.faults)
+      return [label, "no outage was found in a brief search. For a longer one, add --budget"];
     return [
       label,
       exhausted < 0 ? "no bound was finished" : `${holds} with ${overallBound(answer, exhausted)}`,
@@ -153,7 +156,11 @@ export function claimResults(answer: Answer): [label: string, result: string][] 
 function faultsPhrase(found: Counterexample, proviso: string = ""): string {
   const { faults, steps, cause, hasOtherTimeouts } = found;
   const names = steps.filter((step) => step.isFault).map(({ step }) => step);
-  const notes = [cause ?? [], hasOtherTimeouts ? "shown with other timeouts" : []].flat();
+  const notes = [
+    cause ?? [],
+    hasOtherTimeouts ? "shown with other timeouts" : [],
+    found.mayNotBeShortest ? "may not be the shortest" : [],
+  ].flat();
   return `${plural(faults, "fault")}${proviso}${faults > 0 ? `: ${names.join(", ")}` : ""}${notes.length > 0 ? ` (${notes.join(", ")})` : ""}`;
 }
 
@@ -254,7 +261,7 @@ export function rowSentences(row: AnswerRow, answer: Answer): string[] {
     row !== timeouts && !isIn(timeouts, found) && found.faults > 1 ? " without timeouts" : "";
   const describe = (found: Counterexample): string =>
     row !== timeouts && isIn(first, found)
-      ? `${nounOf(found)} takes ${plural(found.faults, "fault")}, as above`
+      ? `${nounOf(found)} takes ${found.mayNotBeShortest ? "at most " : ""}${plural(found.faults, "fault")}, as above`
       : `${nounOf(found)} takes ${faultsPhrase(found, provisoFor(found))}`;
   const own = row.counterexamples.filter((found) => !isIn(timeouts, found));
   const scope = row === timeouts || row.decides ? "" : "outside the question, ";

@@ -67,8 +67,13 @@ export class ReducedSearch {
   }
 }
 
-export function searchOf(partition: SmallPartition, damage: Damage, faults: number): ReducedSearch {
-  return new ReducedSearch(partition, boundOf(partition, damage, faults));
+export function searchOf(
+  partition: SmallPartition,
+  damage: Damage,
+  faults: number,
+  mostStates?: number,
+): ReducedSearch {
+  return new ReducedSearch(partition, { ...boundOf(partition, damage, faults), mostStates });
 }
 
 /** The reasons for which Kafka itself has harm. It is searched only as far as a question needs. */

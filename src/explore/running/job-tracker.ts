@@ -11,6 +11,7 @@ import { isKnownBug, type SampledHarm } from "../engine/answer.ts";
 import type { Job, JobProgress } from "../engine/inquiry.ts";
 import type { Report } from "../engine/report.ts";
 import { errorOf, type JobFailure, type JobMessage } from "./interleave.ts";
+import { ScoutedEnds } from "./scouted-ends.ts";
 
 interface Tracked {
   /** By number of faults, the last report from that bound. */
@@ -28,6 +29,7 @@ export class JobTracker {
   readonly #jobs: readonly Tracked[];
   /** The harms with which ordinary trials refute the answer, or null while those are running. */
   #sampled: readonly Pick<SampledHarm, "harm" | "faults">[] | null;
+  readonly #scouted = new ScoutedEnds();
 
   constructor(jobs: readonly Job[], awaitsSample: boolean = false) {
     this.#sampled = awaitsSample ? null : [];
@@ -45,6 +47,7 @@ export class JobTracker {
     if (event.kind === "progress") job.progress = event;
     else if (event.kind === "report") {
       job.reports.set(job.progress.faults, event.report);
+      this.#scouted.note(index, job.progress.faults, event.report);
       job.decidedAt = event.report.refutedAt ?? NEVER;
     } else if (event.kind === "failed") {
       job.failure = event;
@@ -64,7 +67,8 @@ export class JobTracker {
   /** False once the job can no longer change the answer. */
   isNeeded(index: number): boolean {
     const { isRunning, progress } = this.#jobs[index] as Tracked;
-    return isRunning && progress.faults <= this.#lastBoundOf(index);
+    const lastBound = this.#lastBoundOf(index);
+    return isRunning && progress.faults <= lastBound && !this.#scouted.reportOf(index, lastBound);
   }
 
   /** The error that decides, once no other job can come before it. */
@@ -79,6 +83,8 @@ export class JobTracker {
     if (this.#error !== null) throw errorOf(this.#error);
     return this.#jobs.map((job, index) => {
       const lastBound = this.#lastBoundOf(index);
+      const ended = this.#scouted.reportOf(index, lastBound);
+      if (ended !== null) return { ...ended, isSufficient: true };
       const [, report] = [...job.reports].findLast(([faults]) => faults <= lastBound) as [
         number,
         Report,

@@ -29,6 +29,8 @@ export interface Witnessed {
   /** What its `stepCheck` has observed, or null if that has not failed. */
   readonly observed: string | null;
   readonly promises: readonly Promised[];
+  /** Those of `promises` that had been made by the last step. */
+  readonly promisedInSteps: readonly Promised[];
   readonly afterSteps: Picture;
   /** The records by offset after healing, or null if the trial could not read them. */
   readonly finalLog: readonly string[] | null;

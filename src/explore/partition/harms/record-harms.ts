@@ -1,7 +1,7 @@
 /** The harms to records. The tests in `../shortcuts` search for them with and without each shortcut. */
 
 import { acksOf } from "../../../model/clients/producer/producer-config.ts";
-import { LAST_RECORD } from "../../../trial/steps/pictures.ts";
+import { LAST_RECORD, type Picture } from "../../../trial/steps/pictures.ts";
 import type { Promised } from "../../../trial/steps/promises.ts";
 import { missingOffset } from "../rules/client-rules.ts";
 import { NONE } from "../rules/messages.ts";
@@ -30,15 +30,21 @@ export const LOSS: RecordHarmRule = {
     isContradicted ||
     dropped !== 0 ||
     (records !== null && missingOffset(promised, records) !== NONE),
-  describe({ claim, promises, lostRecord, finalLog, afterSteps, isNoticed }) {
-    const own = promises.filter(({ record }) => lostRecord === null || record === lostRecord);
+  describe({ claim, promises, promisedInSteps, lostRecord, finalLog, afterSteps, isNoticed }) {
+    const isOwn = ({ record }: Promised): boolean => lostRecord === null || record === lostRecord;
     const strongest = acksOf(claim.producer.acks) === -1 ? "acknowledged" : "read";
-    const lossIn = (log?: readonly string[] | null): string | null =>
-      log ? describeLoss(own, log, strongest) : null;
-    // After healing, another leader may bring the record back. A check has then noticed its absence.
-    const leader =
-      isNoticed && lostRecord !== null ? afterSteps.replicas[afterSteps.leader - 1] : undefined;
-    return lossIn(finalLog) ?? lossIn(leader?.log);
+    const lasting = (made: readonly Promised[]): string | null =>
+      finalLog && describeLoss(made, finalLog, strongest);
+    // A retry can be acknowledged after the steps, at an offset that their table does not have.
+    const fitsTable = ({ record, offset }: Promised): boolean =>
+      offset === null || afterSteps.replicas.some(({ log }) => log[offset] === record);
+    const inTable = promisedInSteps.filter(isOwn);
+    return (
+      lasting(inTable) ??
+      lasting(promises.filter(isOwn).filter(fitsTable)) ??
+      // After healing, another leader may bring the record back. A check has then noticed its absence.
+      (isNoticed ? describeAbsence(inTable, afterSteps, strongest) : null)
+    );
   },
 };
 
@@ -51,9 +57,12 @@ const REORDER: RecordHarmRule = {
   failOn: ["reorder"],
   preservedBy: TESTED_SHORTCUTS,
   isInLog: ({ areOrdered }, records) => areOrdered && inversionIn(records ?? []) !== null,
-  describe({ outcome, finalLog }) {
+  describe({ outcome, finalLog, afterSteps }) {
     // The last record of a trial has a key of its own.
-    const inversion = inversionIn(finalLog?.filter((name) => name !== LAST_RECORD) ?? []);
+    const stored = finalLog?.filter((name) => name !== LAST_RECORD) ?? [];
+    const shown = inversionIn(leaderLogIn(afterSteps)) ?? [];
+    const inversion =
+      inversionIn(stored.filter((name) => shown.includes(name))) ?? inversionIn(stored);
     if (inversion === null || outcome.outOfOrder === 0) return null;
     return `record ${inversion[0]} is stored before ${inversion[1]}, which has the same key and was sent first`;
   },
@@ -68,8 +77,10 @@ export const DUPLICATE: RecordHarmRule = {
   failOn: ["duplicate"],
   preservedBy: TESTED_SHORTCUTS,
   isInLog: (_, records) => records !== null && new Set(records).size < records.length,
-  describe({ finalLog }) {
-    const repeated = finalLog?.find((record, at) => finalLog.indexOf(record) < at);
+  describe({ finalLog, afterSteps }) {
+    const stored = repeatedIn(finalLog ?? []);
+    const shown = repeatedIn(leaderLogIn(afterSteps));
+    const repeated = stored.find((record) => shown.includes(record)) ?? stored[0];
     return repeated === undefined ? null : `record ${repeated} was sent once, and is stored twice`;
   },
 };
@@ -84,22 +95,55 @@ function inversionIn<Name extends number | string>(log: readonly Name[]): Name[]
   return late < 0 ? null : first.slice(late - 1, late + 1);
 }
 
+function repeatedIn(log: readonly string[]): string[] {
+  return log.filter((record, offset) => log.indexOf(record) < offset);
+}
+
+function leaderLogIn({ leader, replicas }: Picture): readonly string[] {
+  return replicas[leader - 1]?.log ?? [];
+}
+
 /** `strongest` is the promise that Kafka keeps best with these settings. */
+function worstBroken(
+  promises: readonly Promised[],
+  log: readonly string[],
+  strongest: Promised["how"],
+): Promised | undefined {
+  const broken = promises.filter(({ record, offset }) =>
+    offset === null ? !log.includes(record) : log[offset] !== record,
+  );
+  const isGone = ({ record }: Promised): boolean => !log.includes(record);
+  const strong = broken.filter(({ how }) => how === strongest);
+  return strong.find(isGone) ?? strong[0] ?? broken.find(isGone) ?? broken[0];
+}
+
+function describePromise({ record, offset, how }: Promised): string {
+  const place = offset === null ? "" : ` at offset ${offset}`;
+  return `record ${record} was ${how === "read" ? "read by a consumer" : how}${place}`;
+}
+
 function describeLoss(
   promises: readonly Promised[],
   final: readonly string[],
   strongest: Promised["how"],
 ): string | null {
-  const broken = promises.filter(({ record, offset }) =>
-    offset === null ? !final.includes(record) : final[offset] !== record,
-  );
-  const isGone = ({ record }: { record: string }): boolean => !final.includes(record);
-  const strong = broken.filter(({ how }) => how === strongest);
-  const worst = strong.find(isGone) ?? strong[0] ?? broken.find(isGone) ?? broken[0];
+  const worst = worstBroken(promises, final, strongest);
   if (worst === undefined) return null;
-  const { record, offset, how } = worst;
-  const place = offset === null ? "" : ` at offset ${offset}`;
-  const promise = `record ${record} was ${how === "read" ? "read by a consumer" : how}${place}`;
-  if (isGone(worst)) return `${promise}, and is lost`;
-  return `${promise}, and ends up at offset ${final.indexOf(record)}`;
+  const offset = final.indexOf(worst.record);
+  return `${describePromise(worst)}, and ${offset < 0 ? "is lost" : `ends up at offset ${offset}`}`;
+}
+
+/** The record is not lost for good, so this says only what the last row of the table shows. */
+function describeAbsence(
+  promises: readonly Promised[],
+  afterSteps: Picture,
+  strongest: Promised["how"],
+): string | null {
+  if (afterSteps.leader < 0) return null;
+  const log = leaderLogIn(afterSteps);
+  const worst = worstBroken(promises, log, strongest);
+  if (worst === undefined) return null;
+  const other = log[worst.offset ?? log.length];
+  const instead = other === undefined ? "does not have it" : `has record ${other} there`;
+  return `${describePromise(worst)}, and the leader b${afterSteps.leader} ${instead}`;
 }
