@@ -58,7 +58,7 @@ export class PartitionSubject implements Subject<Step> {
     this.#bugs = new KnownBugs(this.#partition);
     this.harms = harms.map(({ name }) => name);
     const kind = harms.some((harm) => "isInState" in harm) ? "outages" : "others";
-    // Harm counts against a variant only once Kafka's search has exhausted its bound, so scouting saves nothing.
+    // Scouting would save a variant nothing, because Kafka's search has to exhaust the same bound.
     this.largeBound = this.#kafka === null ? LARGE_BOUND[kind] : undefined;
     // Without an acknowledgment, there is nothing to lose, but there is an outage.
     this.isSearchable =

@@ -1,4 +1,4 @@
-/** The faults that last until the clients' recovery has been checked, while their broker keeps its session. */
+/** The faults that leave a broker its session, and last until the clients' recovery has been checked. */
 import type { Fault } from "../../faults/plan.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { stallTime } from "../../scenario/steps/steps.ts";

@@ -91,7 +91,7 @@ export class CoveringPaths {
   }
 }
 
-/** A hung disk stops less of a real broker than of the model's, so the paths leave out the faults that last. */
+/** A hung disk stops less of a real broker than of the model's, so no path has a lasting fault. */
 function heals({ kind }: Step): boolean {
   return !standsFor("lasting-cut", kind);
 }

@@ -1,4 +1,4 @@
-/** The faults that never heal although their broker keeps its session, and what they leave of the other steps. */
+/** The faults that never heal while their broker keeps its session, and the steps that they prevent. */
 
 import { isControlledShutdown, rackmatesOf, type Step } from "../../../scenario/steps/steps.ts";
 import type { State } from "../../engine/search.ts";
@@ -65,7 +65,7 @@ export function underLastingFaults(parts: Parts, step: Step, take: Take): Take {
   };
 }
 
-/** Returns a move after which each leader knows that the followers that cannot reach it have fallen behind. */
+/** Returns a move in which the followers that cannot reach their leader fall behind. */
 export function silenceUnreachable(parts: Parts): Take {
   const silences = parts.brokers.map((follower) => ({
     follower,
