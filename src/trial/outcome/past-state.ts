@@ -89,6 +89,11 @@ export class PastState {
         : this.voters.some((name) => name.startsWith("ctl"));
   }
 
+  /** Two states of the same `recorded` give the same answers if their keys are equal. */
+  get key(): string {
+    return `${this.span.from} ${this.at} ${this.#now} ${this.#hasSevereFault()}`;
+  }
+
   /** Narrows or widens the evidence to exactly this span. */
   during(from: Micros, to = this.at): PastState {
     const state = new PastState(this.recorded, to, from + NOTICED_WITHIN, this.#now);

@@ -25,6 +25,7 @@ import {
   waitForBroker,
 } from "./leadership.ts";
 import { tooFewInSync, uncommitted } from "./replication.ts";
+import { heldForOthers } from "./shared-request.ts";
 
 /** A failed request explains the time until its retry, which the default backoffs keep below this. */
 export const RETRIED_WITHIN: Micros = 1_500_000;
@@ -137,12 +138,7 @@ function* heldBy(
   if (state.leaderOf(partition) === broker) yield uncommitted(state, partition);
   if (request.api !== "Produce" && request.api !== "TxnOffsetCommit") return;
   yield verification(state, broker, request.body.transactionalId);
-  // One response covers all partitions of the request.
-  for (const other of request.api === "Produce" ? partitionsIn(request) : []) {
-    if (other === partition) continue;
-    const step = wait("broker", [broker], `held the same request for ${other}`);
-    yield through([step], deposition(state, other, broker) ?? uncommitted(state, other));
-  }
+  if (request.api === "Produce") yield heldForOthers(state, request, broker, partition);
 }
 
 /** A leader asks the coordinator before it appends the first record of a transaction (KIP-890). */
