@@ -30,8 +30,8 @@ export interface TrialPropertyOptions {
   /** Accept written faults that never fire, and operator actions that Kafka rejects, without a warning. */
   readonly allowMisses?: boolean;
   /**
-   * Let a run pass if known bugs of Kafka are its only failure: true for all of them, or a list of names. With a
-   * variant, Kafka itself must fail on that run because of the same bugs.
+   * Let a run pass if known bugs of Kafka are its only failure: true for all of them, or a list of names.
+   * With a variant, Kafka itself must fail on that run because of the same bugs.
    */
   readonly allowKnownBugs?: boolean | readonly string[];
   /** Fail if an input, such as a setting or a fault, has no effect. By default, that prints a warning. */

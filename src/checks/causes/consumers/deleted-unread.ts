@@ -79,7 +79,7 @@ export const DELETED_UNREAD = defineCause({
         }
         return;
       }
-      // The replica that rejected the position may have been reassigned or restarted before the reset completed.
+      // The replica that rejected the position may have been reassigned or restarted before the reset ended.
       const start = removedStarts(partition).find(
         ({ offset, removedAt }) => offset > from && removedAt > (last?.at ?? 0),
       );
