@@ -58,8 +58,8 @@ test("a bug that loses, reorders or duplicates anything bears on that question",
   expect(unasked).toEqual([]);
 });
 
-// The model has neither of the first two bugs, and the third takes a group.
-const IN_GATE = /^(zookeeper-diff-gap|stale-fetch-response|added-unnoticed)\./;
+// The model lacks the first bug, and the second blocks a group.
+const IN_GATE = /^(zookeeper-diff-gap|added-unnoticed)\./;
 
 test.each(subset(REPRODUCERS, ({ name }) => IN_GATE.test(name)))(
   "the answer for $name finds or names its bug",

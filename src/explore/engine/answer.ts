@@ -89,13 +89,13 @@ export function isOutage({ harm }: { readonly harm: string }): boolean {
 }
 
 /** The ordinary trials that a question gets in addition to the search. They can only refute it. */
-export interface Sample {
+export interface Sample<Found = SampledHarm> {
   /** The number of trials that ran to their end. */
   readonly trials: number;
   /** The first of `harms`, or null. */
-  readonly found: SampledHarm | null;
+  readonly found: Found | null;
   /** One for each kind of harm and each cause. Those that decide come first, and then the worst. */
-  readonly harms: readonly SampledHarm[];
+  readonly harms: readonly Found[];
   /** How the trials differ from your scenario, such as `at 10% of the load`. */
   readonly reductions: readonly string[];
 }

@@ -23,6 +23,8 @@ type RunOptions = Partial<TrialOptions> & ReviewOption & { readonly isTwinOfVari
 /** Building and checking a trial costs about as much as this many events, and each partition adds to that. */
 const TRIAL_COST = 2_000;
 const PARTITION_COST = 100;
+/** Groups and transactions each bring an internal topic with many partitions. */
+const COORDINATOR_COST = 2_000;
 /** A trial that loops, or that is far larger than its estimate, ends here. */
 const MAX_EVENTS = 150_000;
 
@@ -30,6 +32,15 @@ const MAX_EVENTS = 150_000;
 export function withFaults({ scenario, seed }: TrialInput, faults: readonly Fault[]): TrialInput {
   const { nemesis: _, ...rest } = scenario;
   return { scenario: { ...rest, faults: [...faults] } as Scenario, seed };
+}
+
+function overheadOf(scenario: Scenario): number {
+  const { consumers, transfers, streams } = scenario;
+  const group = consumers.find((entry) => entry.group !== undefined);
+  const internalTopics = [group ?? streams, transfers ?? streams].filter(Boolean).length;
+  return (
+    TRIAL_COST + PARTITION_COST * sizeOf(scenario).partitions + COORDINATOR_COST * internalTopics
+  );
 }
 
 export class FileRunner {
@@ -78,8 +89,7 @@ export class FileRunner {
     } catch (error) {
       this.#note(error);
     }
-    this.cost += TRIAL_COST + PARTITION_COST * sizeOf(scenario).partitions;
-    this.cost += result?.events ?? TRIAL_COST;
+    this.cost += overheadOf(scenario) + (result?.events ?? TRIAL_COST);
     yield;
     return result;
   }

@@ -44,7 +44,7 @@ export interface FileSampleRequest extends Host, Pick<Demand, "down" | "failOn">
 }
 
 /** In events. The sample starts no further trial after these. */
-const BUDGET = 110_000;
+const BUDGET = 75_000;
 /** An invented scenario has little that the search lacks. */
 const BUDGET_IF_INVENTED = 45_000;
 /** The scenario's own faults get up to half of the budget, and this many seeds. */
@@ -127,7 +127,7 @@ class FileSample {
     if ((producers[0] ?? transfers ?? zookeeperClients) === undefined)
       scenario = withWriters(scenario);
     for (let seed = 1; seed <= OWN_SEEDS && this.#open.length > 0; seed++) {
-      if (seed > 2 && this.#runner.cost >= budget) return;
+      if (this.#runner.cost >= budget) return;
       const result = yield* this.#attack({ scenario, seed: String(seed) });
       const injected = result === null ? [] : injectedFaults(result);
       const lists = this.#open.map((question) => allowedFaults(question, injected));
@@ -138,7 +138,6 @@ class FileSample {
       for (const list of partial)
         yield* this.#attack(withFaults({ scenario, seed: String(seed) }, list));
       if (injected.length > 0 && lists.every(({ length }) => length === 0)) return;
-      if (this.#runner.cost >= 2 * budget) return;
     }
   }
 
@@ -159,10 +158,10 @@ class FileSample {
     }
   }
 
-  /** The first plan meets the scenario's whole load, and the others a light one. */
+  /** The first plan meets the scenario's whole load, unless its own faults have. The others get a light one. */
   #withPlan(question: FaultQuestion | null, faults: readonly Fault[], number: number): TrialInput {
     const { session, scale } = timeoutsOf(this.#scenario, {});
-    const isWhole = number === 1 && !this.#request.isInvented;
+    const isWhole = number === 1 && !this.#request.isInvented && this.#trials === 0;
     const needed = Math.ceil((endOf(faults) + session / 2) / SECOND) * SECOND;
     const duration = Math.max(needed, isWhole ? durationOf(this.#scenario) : 0);
     const calm = withFaults({ scenario: withWriters(this.#scenario), seed: "" }, []).scenario;

@@ -19,7 +19,7 @@ export interface Shown extends TrialHarm {
 }
 
 /** Shrinking one harm may take this many events for its faults, and as many for its load. */
-const ALLOWANCE = 40_000;
+const ALLOWANCE = 15_000;
 /** The events of the load in the attempts to shrink it, smallest first. */
 const SMALLER_LOADS: readonly number[] = [300, 2_000];
 /** A variant shifts the timing, so it can meet by chance what Kafka meets under another one. */
@@ -92,9 +92,12 @@ export class Suspect {
 
   /** It starts from the end, because the faults after the harm are the easiest to remove. */
   *#removeFaults(): Running<void> {
-    const limit = this.#runner.cost + ALLOWANCE;
-    const attempt = (faults: readonly Fault[]): Running<boolean> =>
-      this.#attempt(withFaults(this.#best, faults).scenario, limit);
+    const start = this.#runner.cost;
+    const attempt = (faults: readonly Fault[]): Running<boolean> => {
+      // Until the faults are within the question, the answer depends on removing some.
+      const factor = faultsWithin(this.#question, this.#faults) === null ? 4 : 1;
+      return this.#attempt(withFaults(this.#best, faults).scenario, start + factor * ALLOWANCE);
+    };
     const allowed = allowedFaults(this.#question, this.#faults);
     if (allowed.length < this.#faults.length && !(yield* attempt(allowed))) return;
     for (let size = Math.ceil(this.#faults.length / 2); size > 0; size = Math.floor(size / 2)) {
