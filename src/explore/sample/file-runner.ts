@@ -49,14 +49,22 @@ export class FileRunner {
   /** By the file of the user's code, its first mistake. */
   readonly mistakes = new Map<string, string>();
   readonly #host: Host;
+  /** Several questions often examine one trial in the same way. */
+  readonly #results = new Map<string, TrialResult | null>();
 
   constructor(host: Host) {
     this.#host = host;
   }
 
   /** Returns null if the variant has thrown. It leaves out the trial's own comparison with Kafka. */
-  run(input: TrialInput, maxEvents: number = MAX_EVENTS): Running<TrialResult | null> {
-    return this.#run(input, { needsReview: () => false, limits: { maxEvents } });
+  *run(input: TrialInput, maxEvents: number = MAX_EVENTS): Running<TrialResult | null> {
+    const key = JSON.stringify([input.scenario, input.seed]);
+    if (!this.#results.has(key))
+      this.#results.set(
+        key,
+        yield* this.#run(input, { needsReview: () => false, limits: { maxEvents } }),
+      );
+    return this.#results.get(key) ?? null;
   }
 
   /** Gives the result that a replay has. */

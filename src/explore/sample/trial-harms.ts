@@ -52,7 +52,7 @@ const UNDONE_COMMITS: readonly string[] = [
   "QuorumKeepsCommitted",
 ];
 
-/** A client whose requests fail at once may have made its last one this long before the load ended. */
+/** A client whose requests fail at once may have made its last one up to this long before the load ended. */
 const LAST_ATTEMPT: Micros = 5 * SECOND;
 
 /** Returns one for each cause. */
@@ -189,15 +189,17 @@ function outages(result: TrialResult, sought: Sought): TrialHarm[] {
   }
   const end = phases.find(({ name }) => name === "chaos")?.to ?? Infinity;
   // The outages are in the order of their start, so this is the longest.
-  const open = outcome.outages.find(
-    (outage) => isSought(outage) && outage.from < end && outage.to >= end - LAST_ATTEMPT,
-  );
+  const open = outcome.outages.find((outage) => isSought(outage) && isOpenAt(outage, end));
   if (open === undefined) return [];
   const openFor = end - open.from;
   const until = untilPhrase(injectedFaults(result).filter(neverHeals));
   const limit = formatDuration(Math.floor((0.9 * openFor) / SECOND) * SECOND);
   const description = `${open.client} ${formatInability(open.of, open.partition)} ${until}`;
   return [{ description, cause: null, failOn: [`unavailable>${limit}`], openFor }];
+}
+
+function isOpenAt({ from, to }: Outage, end: Micros): boolean {
+  return from < end && end - to <= Math.min(LAST_ATTEMPT, (to - from) / 5);
 }
 
 function untilPhrase(lasting: readonly Fault[]): string {
