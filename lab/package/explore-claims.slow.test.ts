@@ -35,8 +35,9 @@ describe("a known bug that needs a timeout", () => {
     async (setting) => {
       const { screen, answers } = await explore(`--faults 1 --set ${setting}`);
       expect(headlineOf(screen)).toMatch(
-        /^HOLDS .* loses a record.*producer-state-lost.* time out$/,
+        /^HOLDS no loss .*; (the known bug [a-z-]+|2 known bugs) can .* records$/,
       );
+      expect(screen).toContain("through the known bug producer-state-lost");
       for (const found of answers[0].timeouts.counterexamples) expect(await replay(found)).toBe(1);
     },
   );

@@ -42,9 +42,10 @@ describe("settings", { timeout: 300_000 }, () => {
     ["--kafka 4.4 --set cluster.combined=true", "no controller fails with its broker"],
     ["--set producer.id.expiration.ms=1000", "no retry comes after producer.id.expiration.ms"],
     ["--set delivery.timeout.ms=100000000", "no retry comes after producer.id.expiration.ms"],
-  ])("hold with %s only as long as %s", async (flags, proviso) => {
+  ])("hold with %s, and the search assumes that %s", async (flags, proviso) => {
     const { screen } = await explore(`${flags} --faults 0 --fail-on loss`);
-    expect(screen.split(" Loss ")[0]).toMatch(new RegExp(`^HOLDS .* as long as .*${proviso}`));
+    expect(screen).toMatch(new RegExp(`^HOLDS .* Assumed .* in the search, ${proviso}`));
+    expect(screen).not.toContain("as long as");
   });
 
   it.each([
