@@ -39,6 +39,11 @@ const TOOLS: { readonly [guide: string]: readonly string[] } = {
 /** Variables of this test run that a reader's shell does not have, and that change what tools print. */
 const NOT_INHERITED = /^(VITEST|npm_|GITHUB_|(CI|TEST|NODE_ENV|FORCE_COLOR)$)/;
 
+const IS_AS_WRITTEN = sized(Boolean(process.env["REWRITE"]), true);
+
+/** Starting npx costs as much as a short trial, so the gate runs the installed program directly. */
+const QUICK_NPX = 'npx() { program="node_modules/.bin/$1"; shift; "$program" "$@"; };';
+
 /** A reader's shell. It starts in an empty folder next to the clone. */
 class Reader {
   readonly home = mkdtempSync(join(tmpdir(), "trial-guide-"));
@@ -66,7 +71,7 @@ class Reader {
     // Offline, npx cannot fetch a program that the guide forgot to install.
     const env = { ...Object.fromEntries(inherited), NO_COLOR: "1", npm_config_offline: "true" };
     const lastFolder = join(this.home, "last-folder");
-    const script = `exec 2>&1; trap 'pwd > "$0"' EXIT; ${line}`;
+    const script = `${IS_AS_WRITTEN ? "" : QUICK_NPX} exec 2>&1; trap 'pwd > "$0"' EXIT; ${line}`;
     const shell = spawn("sh", ["-c", script, lastFolder], { cwd: this.#folder, env });
     shell.stdin.end();
     let output = "";
@@ -128,8 +133,6 @@ function inGate(guide: string, steps: readonly Step[]): Step[] {
         : step,
     );
 }
-
-const IS_AS_WRITTEN = sized(Boolean(process.env["REWRITE"]), true);
 
 async function check(reader: Reader, { line, exitCode, shown }: Command, guide: string) {
   const result = await reader.run(line);

@@ -18,10 +18,13 @@ import type { Result, Values } from "./entries.ts";
 export interface StoredTrial {
   readonly name: string;
   readonly host?: Values;
+  /** True if `--sample` leaves it out. */
+  readonly isBeyondSample?: boolean;
   run(): Result;
 }
 
 const SWARM_SEEDS = 100;
+const SAMPLED_SEEDS = 20;
 const TIMEOUT_MS = 1_200_000;
 
 function coreTrials(checkout: string): StoredTrial[] {
@@ -33,6 +36,7 @@ function coreTrials(checkout: string): StoredTrial[] {
     const length = file === "swarm.yaml" ? SWARM_SEEDS : 1;
     return Array.from({ length }, (_, index) => String(index + 1)).map((seed) => ({
       name: `${file.replace(".yaml", "")}:${seed}`,
+      isBeyondSample: Number(seed) > SAMPLED_SEEDS,
       run: () => ({
         ...library.runTrial({ scenario: library.resolveScenario(parsed, seed), seed }),
       }),

@@ -21,6 +21,7 @@ import {
   VALID,
   writeProject,
 } from "../../src/campaign/variants/testing/awkward-files.ts";
+import { sized } from "../../src/util/testing/samples.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const WINDOWS_NODE = process.env.KAFKA_TRIAL_WINDOWS_NODE;
@@ -170,7 +171,9 @@ describe.runIf(WINDOWS_NODE && has("wine"))("under Wine", () => {
     const [fail, replay, shrink] = ["run .* --fail-on loss", "replay \\S+", "shrink \\S+"].map(
       (words) => new RegExp(`^npx trial ${words}$`, "m").exec(README)[0],
     );
-    expectSameJson(fail, ["fingerprint", "headline", "failureFile"]);
+    // The gate takes a smaller scenario through the same commands.
+    const first = sized('npx trial run "my files/small.yaml" --seed 1 --fail-on loss', fail);
+    expectSameJson(first, ["fingerprint", "headline", "failureFile"]);
     expect(expectSameJson(replay, ["fingerprint"]).replay.sameFingerprint).toBe(true);
     // The default budget would end the two searches at different points on a busy machine.
     expectSameJson(`${shrink} --budget 20m`, ["events", "necessary", "file", "command"]);
@@ -257,7 +260,7 @@ describe.runIf(WINDOWS_NODE && has("wine"))("under Wine", () => {
 
 for (const [runtime, ...words] of [["bun"], ["deno", "run", "--allow-all"]]) {
   test.runIf(has(runtime))(`${runtime} gives Node's fingerprint`, () => {
-    const line = "run jepsen-2013 --seed 1 --json";
+    const line = `run ${sized("leader-crash --set duration=12s", "jepsen-2013")} --seed 1 --json`;
     const { out, err } = run(linux, runtime, ...words, TRIAL, ...line.split(" "));
     expect(out, err).toContain(JSON.parse(onLinux(`npx trial ${line}`).out).fingerprint);
   });

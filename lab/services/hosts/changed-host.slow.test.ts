@@ -12,6 +12,7 @@ import { afterAll, expect, test } from "vitest";
 import { cacheFolder } from "../../../extensions/runtime/cache-folder.ts";
 import { temporaryFolder } from "../../../extensions/runtime/temporary-folder.ts";
 import { isMissing } from "../../../extensions/services/databases/testing/scenarios.ts";
+import { soakOnly } from "../../../src/util/testing/samples.ts";
 
 const FAILURES = Number(process.env["FAILURES"] ?? 1);
 const isFull = FAILURES > 1;
@@ -94,14 +95,15 @@ const RUNTIMES: readonly Runtime[] = [
   driver("franz-go", "go"),
   driver("java", "mvn", { cold: !isFull }),
   REAL_DATABASES,
-  {
+  // Its two cold starts cost as much as the other runtimes together.
+  ...soakOnly({
     name: "real Kafka",
     scenario: {},
     tools: ["mvn"],
     options: isFull ? ["--real"] : ["--real", "--cold"],
     copied: ["kafka-4.4.0/jars"],
     records: /the JDK/,
-  },
+  }),
 ];
 
 const SCENARIO = {
