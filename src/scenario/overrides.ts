@@ -69,13 +69,14 @@ export function applyOverrides(
  * assignment is dropped if a later override has changed the topic's size.
  */
 function fitAssignments(root: { [key: string]: unknown }, overrides: readonly Override[]): void {
+  const sources = new Map(overrides.map(({ key, from }) => [key, from]));
+  let isSized: boolean | undefined;
   for (const topic of Array.isArray(root["topics"]) ? root["topics"] : []) {
-    const key = `topics[${nameOf(topic)}].replicas`;
-    if (overrides.findLast((one) => one.key === key)?.from === undefined) continue;
+    if (sources.get(`topics[${nameOf(topic)}].replicas`) === undefined) continue;
     const cluster = (root["cluster"] ??= {}) as { brokers?: number; firstBroker?: number };
     const replicas: number[][] = topic.replicas;
     const highest = Math.max(...replicas.flat());
-    const isSized = overrideAt(["cluster", "brokers"], overrides) !== null;
+    isSized ??= overrideAt(["cluster", "brokers"], overrides) !== null;
     const isShort = !((cluster.brokers ?? DEFAULT_BROKERS) >= highest);
     const isResized =
       topic.partitions !== replicas.length || topic.replicationFactor !== replicas[0]?.length;

@@ -217,12 +217,15 @@ export function scenarioWarnings(question: Question): string[] {
   const perBroker = new Set(Object.values(cluster.brokerConfig).flatMap((own) => Object.keys(own)));
   const assigned =
     topic.replicas?.[0] ?? claim.replicas.map((id) => id + (cluster.firstBroker ?? 1) - 1);
+  const hasOnePartition = scenario.topics.length === 1 && scenario.topics[0]?.partitions === 1;
   const isRenumbered = assigned.some((id, index) => id !== claim.replicas[index]);
   return [
     release.imitates !== undefined &&
       `the model does not have Kafka ${release.name}, and imitates ${release.imitates}`,
     isRenumbered &&
-      `the brokers ${assigned.join(", ")} have the IDs ${claim.replicas.join(", ")} in the search`,
+      (hasOnePartition
+        ? `the brokers ${assigned.join(", ")} have the IDs ${claim.replicas.join(", ")} in the search`
+        : "the brokers of each partition have the IDs from 1 on in the search"),
     unused.length > 0 &&
       `not varied, and used only to confirm a counterexample: ${[...new Set(unused)].join(", ")}`,
     perBroker.size > 0 &&
