@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Answer, type ExploreOptions, explore } from "../../entries/testing.ts";
+import type { Answer, ExploreOptions } from "../../entries/testing.ts";
+import { exploreWith } from "../../src/api/explore/explore.ts";
 import { getOrCreate } from "../../src/util/maps.ts";
 import { type GeneratedTrial, scenarioOf } from "./trials.ts";
 
@@ -20,7 +21,7 @@ function search(trial: GeneratedTrial, options: ExploreOptions): Answer {
   try {
     const scenario = join(cwd, "generated.yaml");
     writeFileSync(scenario, scenarioOf(trial));
-    const [answer, ...others] = explore({ ...options, scenario, cwd }).answers;
+    const [answer, ...others] = exploreWith({ ...options, scenario, cwd }, [], false).answers;
     if (answer?.subject !== "partition" || others.length > 0)
       throw new Error("expected one answer, for the partition");
     return answer;

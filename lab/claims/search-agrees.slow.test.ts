@@ -79,6 +79,7 @@ describe("the claims", () => {
     const [{ verdict, rows, timeouts }] = exploreWith(
       { kafka: "4.4", faults: 2, atMost, cwd, ...options },
       [],
+      false,
     ).answers;
     expect(verdict).not.toBe("unknown");
     return [...rows.filter(({ decides }) => decides), timeouts].flatMap(

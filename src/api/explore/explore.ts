@@ -81,9 +81,11 @@ const OPTIONS: { readonly [Name in keyof ExploreOptions]-?: z.ZodType } = {
   cwd: z.string().describe("a path"),
 };
 
+/** `hasTrials` is false for a test of the search itself, whose gaps the ordinary trials would hide. */
 export function exploreWith(
   options: ExploreOptions,
   extensions: readonly Extension[],
+  hasTrials: boolean = true,
 ): ExploreResult {
   validate(options);
   const {
@@ -110,6 +112,7 @@ export function exploreWith(
     down: options.down,
     property: options.property,
     sampler: sampleVariant,
+    hasTrials,
     extensions,
     store: new Store(cwd),
   });

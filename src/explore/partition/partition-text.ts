@@ -215,10 +215,17 @@ function settingsPass(answer: Answer): string {
   const nouns = denied.map(({ noun }) => noun.replace(/^a /, ""));
   const pass = `no ${listPhrase(nouns, "or")} ${scope}`;
   if (bugs.length === 0) return pass;
-  const [name, ...others] = new Set(bugs.map(({ cause }) => cause));
-  const subject = others.length === 0 ? `the known bug ${name}` : `${others.length + 1} known bugs`;
+  const subject = bugsPhrase(bugs);
   const harm = `${subject} can ${listPhrase(verbsOf(done, ""))} records`;
   return denied.length === 0 ? `${scope}, only ${harm}` : `${pass}; ${harm}`;
+}
+
+/** It names a single bug, and one that loses records. The rows name the others. */
+function bugsPhrase(found: readonly Counterexample[]): string {
+  const { size } = new Set(found.map(({ cause }) => cause));
+  const named = size === 1 ? found[0] : found.find(({ harm }) => harm === "loss");
+  if (named === undefined) return `${size} known bugs`;
+  return `the known bug ${named.cause}${size === 1 ? "" : ` and ${plural(size - 1, "other")}`}`;
 }
 
 /** For each guarantee, its label and its result within the premise of the answer. */
