@@ -116,3 +116,18 @@ it.each([
 ])("a p99 of %i microseconds is shown as %s beside a limit of 500ms", (p99, shown) => {
   expect(exceededLatency({ p99 }, "p99", 500_000)).toBe(`the p99 latency is ${shown}, above 500ms`);
 });
+
+it.each(["3.9", "4.4"])(
+  "on Kafka %s, the creation of topics adds nothing to the latency",
+  (kafka) => {
+    const text = `kafka: "${kafka}"
+duration: 1s
+topics: [{ name: orders, partitions: 4 }, { name: audit, partitions: 2 }]
+producers: [{ rate: 40 }]`;
+    for (const seed of ["1", "2", "3", "4"]) {
+      const scenario = resolveScenario(parseScenarioFile(text, "load.yaml"), seed);
+      const { outcome } = runTrial({ scenario, seed });
+      expect(outcome.load.p99, `seed ${seed}`).toBeLessThan(300_000);
+    }
+  },
+);

@@ -95,6 +95,11 @@ export interface FetchDelayed {
   readonly duration: number;
 }
 
+/** A broker rejects a partition in a follower's fetch. */
+export interface FollowerRejected {
+  readonly kind: "FollowerRejected";
+}
+
 /** A follower of the metadata quorum received a successful Fetch response. */
 export interface QuorumLeaderHeard {
   readonly kind: "QuorumLeaderHeard";
@@ -210,6 +215,7 @@ export type DutyStep =
   | RoleReceived
   | LeaderRequested
   | FetchDelayed
+  | FollowerRejected
   | FetchThrottled
   | QuorumLeaderHeard;
 

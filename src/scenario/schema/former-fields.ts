@@ -24,7 +24,7 @@ export const FORMER_CLUSTER_FIELDS = {
     .boolean()
     .optional()
     .describe(
-      "Lets the model's new leaders serve their followers at once, and starts the load on real Kafka before the followers of new topics have fetched, as earlier releases did. This is only for repeating failures that those releases recorded",
+      "Lets the model's new leaders serve their followers at once, and starts the load before the followers of new topics have fetched, as earlier releases did. This is only for repeating failures that those releases recorded",
     ),
   formerMoves: z
     .boolean()

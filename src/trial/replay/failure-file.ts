@@ -369,7 +369,7 @@ function withRestartsOfRelease(file: FailureFile): FailureFile {
   return { ...file, scenario: { ...file.scenario, cluster } };
 }
 
-/** In earlier releases, the model's failovers were quicker than Kafka's, and real Kafka's boot was shorter. */
+/** In earlier releases, the model's failovers were quicker than Kafka's, and a boot could be shorter. */
 function withElectionsOfRelease(file: FailureFile): FailureFile {
   if (file.electionsAsKafka) return file;
   const cluster = { formerElections: true, ...file.scenario.cluster };

@@ -19,6 +19,7 @@ import type { FetchPartition } from "../../protocol/fetch-partition.ts";
 import { INITIAL_EPOCH, NO_SESSION } from "../../protocol/fetch-session-handler.ts";
 import { withItem } from "../../protocol/with-item.ts";
 import { RACK_AWARE_SELECTOR } from "../config.ts";
+import type { FollowerRejected } from "../duty-steps.ts";
 import type { Log } from "../log/log.ts";
 import { NO_BATCHES } from "../log/segment.ts";
 import type { FetchServed } from "../observations.ts";
@@ -184,6 +185,8 @@ export class FetchHandler implements FetchCompletion {
       read.errorCode = this.#readOne(read, topic, requested, replicaId, request);
       if (read.errorCode !== 0 || read.diverging !== null || read.preferredReplica >= 0)
         this.#urgent = true;
+      if (read.errorCode !== 0 && replicaId >= 0)
+        this.#options.context.observeStep<FollowerRejected>({ kind: "FollowerRejected" });
       this.#bytes += read.bytes;
       if (read.preferredReplica < 0) reportFetchRead(read, replicaId, isArrival);
     }
