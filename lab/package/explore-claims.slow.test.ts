@@ -401,6 +401,6 @@ describe("settings that the search does not read", () => {
   ])("with %s, a pass about outages needs the coordinators: %s", async (line, isNeeded) => {
     folder.write("own.yaml", `topics: [{ name: orders }]\n${line}\n`);
     const { screen } = await explore("own.yaml --faults 1 --fail-on unavailable");
-    expect(headlineOf(screen).includes("loses its coordinator")).toBe(isNeeded);
+    expect(screen.includes("loses its coordinator")).toBe(isNeeded);
   });
 });

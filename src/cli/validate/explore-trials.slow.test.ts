@@ -63,11 +63,12 @@ describe("an outage", { timeout: 120_000 }, () => {
   const group = `${TOPIC}\nproducers: [{ rate: 2 }]\nconsumers: [{ group: g }]`;
   const flags = "--fail-on unavailable --faults 1";
 
-  it("of a group without a coordinator refutes availability", async () => {
-    const cluster = "cluster: { controllers: 1, config: { offsets.topic.replication.factor: 1 } }";
-    const { code, screen } = await explore(`${group}\n${cluster}`, flags);
+  it("of transactions without a coordinator refutes availability", async () => {
+    const cluster = "cluster: { controllers: 1, config: { transaction.state.log.min.isr: 3 } }";
+    const load = "transfers: { count: 1, rate: 2 }";
+    const { code, screen } = await explore(`${TOPIC}\n${load}\n${cluster}`, flags);
     expect(code).toBe(1);
-    expect(screen).toMatch(/^VIOLATED .* g could not read a-0 for as long as b\d was down/);
+    expect(screen).toMatch(/^VIOLATED .* t1 could not write .* for as long as b\d was down/);
   });
 
   it.each([

@@ -126,12 +126,10 @@ export function* generatedPlans(question: FaultQuestion): Generator<Fault[], voi
     }
     if (last !== undefined) {
       const server = servers[number % servers.length] as string;
-      // A client that has yet to find its coordinator depends on it most.
-      const isEarly = number < servers.length && plan.length === 1;
       const down = Math.min(question.down, plan.length);
       yield plan.map((fault, index) => {
         if (index < plan.length - down) return fault;
-        return faultOf(last, index === plan.length - 1 ? server : leader, isEarly ? 0 : fault.at);
+        return faultOf(last, index === plan.length - 1 ? server : leader, fault.at);
       });
     }
     if (last === undefined || number >= SINGLE_FAULTS) yield plan;
