@@ -42,6 +42,22 @@ describe("an action that is held up", () => {
     expect(actions).toMatchObject([{ error: null, moves: { completed: 1 }, waits: [] }]);
   });
 
+  it("tells a move from an earlier one to the same brokers, which was canceled", () => {
+    const move = (at) => ({ at, reassign: "orders-0", to: [1, 2, 4] });
+    const { actions, lines } = run({
+      kafka: "4.4",
+      timeouts: "default",
+      duration: "20s",
+      faults: [{ kill: "b4", at: "4s", for: "14s" }],
+      admin: [move("5s"), { at: "8s", "cancel-reassignment": "orders-0" }, move("9s")],
+    });
+    expect(actions.flatMap(({ moves }) => moves ?? [])).toMatchObject([
+      { superseded: 1 },
+      { completed: 1 },
+    ]);
+    expect(lines.join()).toContain("canceled or replaced");
+  });
+
   it.each(["zookeeper", "kraft"])("sums the moves that wait for a broker, with %s", (mode) => {
     const { lines, actions, narrative } = run({
       mode,

@@ -57,7 +57,12 @@ function othersOf([{ kind }, ...others]: Actions): string {
   if (others.length === 0) return "";
   const noun = kind === "reassign" ? "other reassignment" : "other such action";
   const open = others.filter(({ to }) => to === null).length;
-  const unfinished = open === 0 ? "" : `, of which ${grouped(open)} never ended`;
+  const superseded = others.filter(({ to, moves }) => to !== null && moves?.superseded).length;
+  const endings = [
+    ...(open === 0 ? [] : [`${grouped(open)} never ended`]),
+    ...(superseded === 0 ? [] : [`${grouped(superseded)} had a move canceled or replaced`]),
+  ];
+  const unfinished = endings.length === 0 ? "" : `, of which ${endings.join(" and ")}`;
   const longest = others.reduce((most, { duration }) => Math.max(most, duration), 0);
   const upTo = others.length > 1 ? "up to " : "";
   return `; ${plural(others.length, noun)} took ${upTo}${briefly(longest)}${unfinished}`;

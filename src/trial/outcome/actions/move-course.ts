@@ -46,7 +46,12 @@ function sinceStart(
   // Only the controller acts on a znode, which it may do long after the response.
   const isDecided = error === null && operation.kind === "reassign";
   const wanted = membersOf(operation.to);
-  const start = history.findIndex((one) => targetOf(one) === wanted);
+  const begins = (one: Assigned, index: number): boolean =>
+    targetOf(one) === wanted &&
+    (index === 0 || targetOf(history[index - 1] as Assigned) !== wanted);
+  // While the request was on its way, another move to the same brokers may have come and gone.
+  const latest = history.findLastIndex((one, index) => one.at <= to && begins(one, index));
+  const start = isDecided && latest >= 0 ? latest : history.findIndex(begins);
   // KRaft can keep removing the replicas that a replaced move was to remove [QCT-40].
   if (isDecided && to < Infinity && (history[start]?.at ?? Infinity) > to) {
     const accepted = history.findLastIndex(({ at }) => at <= to);
