@@ -53,6 +53,16 @@ test.each([
     230e6,
     /size=400$/,
   ],
+  [
+    `duration: 20s\ntopics: [{ name: a }]\nproducers: [{ rate: 500, value: { id: "{{id}}", text: ${"x".repeat(20_000)} } }]`,
+    300e6,
+    /up to 0.5 GB/,
+  ],
+  [
+    `duration: 20s\ntopics: [{ name: a }]\nproducers: [{ rate: 500, headers: { trace: ${"x".repeat(20_000)} } }]`,
+    300e6,
+    /up to 0.5 GB/,
+  ],
   ["duration: 24h\ntopics: [{ name: a }]\nproducers: [{ rate: 100 }]", 16e9, /50,000,000 events/],
 ])("a scenario that may not finish is accepted with a warning (%#)", (text, limit, warning) => {
   expect(memoryError(scenarioOf(text), "large.yaml", limit)).toBeNull();

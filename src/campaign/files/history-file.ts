@@ -19,7 +19,7 @@ import { writeOutput } from "./output-file.ts";
 import { eachLine } from "./text-file.ts";
 
 /** Histories are written in chunks, because a long one exceeds the maximum string length. */
-const OPS_PER_PART = 10_000;
+const CHARACTERS_PER_PART = 1_000_000;
 
 type Lines = (line: string) => void;
 
@@ -103,12 +103,14 @@ function ednList(): Form {
 export function writeHistoryFile(argument: string, cwd: string, ops: readonly Op[]): void {
   const write = argument.endsWith(".edn") ? writeEdnOp : writeOp;
   function* parts(): Generator<string> {
-    for (let from = 0; from < ops.length; from += OPS_PER_PART) {
-      yield ops
-        .slice(from, from + OPS_PER_PART)
-        .map((op) => `${write(op)}\n`)
-        .join("");
+    let part = "";
+    for (const op of ops) {
+      part += `${write(op)}\n`;
+      if (part.length < CHARACTERS_PER_PART) continue;
+      yield part;
+      part = "";
     }
+    yield part;
   }
   try {
     writeOutput(resolve(cwd, argument), parts());

@@ -95,6 +95,8 @@ export class HistoryTable implements Iterable<Op> {
   /** The list that the table was built from, if any. Its ops are returned as they are. */
   #source: readonly Op[] | null = null;
   readonly #list: Op[] = [];
+  /** By value ID, once there is a list. A value is in many ops, which then share its text. */
+  #texts: Map<number, string> | null = null;
 
   static from(ops: readonly Op[]): HistoryTable {
     const table = new HistoryTable();
@@ -362,7 +364,9 @@ export class HistoryTable implements Iterable<Op> {
 
   #named(id: number): { key: string; value: string } {
     const key = this.keys[this.values.keys[id] as number] as string;
-    return { key, value: this.values.textOf(id) };
+    const value = this.#texts?.get(id) ?? this.values.textOf(id);
+    this.#texts?.set(id, value);
+    return { key, value };
   }
 
   *[Symbol.iterator](): IterableIterator<Op> {
@@ -372,6 +376,7 @@ export class HistoryTable implements Iterable<Op> {
   /** Returns all ops as objects, which are created on first use and cached. */
   list(): readonly Op[] {
     if (this.#source !== null) return this.#source;
+    this.#texts ??= new Map();
     for (let position = this.#list.length; position < this.length; position++) {
       this.#list.push(this.at(position));
     }

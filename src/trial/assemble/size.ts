@@ -1,8 +1,10 @@
 /** Estimates a trial's memory and events from its scenario, before anything is built. */
 
+import { encodeUtf8 } from "../../model/clients/serializers.ts";
 import { hasCapacity } from "../../scenario/cluster/traffic-limits.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
+import { textOfTemplate } from "../../workloads/template.ts";
 import { padsHeader } from "./padding.ts";
 
 /**
@@ -18,8 +20,8 @@ const OF_A_RECORD = 350;
 const PEAK_FACTOR = 4;
 /** What a record takes in addition while its send is open. An outage or a limited network can hold up all. */
 const OF_AN_OPEN_SEND = 1_200;
-/** The logs share a value with its padding, and a second copy exists while it is in flight. */
-const COPIES_OF_PADDING = 2;
+/** The logs share a record's key, value and headers, and a second copy exists while it is in flight. */
+const COPIES_OF_CONTENTS = 2;
 /** The history has a record again for each reader that polls it. */
 const OF_A_READ = 100;
 /** The program itself. */
@@ -55,11 +57,12 @@ export function sizeOf(scenario: Scenario): TrialSize {
   }
   const seconds = (parseDuration(duration) ?? 0) / 1e6;
   let records = 0;
-  let padded = 0;
-  for (const { count, rate, sends, padding } of producers) {
+  let contents = 0;
+  for (const { count, rate, sends, padding, key, value, headers } of producers) {
     const own = sends?.length ?? count * rate * seconds;
     records += own;
-    if (!padsHeader(scenario, padding)) padded += own * padding;
+    const given = encodeUtf8([key, value, headers].map(textOfTemplate).join("")).length;
+    contents += own * (given + (padsHeader(scenario, padding) ? 0 : padding));
   }
   // A group reads each record once. The figures for a record include its first reader.
   const readers = consumers.reduce((sum, { group, count }) => sum + (group ? 1 : count), 0);
@@ -73,7 +76,7 @@ export function sizeOf(scenario: Scenario): TrialSize {
       OF_THE_PROGRAM +
       PEAK_FACTOR * (ofPartitions + ofRecords) +
       (mayPileUp ? records * OF_AN_OPEN_SEND : 0) +
-      COPIES_OF_PADDING * padded +
+      COPIES_OF_CONTENTS * contents +
       furtherReads * OF_A_READ,
     events:
       records * EVENTS_OF_A_RECORD +
