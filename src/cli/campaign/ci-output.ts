@@ -26,9 +26,10 @@ import type { Printer } from "../output.ts";
 export function readFailOn(values: readonly string[] = []): FailOn[] {
   return conditionsIn(values).map((text) => {
     const failOn = parseFailOn(text);
-    if (failOn === null)
-      throw new UsageError(`--fail-on ${text}: expected one of ${FAIL_ON_FORMS}`);
-    return failOn;
+    if (failOn !== null) return failOn;
+    const lacksUnit = /\d$/.test(text) && parseFailOn(`${text}s`) !== null;
+    const expected = lacksUnit ? `a unit, as in ${text}ms or ${text}s` : `one of ${FAIL_ON_FORMS}`;
+    throw new UsageError(`--fail-on ${text}: expected ${expected}`);
   });
 }
 

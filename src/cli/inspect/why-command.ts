@@ -11,6 +11,7 @@ import { ofDemand, type TrialFinding } from "../../trial/failure/findings.ts";
 import { percentileIn, unmetDemands } from "../../trial/failure/requirements.ts";
 import { type Sought, soughtOf } from "../../trial/failure/sought.ts";
 import { HARM_NAMES } from "../../trial/outcome/harm-names.ts";
+import { unsentByUser } from "../../trial/outcome/load.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { formatLoad } from "../../trial/summary/format-load.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
@@ -23,6 +24,7 @@ import { field } from "../../ui/report/terminal/fields.ts";
 import { landmarksOf, watchLandmarks } from "../../ui/report/terminal/landmarks.ts";
 import { headlineLine } from "../../ui/report/terminal/summary-lines.ts";
 import { whyLines } from "../../ui/report/terminal/why-lines.ts";
+import { plural } from "../../util/numbers.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
@@ -146,7 +148,9 @@ function slowSends(condition: string, result: TrialResult): TrialFinding {
   const [unmet] = unmetDemands({ failOn: [condition] }, result);
   if (unmet !== undefined) return ofDemand(unmet, result)[0] as TrialFinding;
   const load = formatLoad(result.outcome.load) || "no producer had a record to send";
-  throw new UsageError(`--why: this trial does not meet ${condition} (${load})`);
+  const skipped = unsentByUser(result.outcome);
+  const caveat = skipped === 0 ? "" : `, but maxOpen skipped ${plural(skipped, "record")}`;
+  throw new UsageError(`--why: this trial does not meet ${condition} (${load})${caveat}`);
 }
 
 /** Throws UsageError. */
