@@ -59,7 +59,7 @@ export function modelBackend(
             zookeeperServers: ensemble.map(({ node }) => node),
             addresses,
             formerRestarts,
-            formerElections: cluster.formerElections,
+            formerTiming: cluster.formerTiming,
             replaced: replacedIn(context, own, replaced),
           },
           isSpare,

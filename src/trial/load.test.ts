@@ -25,6 +25,28 @@ const unmet = (result, ...failOn) =>
 
 const OUTAGE = "duration: 12s\nfaults: [{ kill: b1, at: 1s, for: 10s }]\n";
 
+it.each([
+  [3000, "1.5s", 4500],
+  [70_000, "50ms", 3500],
+  [99_999, "20ms", 2000],
+])("a rate of %i, whose period is no whole number, is not rounded", (rate, duration, due) => {
+  const { load } = run(`duration: ${duration}\nproducers: [{ rate: ${rate} }]`).outcome;
+  expect(Math.abs(load.due - due)).toBeLessThanOrEqual(1);
+});
+
+it("the sends to a deleted topic do not hold up the end of a trial for days", () => {
+  const text = `duration: 6s
+cluster: { zookeeper: 1, brokers: 1, config: { auto.create.topics.enable: false } }
+topics: [{ name: orders, replicas: [[1]] }]
+producers: [{ rate: 500 }]
+admin: [{ at: 1s, delete-topic: orders }]`;
+  const scenario = resolveScenario(parseScenarioFile(text, "load.yaml"), "1");
+  const { outcome, status, events } = runTrial({ scenario, seed: "1" });
+  expect(events).toBeLessThan(100_000);
+  expect(status).toBe("inconclusive");
+  expect(outcome.load.acknowledged + outcome.load.failed).toBe(3000);
+});
+
 describe("during an outage of one partition", () => {
   const whole = run(`${OUTAGE}producers: [{ rate: 50, keys: 0 }]`);
 

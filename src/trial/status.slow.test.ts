@@ -76,7 +76,10 @@ describe("status", () => {
   });
 
   test("a violation comes first, even if nothing was lost", () => {
-    const result = run("healthy", { set: SHORT, variant: "expose-uncommitted" });
+    const result = run("healthy", {
+      set: { ...SHORT, faults: [{ pause: "followers(orders-0)", at: "1s", for: "1s" }] },
+      variant: "expose-uncommitted",
+    });
     expect(result.outcome.lost).toBe(0);
     expect(text(result)).toMatch(/^VIOLATED {2}\w+ failed at /);
   });

@@ -17,6 +17,8 @@ export type WorkloadProducer = Omit<
 > & {
   /** How many of a topic's partitions a real library can send to, if it may lack those that were added. */
   partitionsKnown?(topic: string): number | undefined;
+  /** Only the model's producer has sends that wait for one another. */
+  failBlocked?(): void;
 };
 
 export type WorkloadConsumer = Pick<

@@ -80,6 +80,8 @@ export class FinalWrites {
   readonly producers = new Map<string, (places: readonly TopicPartition[]) => void>();
   /** By producer and partition name. */
   readonly failed = new Map<string, Map<string, FailedSend>>();
+  /** Callbacks that make a producer give up the sends that still block, by producer name. */
+  readonly backlogs = new Map<string, () => void>();
   /** Transactional ids whose producer is in the middle of a transaction. */
   readonly transacting = new Set<string>();
 

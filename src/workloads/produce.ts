@@ -14,7 +14,13 @@ import { encodeUtf8, stringSerializer, textOf } from "../model/clients/serialize
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { Bytes } from "../protocol/records.ts";
 import { PADDING_HEADER } from "../protocol/records.ts";
-import type { Completion, Micros, ProcessContext, ProcessFactory } from "../sim/index.ts";
+import {
+  type Completion,
+  type Micros,
+  type ProcessContext,
+  type ProcessFactory,
+  SECOND,
+} from "../sim/index.ts";
 import { type ClientFactory, MODEL_CLIENTS, type WorkloadProducer } from "./client-factory.ts";
 import { FailedSend, type FinalWrites } from "./final-writes.ts";
 import { type HistoryRecorder, PartitionNames } from "./history-recorder.ts";
@@ -80,6 +86,8 @@ export interface ProduceOptions {
   readonly topics: readonly { readonly name: string; readonly partitions: number }[];
   /** Records per second of virtual time. */
   readonly rate: number;
+  /** The scenario's `cluster.formerTiming`. */
+  readonly formerTiming?: boolean | undefined;
   /** The delay before the first record. `at` is when it ends, and persists across restarts. */
   readonly start: { readonly delay: Micros; at: Micros | null };
   /** The number of distinct keys. 0 sends records without keys, round-robin. */
@@ -201,6 +209,8 @@ class ProduceProcess {
   /** The bytes of each encoded key and value, by the text that the history has for them. */
   readonly #encoded = new Map<string | null, Bytes>();
   #turn = 0;
+  /** How far the records are ahead of the exact rate, in microseconds. */
+  #ahead = 0;
   #knownBrokers: readonly number[] = [];
 
   constructor(context: ProcessContext, options: ProduceOptions) {
@@ -229,7 +239,7 @@ class ProduceProcess {
     });
     const acks = options.config.acks ?? "all";
     this.#acks = acks === "all" ? -1 : Number(acks);
-    this.#period = Math.max(1, Math.floor(1_000_000 / options.rate));
+    this.#period = Math.max(1, Math.floor(SECOND / options.rate));
   }
 
   start(): void {
@@ -242,7 +252,7 @@ class ProduceProcess {
     }
     const timer = context.timer(() => {
       if (options.control.stopped && !options.resumption.isActive) return;
-      timer.set(this.#period);
+      timer.set(this.#nextInterval());
       this.#sendOne();
     });
     options.resumption.register(options.name, () => context.after(1, () => timer.set(1)));
@@ -251,10 +261,21 @@ class ProduceProcess {
     timer.set(Math.max(0, options.start.at - now) + context.random.below(this.#period) + 1);
   }
 
+  /** The period is rounded down to whole microseconds, so the producer rests when it is a record ahead. */
+  #nextInterval(): Micros {
+    const period = this.#period;
+    if (!this.#options.formerTiming) this.#ahead += SECOND / this.#options.rate - period;
+    if (this.#ahead < period) return period;
+    this.#ahead -= period;
+    return 2 * period;
+  }
+
   /** Registers for the final writes to this producer's topics. */
   #listen(): void {
-    const { words, name, topics } = this.#options;
+    const { words, name, topics, maxOpen } = this.#options;
     const context = this.#context;
+    if (maxOpen === ANY_NUMBER_OPEN)
+      words?.backlogs.set(name, () => context.after(1, () => this.#producer.failBlocked?.()));
     words?.failed.set(name, this.#failed);
     words?.producers.set(name, (places) => {
       const own = places.filter(({ topic }) => topics.some((one) => one.name === topic));

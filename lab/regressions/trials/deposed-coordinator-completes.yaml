@@ -4,7 +4,7 @@ timeouts: fast
 duration: 10s
 converge: 1m
 cluster:
-  formerElections: true
+  formerTiming: true
   zookeeper: 0
   controllers: 5
   brokers: 5

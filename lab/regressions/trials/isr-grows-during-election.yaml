@@ -4,7 +4,7 @@ timeouts: fast
 duration: 25s
 converge: 1m
 cluster:
-  formerElections: true
+  formerTiming: true
   zookeeper: 5
   brokers: 4
   config:

@@ -7,7 +7,7 @@ duration: 16s
 converge: 3m
 checkRecovery: true
 cluster:
-  formerElections: true
+  formerTiming: true
   zookeeper: 1
   config:
     feature.verifiesTransactions: true

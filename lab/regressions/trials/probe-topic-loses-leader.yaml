@@ -6,7 +6,7 @@ duration: 3s
 converge: 1m
 checkRecovery: true
 cluster:
-  formerElections: true
+  formerTiming: true
   zookeeper: 0
   controllers: 1
   config:

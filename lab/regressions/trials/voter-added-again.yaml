@@ -4,7 +4,7 @@ timeouts: fast
 duration: 6s
 converge: 1m
 cluster:
-  formerElections: true
+  formerTiming: true
   zookeeper: 0
   controllers: 3
   config:

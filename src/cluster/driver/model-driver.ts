@@ -43,7 +43,7 @@ export class ModelDriver extends ClusterDriver {
     options: { seed: string; variant?: string | null; startDate?: number },
   ) {
     // Users' stories and command sequences have stored outputs, which a slower failover would change.
-    const cluster = { formerElections: true, ...spec.cluster };
+    const cluster = { formerTiming: true, ...spec.cluster };
     super(new LiveFacts(spec), {
       ...options,
       checked: true,

@@ -20,11 +20,11 @@ export const FORMER_CLUSTER_FIELDS = {
     .describe(
       "Restarts the model's brokers as earlier releases did. With KRaft, they always know the voters, neither record a leader epoch nor commit before they have registered, and hold back the high watermark before they have fetched. With ZooKeeper, they do not sync their logs when they fail to register. This is only for repeating failures that those releases recorded",
     ),
-  formerElections: z
+  formerTiming: z
     .boolean()
     .optional()
     .describe(
-      "Lets the model's new leaders serve their followers at once, and starts the load before the followers of new topics have fetched, as earlier releases did. This is only for repeating failures that those releases recorded",
+      "Lets the model's new leaders serve their followers at once, starts the load before the followers of new topics have fetched, and rounds the time between records down to whole microseconds, as earlier releases did. This is only for repeating failures that those releases recorded",
     ),
   formerMoves: z
     .boolean()

@@ -317,6 +317,7 @@ export function addProducers(parts: ClientParts): Producers {
           topics: topicsOf(parts, group.topics),
           script: parts.script,
           rate: group.rate,
+          formerTiming: scenario.cluster.formerTiming,
           start: { delay: parseDuration(group.start ?? "0s") as number, at: null },
           keys: group.keys,
           partitioner: parts.drivers === undefined ? group.partitioner : undefined,

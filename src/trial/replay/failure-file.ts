@@ -92,8 +92,8 @@ export interface FailureFile extends KafkaChanges {
   readonly clientStalls?: true;
   /** Set if the model's brokers ran without `cluster.formerRestarts`, which older files imply. */
   readonly restartsAsKafka?: true;
-  /** Set if the trial ran without `cluster.formerElections`, which older files imply. */
-  readonly electionsAsKafka?: true;
+  /** Set if the trial ran without `cluster.formerTiming`, which older files imply. */
+  readonly timingAsKafka?: true;
   /** Set if the operator ran moves without `cluster.formerMoves`, which older files imply. */
   readonly movesAsPlans?: true;
   /** The result's `lateLoad`. Without it, a replay ends the load as release 1.0.0 did. */
@@ -232,7 +232,7 @@ export const failureFileSchema = z.strictObject({
   fuzzySnapshots: z.literal(true).optional(),
   clientStalls: z.literal(true).optional(),
   restartsAsKafka: z.literal(true).optional(),
-  electionsAsKafka: z.literal(true).optional(),
+  timingAsKafka: z.literal(true).optional(),
   movesAsPlans: z.literal(true).optional(),
   lateLoad: z.literal(true).optional(),
   startDate: z.int().min(0).optional(),
@@ -328,7 +328,7 @@ export function failureFile(
       !scenario.cluster.atomicZooKeeperFiles && { fuzzySnapshots: true }),
     ...(!scenario.cluster.formerClients && { clientStalls: true }),
     ...(result.real === undefined && !scenario.cluster.formerRestarts && { restartsAsKafka: true }),
-    ...(!scenario.cluster.formerElections && { electionsAsKafka: true }),
+    ...(!scenario.cluster.formerTiming && { timingAsKafka: true }),
     ...(hasMoves(scenario) && !scenario.cluster.formerMoves && { movesAsPlans: true }),
     ...(result.lateLoad && { lateLoad: true }),
     ...realKafkaOf(result),
@@ -369,10 +369,10 @@ function withRestartsOfRelease(file: FailureFile): FailureFile {
   return { ...file, scenario: { ...file.scenario, cluster } };
 }
 
-/** In earlier releases, the model's failovers were quicker than Kafka's, and a boot could be shorter. */
-function withElectionsOfRelease(file: FailureFile): FailureFile {
-  if (file.electionsAsKafka) return file;
-  const cluster = { formerElections: true, ...file.scenario.cluster };
+/** In earlier releases, the model's failovers were quicker, a boot could be shorter, and rates were rounded. */
+function withTimingOfRelease(file: FailureFile): FailureFile {
+  if (file.timingAsKafka) return file;
+  const cluster = { formerTiming: true, ...file.scenario.cluster };
   return { ...file, scenario: { ...file.scenario, cluster } };
 }
 
@@ -490,7 +490,7 @@ export function parseFailureFile(text: string, name: string): FailureFile {
     withLossOfRelease,
     withClientsOfRelease,
     withRestartsOfRelease,
-    withElectionsOfRelease,
+    withTimingOfRelease,
     withMovesOfRelease,
   ].reduce((older, migrate) => migrate(older), result.data as FailureFile);
   // Files of earlier releases name neither, because they had no choice.

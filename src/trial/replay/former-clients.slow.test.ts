@@ -102,12 +102,14 @@ faults: [{ stop: leader(orders-0), at: 1s, for: 2s }]`;
         scenario: resolveScenario(parseScenarioFile(text + more, "case.yaml"), "1"),
         seed: "1",
       });
-    const [current, former] = [run(""), run("\ncluster: { formerElections: true }")];
+    const [current, former] = [run(""), run("\ncluster: { formerTiming: true }")];
     expect(current.outcome.latency.max).toBeGreaterThan(900_000);
     expect(former.outcome.latency.max).toBeLessThan(current.outcome.latency.max);
     const file = failureFile(current, { version: "0", build: "test" });
     expect(replay(file).fingerprint).toBe(current.fingerprint);
-    expect(replay({ ...file, electionsAsKafka: undefined }).fingerprint).toBe(former.fingerprint);
+    const { plan } = failureFile(former, { version: "0", build: "test" });
+    const older = { ...file, plan, timingAsKafka: undefined };
+    expect(replay(older).fingerprint).toBe(former.fingerprint);
   },
 );
 

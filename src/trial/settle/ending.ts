@@ -12,6 +12,7 @@ import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { LATE_LOAD_LIMIT } from "../assemble/size.ts";
 import { finishStreams } from "../assemble/streams.ts";
 import type { Assembly } from "../assembly.ts";
+import { Backlogs } from "./backlogs.ts";
 import {
   type BlockingSetting,
   saturatedCopy,
@@ -164,12 +165,15 @@ export class Ending {
   #converges(): boolean {
     const { world, liveness, scenario, reporter, restarts } = this.#parts;
     // An operation that was delayed past healing may leave another broker in need of a restart.
-    const isInterrupted = (): boolean => reporter.stopped || (this.#settles && restarts.areDue);
+    const needsRestarts = (): boolean => this.#settles && restarts.areDue;
+    const backlogs = new Backlogs(this.#parts);
+    const isInterrupted = (): boolean => reporter.stopped || needsRestarts() || backlogs.areOverdue;
     const wait = (): Finding | null =>
       convergence(world, liveness, scenario.converge, isInterrupted);
     let missed = wait();
     while (!reporter.stopped && isInterrupted()) {
-      restarts.restartBrokers();
+      if (needsRestarts()) restarts.restartBrokers();
+      if (backlogs.areOverdue) backlogs.giveUp();
       missed = wait();
     }
     if (reporter.stopped) return false;

@@ -378,7 +378,20 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     else this.#blockTimer.set(this.#maxBlockMs * MILLISECOND);
   }
 
+  /** The application gives up the send that blocks it, and those that it has yet to make. */
+  failBlocked(): void {
+    while (this.#blocked.length > 0) this.#failFirstBlocked();
+    this.#blockTimer.cancel();
+  }
+
   #blockedTooLong(): void {
+    this.#failFirstBlocked();
+    if (this.#blocked.length === 0) return;
+    this.#blockTimer.set(this.#maxBlockMs * MILLISECOND);
+    this.#unblock();
+  }
+
+  #failFirstBlocked(): void {
     const head = this.#blocked.shift() as BlockedSend;
     const { topic, partition, record, completion } = head;
     const message = "no metadata or no memory within max.block.ms";
@@ -392,9 +405,6 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     );
     this.#transactions?.batchFailed(ClientErrorCode.TIMEOUT);
     this.#noteUnblocked();
-    if (this.#blocked.length === 0) return;
-    this.#blockTimer.set(this.#maxBlockMs * MILLISECOND);
-    this.#unblock();
   }
 }
 

@@ -52,8 +52,8 @@ export interface BrokerOptions {
   readonly replaced: Replaced<KafkaDecisions>;
   /** The scenario's `cluster.formerRestarts`. */
   readonly formerRestarts?: boolean | undefined;
-  /** The scenario's `cluster.formerElections`. */
-  readonly formerElections?: boolean | undefined;
+  /** The scenario's `cluster.formerTiming`. */
+  readonly formerTiming?: boolean | undefined;
   /** Called instead of exiting the process, if the process has something else to stop. */
   readonly stopped?: () => void;
 }
@@ -129,7 +129,7 @@ class Broker implements Process {
       topicConfigs,
       isrChanger,
       brokerEpoch,
-      formerElections: options.formerElections,
+      formerTiming: options.formerTiming,
     });
     this.#dataPlane = replicas;
     this.#groups = new GroupCoordinator({ ...shared, decisions: decisions.groups, replicas });

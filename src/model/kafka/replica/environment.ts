@@ -18,6 +18,6 @@ export interface ReplicaManagerOptions {
   /** The broker's own epoch; -1 until it is registered. */
   readonly brokerEpoch: () => number;
   readonly decisions: ReplicaDecisions;
-  /** The scenario's `cluster.formerElections`. */
-  readonly formerElections?: boolean | undefined;
+  /** The scenario's `cluster.formerTiming`. */
+  readonly formerTiming?: boolean | undefined;
 }
