@@ -29,14 +29,18 @@ const SHOWN = {
 
 /** Unrelated model changes can shift the seed, so try a range. */
 const SEEDS = 60;
+/** The seeds were found under this timing. */
+const OVERRIDES = [
+  { key: "focus", value: "none" },
+  { key: "cluster.formerTiming", value: "true" },
+];
 
 it.each(Object.entries(SHOWN))("%s is caught, from seed %i on", (variant, first) => {
   const file = parseSource(findScenario("swarm", process.cwd()));
   const { caughtBy } = VARIANTS[variant as keyof typeof SHOWN];
   const isCaught = (number: number) => {
     const seed = String(number);
-    const overrides = [{ key: "focus", value: "none" }];
-    const scenario = resolveScenario(file, seed, overrides, [], variant);
+    const scenario = resolveScenario(file, seed, OVERRIDES, [], variant);
     const { violations } = runTrial({ scenario, seed, variant });
     if (!caughtBy.some((by) => violations.some(({ check }) => check === by))) return false;
     expect(runTrial({ scenario, seed }).violations).toEqual([]);
