@@ -10,6 +10,11 @@ afterAll(() => folder.remove());
 const START = `kafka: "4.4"\ntimeouts: fast\nduration: 6s\n`;
 const TOPIC = "topics: [{ name: a, replicas: [[3, 1, 2]], config: { min.insync.replicas: 2 } }]";
 
+const RECREATION = `admin:
+  - { at: 1s, delete-topic: a }
+  - { at: 3s, create-topic: a, replicationFactor: 2, config: { min.insync.replicas: 2 } }
+cluster: { config: { auto.create.topics.enable: false } }`;
+
 function explore(text, flags) {
   folder.write("file.yaml", `${START}${text}\n`);
   return exploreIn(folder, `file.yaml ${flags}`);
@@ -45,6 +50,15 @@ describe("a property", { timeout: 120_000 }, () => {
     expect(await replayCode(answers[0])).toBe(1);
   });
 
+  it("sees a recreated topic, and none of the records of the deleted one", async () => {
+    const file = `${load}\n${RECREATION}`;
+    const wide = await explore(file, `${claim("now.assigned.length === 3")} --faults 0`);
+    expect([wide.code, wide.answers[0].sample.found.faults]).toEqual([1, 0]);
+    const kept = `now.leader === null ||
+      now.acknowledged.every(({ record, offset }) => now.replicas[now.leader - 1].log[offset] === record)`;
+    expect((await explore(file, `${claim(kept)} --faults 0`)).code).toBe(0);
+  });
+
   it("sees the names and the brokers of the search, and only warns if it throws", async () => {
     const shape = `now.assigned.join() === "1,2,3" && now.leader === 1 &&
       now.replicas.every(({ log }) => "abcd".startsWith(log.slice(0, 4).join(""))) &&
@@ -69,6 +83,20 @@ describe("an outage", { timeout: 120_000 }, () => {
     const { code, screen } = await explore(`${TOPIC}\n${load}\n${cluster}`, flags);
     expect(code).toBe(1);
     expect(screen).toMatch(/^VIOLATED .* t1 could not write .* for as long as b\d was down/);
+  });
+
+  it("of a recreated topic refutes availability", async () => {
+    const file = `${TOPIC}\nproducers: [{ rate: 2 }]\n${RECREATION}\nfaults: [{ kill: leader(a-0), at: 5s }]`;
+    const { code, screen } = await explore(file, flags);
+    expect(code).toBe(1);
+    expect(screen).toMatch(/^VIOLATED .* could not write a-0 for as long as b\d was down/);
+  });
+
+  it("that only outlasts the scenario's converge does not", async () => {
+    const slow = group.replace("group: g", "group: g, config: { session.timeout.ms: 20000 }");
+    const file = `${slow}\nconverge: 3s\nfaults: [{ kill: c1, at: 5s, for: 500ms }]`;
+    const { code, answers } = await explore(file, flags);
+    expect([code, answers[0].sample.harms]).toEqual([0, []]);
   });
 
   it.each([

@@ -54,7 +54,10 @@ function check(question, partition, steps) {
   const logs = found.steps.flatMap(({ after }) => after.replicas.map(({ log }) => log));
   if (offset !== undefined && record !== "a") holds(logs.some((log) => log[offset] === record));
   if (fate === "is lost") holds(!final.includes(record));
-  else if (fate.startsWith("ends up")) holds(final[fate.at(-1)] === record);
+  else if (fate.startsWith("ends up"))
+    holds(final[fate.at(-1)] === record && logs.some((log) => log[fate.at(-1)] === record));
+  else if (fate.startsWith("a later retry"))
+    holds(final.includes(record) && final[offset] !== record);
   else holds(fate.startsWith(`the leader b${leader} `) && last[offset] !== record);
   return found.harm;
 }
@@ -65,6 +68,21 @@ it("names what the table shows, although a retry is acknowledged later at anothe
   const question = questionWith({ "min.insync.replicas": 2 }, [["detectDivergence", 1]]);
   const steps = text.split(",").map(parseStep);
   expect(check(question, new SmallPartition(question.claim), steps)).toBe("loss");
+});
+
+it("does not name the offset of a retry that comes after the table", () => {
+  const settings = { "min.insync.replicas": 1, "unclean.leader.election.enable": true };
+  const question = questionWith(settings, []);
+  const partition = new SmallPartition(question.claim);
+  const found = [...searchOf(partition, "none", 2, 8000).run()].filter(({ path }) => path);
+  const harms = found.slice(0, 6).map(({ path }) =>
+    check(
+      question,
+      partition,
+      path.map(({ step }) => step),
+    ),
+  );
+  expect(harms).toContain("loss");
 });
 
 it("is true for generated counterexamples", () => {

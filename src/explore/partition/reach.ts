@@ -227,7 +227,7 @@ export function scenarioWarnings(question: Question): string[] {
         ? `the brokers ${assigned.join(", ")} have the IDs ${claim.replicas.join(", ")} in the search`
         : "the brokers of each partition have the IDs from 1 on in the search"),
     unused.length > 0 &&
-      `not varied, and used only to confirm a counterexample: ${[...new Set(unused)].join(", ")}`,
+      `not varied by the search, and used only in trials: ${[...new Set(unused)].join(", ")}`,
     perBroker.size > 0 &&
       `the settings of single brokers are not used: ${[...perBroker].join(", ")}`,
     replacedFieldsWarning(scenario),
@@ -257,7 +257,7 @@ export function scenarioDoubts({ scenario, notes = [] }: ResolvedScenario): Doub
   const differing = [...new Set(perBroker.filter(isSearchedSetting))];
   const doubts: Doubt[] = [];
   if (differing.length > 0) doubts.push({ kind: "brokers-differ", settings: differing });
-  doubts.push(...unknownValues(notes));
+  doubts.push(...unknownValues(notes, scenario.topics.length > 1));
   if (scenario.clients !== undefined) doubts.push({ kind: "client-library" });
   return doubts;
 }

@@ -25,8 +25,8 @@ const TRIAL_COST = 2_000;
 const PARTITION_COST = 100;
 /** Groups and transactions each bring an internal topic with many partitions. */
 const COORDINATOR_COST = 2_000;
-/** A trial that loops, or that is far larger than its estimate, ends here. */
-const MAX_EVENTS = 150_000;
+/** A trial that loops ends here. */
+const MAX_EVENTS = 1_000_000;
 
 /** The trial with other faults, and without those that a nemesis would add. */
 export function withFaults({ scenario, seed }: TrialInput, faults: readonly Fault[]): TrialInput {

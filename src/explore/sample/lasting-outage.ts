@@ -4,6 +4,7 @@ import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config
 import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
+import { sizeOf } from "../../trial/assemble/size.ts";
 import { timeoutsOf } from "./timeouts.ts";
 import { durationOf, endOf, thinned, timeOf, withDuration } from "./trial-size.ts";
 
@@ -27,6 +28,8 @@ const TIMERS: readonly string[] = [
 
 /** The events of a prolonged load, for each of its seconds and topics. */
 const LOAD_EVENTS = 30;
+/** A partition without writes has no outage, so each gets a record about every 20 seconds. */
+const EVENTS_OF_A_PARTITION = 0.5;
 
 /** The time after which a cluster has usually worked around a fault. */
 export function recoveryTime(scenario: Scenario): Micros {
@@ -59,7 +62,11 @@ export function prolonged(scenario: Scenario, wait: Micros): Scenario {
   const calm = Math.max(endOf(scenario.faults), ...admin.map(timeOf));
   const seconds = Math.ceil(Math.max(own, calm + wait) / SECOND);
   const longer = withDuration({ ...scenario, admin }, seconds * SECOND, SECOND);
-  const light = thinned(longer, seconds * LOAD_EVENTS * Math.max(1, scenario.topics.length));
+  const perSecond = Math.max(
+    LOAD_EVENTS * Math.max(1, scenario.topics.length),
+    EVENTS_OF_A_PARTITION * sizeOf(scenario).partitions,
+  );
+  const light = thinned(longer, seconds * perSecond);
   // Without some of its listed records, it would be another trial.
   const producers = light.producers.map((producer, index) =>
     producer.sends ? (longer.producers[index] as typeof producer) : producer,

@@ -1,9 +1,11 @@
 /** Examines one harm of an ordinary trial: shrinks it, and decides whether it counts for a question. */
 import type { Fault } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { formatDuration, type Micros, SECOND } from "../../sim/index.ts";
+import { formatDuration, type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import type { TrialResult } from "../../trial/result.ts";
+import { CLUSTER_DOWN } from "../../trial/settle/stuck.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
+import { isOutage } from "../engine/answer.ts";
 import { allowedFaults, type FaultQuestion, faultsWithin } from "./allowed-faults.ts";
 import { type FileRunner, type Running, withFaults } from "./file-runner.ts";
 import { injectedFaults, narrowerForms } from "./injected-faults.ts";
@@ -24,8 +26,8 @@ const ALLOWANCE = 15_000;
 const SMALLER_LOADS: readonly number[] = [300, 2_000];
 /** A variant shifts the timing, so it can meet by chance what Kafka meets under another one. */
 const KAFKA_TIMINGS: readonly number[] = [0, 1, 2, 3];
-/** An outage counts only after it has outlasted every timer, which can take this many events. */
-const MAX_EVENTS_OF_OUTAGE = 1_000_000;
+/** An outage counts only after it has outlasted every timer, which takes a large cluster this many events. */
+const MAX_EVENTS_OF_OUTAGE = 10_000_000;
 const LONGEST_PATIENCE: Micros = 3_600 * SECOND;
 
 export class Suspect {
@@ -50,7 +52,7 @@ export class Suspect {
     if (this.#harm.openFor !== undefined) {
       const longer = prolonged(scenario, recoveryTime(scenario));
       if (durationOf(longer) > durationOf(scenario) && !(yield* this.#attempt(longer))) return null;
-    }
+    } else if (isOutage(this.#question) && !(yield* this.#staysStuck())) return null;
     yield* this.#removeFaults();
     if (faultsWithin(this.#question, this.#faults) === null) return null;
     if (this.#harm.openFor === undefined) yield* this.#removeLoad();
@@ -75,6 +77,18 @@ export class Suspect {
       if (onKafka === null || harmsIn(onKafka, this.#question).length > 0) return false;
     }
     return true;
+  }
+
+  /** A client may count as stuck only because the scenario's `converge` is shorter than a timer. */
+  *#staysStuck(): Running<boolean> {
+    if (!this.#best.outcome.stuck?.some(({ reason }) => reason === CLUSTER_DOWN)) return true;
+    const { scenario, seed } = withFaults(this.#best, this.#faults);
+    const patience = Math.ceil(patienceOf(scenario) / SECOND) * SECOND;
+    if ((parseDuration(scenario.converge) as Micros) >= patience) return true;
+    this.isUndecided = patience > LONGEST_PATIENCE;
+    if (this.isUndecided) return false;
+    const patient = { ...scenario, converge: formatDuration(patience) };
+    return this.#keeps(yield* this.#runner.run({ scenario: patient, seed }));
   }
 
   *#lasts(): Running<boolean> {

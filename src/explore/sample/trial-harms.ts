@@ -10,16 +10,19 @@ import { causeOf } from "../../trial/judge/losses.ts";
 import type { HarmCause, HarmedRecords } from "../../trial/judge/lost-records.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { ZOOKEEPER } from "../../trial/outcome/outages.ts";
-import type { Outage } from "../../trial/outcome/outcome.ts";
+import type { Outage, StuckClient } from "../../trial/outcome/outcome.ts";
+import { describeDeleted } from "../../trial/outcome/spans/partition.ts";
 import { partitionOfKey, topicOfKey } from "../../trial/outcome/topic-incarnations.ts";
 import { formatStuckState } from "../../trial/phrases.ts";
 import type { TrialResult } from "../../trial/result.ts";
+import { CLUSTER_DOWN, NO_PARTITION } from "../../trial/settle/stuck.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { isOutage } from "../engine/answer.ts";
 import { listPhrase } from "../engine/answer-text.ts";
 import type { Sought } from "../engine/sought.ts";
 import { neverHeals } from "./allowed-faults.ts";
 import { injectedFaults } from "./injected-faults.ts";
+import { timeOf } from "./trial-size.ts";
 
 export interface TrialHarm {
   /** A clause for a headline. */
@@ -177,25 +180,42 @@ function outages(result: TrialResult, sought: Sought): TrialHarm[] {
       (of === "reads") === (sought.harm === "read-outage") &&
       of !== "commits" &&
       (partition === ZOOKEEPER) === (sought.inputs === null) &&
-      !scenario.admin.some((action) => action["delete-topic"] === topic) &&
       concerns(sought, scenario, { topic, partition: partitionOfKey(partition), client })
     );
   };
-  const stuck = outcome.stuck?.find(isSought);
+  const stuck = outcome.stuck?.find((client) => isSought(client) && !lacksTopic(client, scenario));
   if (stuck !== undefined) {
-    const waived = outside.find(({ reason }) => reason === stuck.reason);
+    const waived = outside.find(({ check, reason }) =>
+      stuck.reason === CLUSTER_DOWN ? check === "Convergence" : reason === stuck.reason,
+    );
     const cause = waived === undefined ? null : causeOf(waived);
     return [{ description: formatStuckState(stuck), cause, failOn: ["unavailable"] }];
   }
   const end = phases.find(({ name }) => name === "chaos")?.to ?? Infinity;
   // The outages are in the order of their start, so this is the longest.
-  const open = outcome.outages.find((outage) => isSought(outage) && isOpenAt(outage, end));
+  const open = outcome.outages.find(
+    (outage) => isSought(outage) && isOpenAt(outage, end) && !endsDeleted(outage, end),
+  );
   if (open === undefined) return [];
   const openFor = end - open.from;
   const until = untilPhrase(injectedFaults(result).filter(neverHeals));
   const limit = formatDuration(Math.floor((0.9 * openFor) / SECOND) * SECOND);
   const description = `${open.client} ${formatInability(open.of, open.partition)} ${until}`;
   return [{ description, cause: null, failOn: [`unavailable>${limit}`], openFor }];
+}
+
+/** Clients cannot use what the operator has deleted for good. */
+function lacksTopic({ partition, reason }: StuckClient, { admin }: Scenario): boolean {
+  const topic = topicOfKey(partition);
+  const lastOf = (field: "create-topic" | "delete-topic"): Micros =>
+    Math.max(-1, ...admin.filter((action) => action[field] === topic).map(timeOf));
+  const deletedAt = lastOf("delete-topic");
+  return deletedAt >= 0 && (reason === NO_PARTITION || deletedAt >= lastOf("create-topic"));
+}
+
+function endsDeleted({ partition, spans }: Outage, end: Micros): boolean {
+  const last = spans.findLast(({ from }) => from < end);
+  return last?.description === describeDeleted(partition);
 }
 
 function isOpenAt({ from, to }: Outage, end: Micros): boolean {

@@ -12,6 +12,14 @@ test("a small scenario stays as it is", () => {
   expect(reduced(scenario, 70_000)).toEqual({ scenario, reductions: [] });
 });
 
+test("a long fault keeps its times, because a timer may expire in it", () => {
+  const whole = scenarioOf(`duration: 30m
+topics: [{ name: a }]
+producers: [{ rate: 1 }]
+faults: [{ pause: p1, at: 1m, for: 15m }]`);
+  expect(reduced(whole, 70_000)).toEqual({ scenario: whole, reductions: [] });
+});
+
 test("a large scenario keeps its topics and what its faults name, and says what it loses", () => {
   const whole = scenarioOf(`duration: 2h
 cluster: { brokers: 40 }
@@ -20,7 +28,7 @@ producers: [{ rate: 5000, count: 4 }]
 faults: [{ kill: b17, at: 1h, for: 10m }, { pause: leader(a-70), at: 90m, for: 1s }]`);
   const { scenario, reductions } = reduced(whole, 70_000);
   expect(contradictions(scenario)).toEqual([]);
-  expect(sizeOf(scenario).events).toBeLessThan(100_000);
+  expect(sizeOf(scenario).events).toBeLessThan(500_000);
   expect(scenario.faults.map(({ at }) => at / durationOf(scenario))).toEqual([0.5, 0.75]);
   expect(reductions).toEqual([
     "on 17 brokers",

@@ -26,6 +26,8 @@ const MOST_PARTITIONS = 100;
 const IDLE_EVENTS = 15;
 const EVENTS_OF_A_RECORD = 11;
 const EVENTS_OF_A_TRANSFER = 60;
+/** Timers do not shrink with a scenario, so the harm of its own faults can depend on their times. */
+const TIMELINE_FACTOR = 10;
 
 export function durationOf({ duration }: Pick<Scenario, "duration">): Micros {
   return parseDuration(duration) as Micros;
@@ -40,10 +42,11 @@ export function endOf(faults: readonly Fault[]): Micros {
   return Math.max(0, ...faults.map(({ at, duration }) => at + (duration ?? 0)));
 }
 
-/** Half of `events` are for the idle cluster, and half for its load. */
+/** Half of `events` are for the idle cluster, and half for its load. Listed faults get more time. */
 export function reduced(whole: Scenario, events: number): Reduced {
   const narrow = withFewerPartitions(withFewerBrokers(whole, MOST_BROKERS));
-  const longest = Math.ceil(events / 2 / idleEventsOf(narrow)) * SECOND;
+  const usual = Math.ceil(events / 2 / idleEventsOf(narrow)) * SECOND;
+  const longest = hasTimeline(narrow) ? usual * TIMELINE_FACTOR : usual;
   const short = durationOf(narrow) > longest ? compressed(narrow, longest) : narrow;
   const scenario = thinned(short, events / 2);
   const { brokers } = scenario.cluster;
@@ -56,6 +59,10 @@ export function reduced(whole: Scenario, events: number): Reduced {
     share < 100 && `at ${share}% of the load`,
   ];
   return { scenario, reductions: reductions.filter((text) => text !== false) };
+}
+
+function hasTimeline({ faults, admin }: Scenario): boolean {
+  return faults.length + admin.length > 0;
 }
 
 function idleEventsOf({ cluster, timeouts }: Scenario): number {

@@ -34,7 +34,7 @@ export const LOSS: RecordHarmRule = {
     const isOwn = ({ record }: Promised): boolean => lostRecord === null || record === lostRecord;
     const strongest = acksOf(claim.producer.acks) === -1 ? "acknowledged" : "read";
     const lasting = (made: readonly Promised[]): string | null =>
-      finalLog && describeLoss(made, finalLog, strongest);
+      finalLog && describeLoss(made, finalLog, strongest, afterSteps);
     // A retry can be acknowledged after the steps, at an offset that their table does not have.
     const fitsTable = ({ record, offset }: Promised): boolean =>
       offset === null || afterSteps.replicas.some(({ log }) => log[offset] === record);
@@ -126,11 +126,15 @@ function describeLoss(
   promises: readonly Promised[],
   final: readonly string[],
   strongest: Promised["how"],
+  afterSteps: Picture,
 ): string | null {
   const worst = worstBroken(promises, final, strongest);
   if (worst === undefined) return null;
   const offset = final.indexOf(worst.record);
-  return `${describePromise(worst)}, and ${offset < 0 ? "is lost" : `ends up at offset ${offset}`}`;
+  if (offset < 0) return `${describePromise(worst)}, and is lost`;
+  const isInTable = afterSteps.replicas.some(({ log }) => log[offset] === worst.record);
+  const fate = isInTable ? `ends up at offset ${offset}` : "a later retry stores it elsewhere";
+  return `${describePromise(worst)}, and ${fate}`;
 }
 
 /** The record is not lost for good, so this says only what the last row of the table shows. */

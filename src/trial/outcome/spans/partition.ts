@@ -72,7 +72,7 @@ export class PartitionAt {
     const state = this.#state;
     const { watch, at } = now;
     const { name, leader } = this;
-    if (watch.isDeleted(name, at)) return this.blocked("no-leader", `${name} has been deleted`);
+    if (watch.isDeleted(name, at)) return this.blocked("no-leader", describeDeleted(name));
     if (state === undefined || state.replicas.length === 0) {
       const isLost = state !== undefined && watch.lostCommits.some((time) => !now.isBefore(time));
       // The controller creates an internal topic when a client first needs it.
@@ -239,4 +239,8 @@ export class PartitionAt {
       ? unrepaired(this.#now, blockage, [leader], this.#followers)
       : blockage;
   }
+}
+
+export function describeDeleted(partition: string): string {
+  return `${partition} has been deleted`;
 }

@@ -55,14 +55,24 @@ export class PartitionFrames {
   /** By offset, the last record that was readable there. */
   readonly #committed: { readonly record: string; readonly epoch: number }[] = [];
   readonly #minIsr: number;
+  /** The records before this one were sent to a deleted partition with the same name. */
+  readonly #firstRecord: string;
+  /** In a recreated partition, the brokers that have had a role. Others may still have the former log. */
+  readonly #current: Set<number> | null;
   #isCompacted = false;
 
-  constructor(sources: FrameSources, partition: PartitionView) {
+  constructor(sources: FrameSources, partition: PartitionView, isRecreated: boolean) {
     const { scenario } = sources;
     const { config = {} } = scenario.topics.find(({ name }) => name === partition.topic) ?? {};
     this.#sources = sources;
     this.#partition = partition;
+    this.#firstRecord = isRecreated ? sources.names.nextIn(partition.name) : "";
+    this.#current = isRecreated ? new Set() : null;
     this.#minIsr = topicConfig(brokerConfigOf(scenario), stringify(config))["min.insync.replicas"];
+  }
+
+  noteRole(broker: number): void {
+    this.#current?.add(broker);
   }
 
   noteCompaction(): void {
@@ -104,7 +114,7 @@ export class PartitionFrames {
     return sealed({
       ...control,
       replicas: replicas.map((replica) => this.#snapshotOfReplica(replica)),
-      acknowledged: this.#sources.names.acknowledgedIn(this.#partition.name),
+      acknowledged: this.#sources.names.acknowledgedIn(this.#partition.name, this.#firstRecord),
       read: this.#read.slice(0, readable).sort((a, b) => a.offset - b.offset),
     });
   }
@@ -113,9 +123,13 @@ export class PartitionFrames {
     return this.#brokers.indexOf(id) + 1 || this.#brokers.push(id);
   }
 
+  #directoryOn(broker: number): string | null | undefined {
+    return this.#current?.has(broker) === false ? null : this.directories.get(broker);
+  }
+
   #recordsOn(broker: number): StoredRecord[] {
     const { topic, partition } = this.#partition;
-    if (this.directories.get(broker) === null) return [];
+    if (this.#directoryOn(broker) === null) return [];
     return this.#sources.history.records({ topic, partition, broker });
   }
 
@@ -124,13 +138,13 @@ export class PartitionFrames {
     const { running } = cluster.world.nodeNamed(brokerName(id)) as SimNode;
     const { role, leaderEpoch, highWatermark, logStartOffset } = this.#partition.replica(id);
     const records = this.#recordsOn(id);
-    const directory = this.directories.get(id);
+    const directory = this.#directoryOn(id);
     const end = (records.at(-1)?.offset ?? logStartOffset - 1) + 1;
     return {
       broker: this.#numberOf(id),
       rack: rackOf(scenario, brokerIds(scenario.cluster).indexOf(id)),
       isUp: running,
-      leaderEpoch: running && role === "leader" ? leaderEpoch : null,
+      leaderEpoch: running && role === "leader" && directory !== null ? leaderEpoch : null,
       highWatermark: running ? Math.min(highWatermark, directory === null ? 0 : end) : null,
       records,
       count: records.length,
@@ -162,7 +176,7 @@ export class PartitionFrames {
 
   #flushedOn(number: number): number {
     const id = this.#brokers[number - 1] as number;
-    const directory = this.directories.get(id);
+    const directory = this.#directoryOn(id);
     const { disk } = this.#sources.cluster.world.nodeNamed(brokerName(id)) as SimNode;
     const { logStartOffset } = this.#partition.replica(id);
     return directory ? Math.max(logStartOffset, flushedOffset(disk, directory)) : 0;

@@ -68,8 +68,9 @@ class PropertyWatch implements Participant {
   readonly #sources: FrameSources;
   readonly #period: Micros;
   readonly #watched = new Map<PartitionView, Watched>();
-  /** The search has no deletion of topics, and the offsets of a recreated one start over. */
-  readonly #topics: Set<string>;
+  readonly #topics: ReadonlySet<string>;
+  /** If such a partition is created again, the property sees a new one. */
+  readonly #deleted = new Set<PartitionView>();
   #isWatching = false;
 
   constructor(parts: TrialParts, property: NamedProperty) {
@@ -105,11 +106,14 @@ class PropertyWatch implements Participant {
       if (watched !== null) this.#committed(watched, before);
     });
     view.onAssigned((partition) => {
-      const watched = this.#of(partition);
-      if (watched === null) return;
-      if (partition.assignment === null) this.#topics.delete(partition.topic);
-      this.#changed(watched, true);
+      if (partition.assignment === null) {
+        this.#deleted.add(partition);
+        this.#watched.delete(partition);
+      }
+      this.#changed(this.#of(partition), true);
     });
+    for (const kind of ["BecameLeader", "BecameFollower"] as const)
+      world.observers.on(kind, (replica) => this.#of(replica)?.frames.noteRole(replica.broker));
     for (const kind of OF_ROLES)
       world.observers.on(kind, (replica) => this.#changed(this.#of(replica), true));
     for (const kind of OF_NODES) world.observers.on(kind, (_, node) => this.#nodeChanged(node));
@@ -142,9 +146,11 @@ class PropertyWatch implements Participant {
   #of({ topic, partition: number }: { topic: string; partition: number }): Watched | null {
     if (!this.#topics.has(topic)) return null;
     const partition = this.#parts.cluster.view.partition(topic, number);
+    const isRecreated = this.#deleted.has(partition);
+    if (isRecreated && partition.assignment === null) return null;
     return getOrCreate(this.#watched, partition, () => ({
       partition,
-      frames: new PartitionFrames(this.#sources, partition),
+      frames: new PartitionFrames(this.#sources, partition, isRecreated),
       changedAt: 0,
       frame: null,
       dueAt: 0,
@@ -193,7 +199,7 @@ class PropertyWatch implements Participant {
 
   #call(watched: Watched, frame: Frame | null): void {
     const { topic, partition, name } = watched.partition;
-    if (frame === null || watched.hasFailed || !this.#topics.has(topic)) return;
+    if (frame === null || watched.hasFailed) return;
     const now = watched.frames.snapshotOf(frame);
     watched.hasFailed = !evaluate(this.#property, now, watched.before ?? now);
     watched.before = now;

@@ -29,9 +29,18 @@ export class RecordNames {
     return this.#of(partition, value);
   }
 
-  acknowledgedIn(partition: string): ToldRecord[] {
+  /** Returns the name that the partition's next record will get. */
+  nextIn(partition: string): string {
     this.#readHistory();
-    return listOf(this.#acknowledged, partition).toSorted((a, b) => a.offset - b.offset);
+    return nameOf(this.#names.get(partition)?.size ?? 0);
+  }
+
+  /** Leaves out the records that were sent before the one named `first`. */
+  acknowledgedIn(partition: string, first: string): ToldRecord[] {
+    this.#readHistory();
+    return listOf(this.#acknowledged, partition)
+      .filter(({ record }) => record >= first)
+      .sort((a, b) => a.offset - b.offset);
   }
 
   #of(partition: string, value: string): string {
