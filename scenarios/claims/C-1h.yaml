@@ -12,6 +12,7 @@ description: >-
 timeouts: fast
 duration: 8s
 cluster:
+  formerTiming: true
   zookeeper: 1
   brokers: 3
 topics:

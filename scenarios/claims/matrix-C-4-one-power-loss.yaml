@@ -6,6 +6,7 @@ description: >-
 timeouts: fast
 duration: 2s
 cluster:
+  formerTiming: true
   zookeeper: 1
   brokers: 2
 topics:

@@ -64,11 +64,11 @@ describe.skipIf(lacksTool)("real Kafka", { timeout: 1_500_000 }, () => {
   });
 
   test("blames a shutdown for the time in which the new leader waits for its followers", () => {
-    const { status, outcome } = run("upgrade", 2);
+    const { status, outcome } = run("upgrade", 4);
     const roots = outcome.outages.flatMap(({ causes }) =>
       causes.map(({ root }) => root?.description),
     );
-    expect([status, roots]).toEqual(["passed", ["the rollout shut down b3"]]);
+    expect([status, roots]).toEqual(["passed", ["the rollout shut down b2"]]);
   });
 
   test.each(["migration", "migration-revert", "empty-migration-znode", "quotas-and-acls.yaml"])(
