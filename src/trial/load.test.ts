@@ -70,9 +70,9 @@ describe("during an outage of one partition", () => {
     const limited = run(`${OUTAGE}producers: [{ rate: 50, keys: 0, maxOpen: 20 }]`);
     expect(limited.outcome.unsent).toBeGreaterThan(400);
     expect(rowOf(limited, "Warning", ["loss,p99>1m"])).toMatch(
-      /^--fail-on p99>1m was not tested with the whole load/,
+      /^--fail-on loss,p99>1m was not tested with the whole load/,
     );
-    expect(rowOf(limited, "Warning", ["loss"])).toBeUndefined();
+    expect(rowOf(limited, "Warning", [])).toBeUndefined();
   });
 
   it("a failed send is slower than any limit", () => {

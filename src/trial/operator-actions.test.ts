@@ -42,6 +42,19 @@ describe("an action that is held up", () => {
     expect(actions).toMatchObject([{ error: null, moves: { completed: 1 }, waits: [] }]);
   });
 
+  it("does not give the longest of several waits as their sum", () => {
+    const { lines } = run({
+      duration: "12s",
+      topics: [topic("orders", 2)],
+      faults: [
+        { kill: "b4", at: "990ms", for: "3s" },
+        { kill: "b4", at: "5990ms", for: "5s" },
+      ],
+      admin: ["1s", "6s"].map((at, i) => ({ at, reassign: `orders-${i}`, to: [1, 2, 4] })),
+    });
+    expect(lines.join("\n")).toMatch(/waiting for b4, which is down \(the longest of 2 waits\)/);
+  });
+
   it("tells a move from an earlier one to the same brokers, which was canceled", () => {
     const move = (at) => ({ at, reassign: "orders-0", to: [1, 2, 4] });
     const { actions, lines } = run({

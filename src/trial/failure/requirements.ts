@@ -169,27 +169,14 @@ export function untestedConditions(
   });
 }
 
-/** Warns of each condition that was tested with less than the whole load, because of the user's `maxOpen`. */
+/** Any harm can need a backlog, so every condition gets a warning if the user's `maxOpen` skipped records. */
 export function lighterLoadWarnings(failOn: readonly string[] | undefined, unsent = 0): string[] {
-  const affected = conditionsIn(failOn).filter((condition) => {
-    const { of = "known-bug" } = parseFailOn(condition) ?? {};
-    return DEPEND_ON_LOAD.includes(of);
-  });
-  if (unsent === 0 || affected.length === 0) return [];
+  const conditions = conditionsIn(failOn);
+  if (unsent === 0 || conditions.length === 0) return [];
   return [
-    `--fail-on ${affected.join(",")} was not tested with the whole load, because maxOpen skipped ${plural(unsent, "record")}`,
+    `--fail-on ${conditions.join(",")} was not tested with the whole load, because maxOpen skipped ${plural(unsent, "record")}`,
   ];
 }
-
-/** The conditions on figures that a backlog raises. */
-const DEPEND_ON_LOAD: readonly FailOn["of"][] = [
-  "lag",
-  "latency",
-  "reprocessed",
-  "failed-send",
-  "unavailable",
-  "health",
-];
 
 /** What the command line and the scenario require of a trial. */
 export interface Demands {

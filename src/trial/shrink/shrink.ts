@@ -252,7 +252,7 @@ export class Shrinker {
   }
 
   /** Returns whether the case produces the finding, and if so stores it in `best`. */
-  #attempt(reduced: Case, best: Best): boolean {
+  #attempt(reduced: Case, best: Best, needsFaults: boolean = this.#needsFaults): boolean {
     // The scenario file will get its release's defaults when it is loaded, so the trial needs them too.
     const candidate = { ...reduced, scenario: withOwnRelease(reduced.scenario) };
     if (!this.#hasKeptSettings(candidate.scenario)) return false;
@@ -264,8 +264,7 @@ export class Shrinker {
     if (events > 0) this.#attempts++;
     this.#events += events;
     if (isProbe) return outcome !== null;
-    if (outcome === null || (this.#needsFaults && this.#failsWithoutFaults(candidate)))
-      return false;
+    if (outcome === null || (needsFaults && this.#failsWithoutFaults(candidate))) return false;
     best.case = candidate;
     best.outcome = outcome;
     return true;
@@ -337,7 +336,8 @@ export class Shrinker {
     for (const seed of OTHER_SEEDS) {
       if (seed === current.seed) continue;
       tried++;
-      if (this.#attempt({ ...current, seed }, { case: current, outcome })) failed++;
+      // A seed that would fail without the faults too still fails.
+      if (this.#attempt({ ...current, seed }, { case: current, outcome }, false)) failed++;
     }
     const scenario = this.#described(current.scenario, outcome.finding);
     const kept = new Set(current.origins);

@@ -77,17 +77,21 @@ function waitLines(actions: Actions, limit: number): string[] {
   const hasSeveralMoves =
     actions.reduce((sum, { moves }) => sum + (moves ? total(moves) : 0), 0) > 1;
   const waits = [...alike.values()]
-    .map(summed)
+    .map((same) => ({ ...summed(same), count: same.length }))
     .filter(({ duration }) => duration >= VISIBLE_FROM)
     .sort((a, b) => b.duration - a.duration);
   const [longestOmitted] = waits.slice(limit);
   const rows = waits
     .slice(0, limit)
     .sort((a, b) => a.from - b.from)
-    .map(({ duration, description, moves = 0 }) => ({
-      duration,
-      text: hasSeveralMoves ? `${description} (${plural(moves, "move")})` : description,
-    }));
+    .map(({ duration, description, moves = 0, count }) => {
+      const notes = [
+        ...(count > 1 ? [`the longest of ${grouped(count)} waits`] : []),
+        ...(hasSeveralMoves && (count === 1 || moves > count) ? [plural(moves, "move")] : []),
+      ];
+      const text = notes.length === 0 ? description : `${description} (${notes.join(", for ")})`;
+      return { duration, text };
+    });
   if (longestOmitted !== undefined)
     rows.push({
       duration: longestOmitted.duration,
