@@ -44,6 +44,7 @@ describe("an action that is held up", () => {
 
   it("does not give the longest of several waits as their sum", () => {
     const { lines } = run({
+      mode: "kraft",
       duration: "12s",
       topics: [topic("orders", 2)],
       faults: [
