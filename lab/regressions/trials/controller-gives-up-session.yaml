@@ -4,6 +4,7 @@ timeouts: fast
 duration: 11s
 converge: 1m
 cluster:
+  formerTiming: true
   config:
     auto.create.topics.enable: false
     offsets.topic.num.partitions: 5

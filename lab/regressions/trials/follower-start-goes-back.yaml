@@ -4,6 +4,7 @@ timeouts: fast
 duration: 20s
 converge: 1m
 cluster:
+  formerTiming: true
   config:
     kraft.version: 1
     metadata.log.max.record.bytes.between.snapshots: 20971520

@@ -5,6 +5,7 @@ kafka: "4.4"
 duration: 30s
 converge: 1m
 cluster:
+  formerTiming: true
   zookeeper: 0
   controllers: 5
   config:
