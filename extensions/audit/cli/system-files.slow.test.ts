@@ -25,6 +25,16 @@ test("the topics of a folder are searched, and the worst decides", async () => {
   expect([result.code, ...verdictsOf(result)]).toEqual([1, "scratch violated", "ledger held"]);
 }, 60_000);
 
+test("a described topic is searched with its smallest partition", async () => {
+  const partition = (number, ids) =>
+    `\tTopic: pay\tPartition: ${number}\tLeader: 2\tReplicas: ${ids}\tIsr: ${ids}\n`;
+  const header =
+    "Topic: pay\tPartitionCount: 2\tReplicationFactor: 3\tConfigs: min.insync.replicas=2\n";
+  folder.write("topics.txt", header + partition(0, "2,1,3") + partition(1, "2,3"));
+  const result = await exploreIn(folder, "--config topics.txt --fail-on unavailable --faults 1");
+  expect([result.code, result.answers[0].replicas]).toEqual([1, 2]);
+}, 60_000);
+
 test("a file adds its topic to those of a scenario, and a large one is reduced", async () => {
   folder.write("own.yaml", "topics: [{ name: own, replicationFactor: 1 }]\nproducers: [{}]\n");
   folder.write("wide.yaml", topic("wide", 7, 4));

@@ -12,6 +12,7 @@ import { DEFAULT_FACTOR, type Parts, partsOf, takesDefaultFactor } from "./assem
 import { groupOf, overridesOf } from "./clients.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { Remarks } from "./remarks.ts";
+import type { DescribedTopic } from "./topics.ts";
 import { UNSAFE_READING, withReadings } from "./unknowns.ts";
 
 const CONTROL_PLANE = /^(mode|kafka|cluster\.zookeeper)$/;
@@ -44,6 +45,7 @@ export function statedSettings(
     ...ofCluster,
     ...defaultFactorOf(parts),
     ...parts.topics.described.flatMap(({ origins }) => origins),
+    ...parts.topics.described.flatMap(smallestFactorOf),
     ...clientOverrides(parts),
   ];
   const notes = [
@@ -64,6 +66,18 @@ function brokerCountIn(readings: readonly Reading[], given: readonly Override[])
 function defaultFactorOf(parts: Parts): Override[] {
   const key = `cluster.config.${DEFAULT_FACTOR}`;
   return takesDefaultFactor(parts) ? [{ key, value: "1", from: parts.from }] : [];
+}
+
+/** A topic is as safe as its partition with the fewest replicas. */
+function smallestFactorOf({ name, states = [], origins }: DescribedTopic): Override[] {
+  const key = `topics[${name}].replicationFactor`;
+  const stated = origins.findLast((origin) => origin.key === key);
+  const least = states.reduce(
+    (fewest, { replicas }) => Math.min(fewest, replicas.length),
+    Infinity,
+  );
+  const isLower = stated !== undefined && least > 0 && least < Number(stated.value);
+  return isLower ? [{ ...stated, value: String(least) }] : [];
 }
 
 /** The settings of a single producer apply to all that the scenario has. */

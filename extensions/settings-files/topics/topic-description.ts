@@ -96,7 +96,7 @@ function addAssignments(
     const replicas = states.map((state) => state.replicas);
     const odd = replicas.find(({ length }) => length !== factor);
     if (odd !== undefined) {
-      const text = `not every partition of ${topic} has ${factor} replicas: one has ${odd.length}. Only an audit takes that into account`;
+      const text = `not every partition of ${topic} has ${factor} replicas: one has ${odd.length}. Only an audit and a search take that into account`;
       contents.warn(line, text);
     } else if (replicas.length === partitions) {
       const value = JSON.stringify(replicas.map((own) => own.map(position)));

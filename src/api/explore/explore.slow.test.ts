@@ -78,7 +78,7 @@ it.each([
         .map(parseStep);
     const found = confirm(question, new SmallPartition(question.claim), steps, { extensions: [] });
     expect(found).toMatchObject({ harm: "loss", faults, cause: "missed-deposition" });
-    expect(knownBugsBeyond(question, [])).toContain(
+    expect(knownBugsBeyond(question, ["loss"], [])).toContain(
       `missed-deposition (${inWords} faults or more)`,
     );
   },

@@ -85,6 +85,17 @@ describe("an outage", { timeout: 120_000 }, () => {
     expect(screen).toMatch(/^VIOLATED .* t1 could not write .* for as long as b\d was down/);
   });
 
+  it("of a group is found among more brokers than the sample has trials", async () => {
+    const config = "offsets.topic.replication.factor: 1, group.initial.rebalance.delay.ms: 3000";
+    const cluster = `cluster: { brokers: 12, config: { ${config} } }`;
+    const { code, screen } = await explore(
+      `${group.replace("group: g", "group: billing")}\n${cluster}`,
+      flags,
+    );
+    expect(code).toBe(1);
+    expect(screen).toMatch(/^VIOLATED .* billing /);
+  });
+
   it("of a recreated topic refutes availability", async () => {
     const file = `${TOPIC}\nproducers: [{ rate: 2 }]\n${RECREATION}\nfaults: [{ kill: leader(a-0), at: 5s }]`;
     const { code, screen } = await explore(file, flags);

@@ -3,6 +3,7 @@ import type { Fault } from "../../faults/plan.ts";
 import { planFromJson } from "../../faults/schema.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import { quorumOf } from "../../scenario/steps/quorum-step-complaints.ts";
 import { formatDuration, MILLISECOND, type Micros, RandomStream } from "../../sim/index.ts";
 import { isOutage } from "../engine/answer.ts";
@@ -16,6 +17,9 @@ type Form = (target: string) => object;
 const MOST_PLANS = 60;
 /** Before any plan has several faults, this many have one. */
 const SINGLE_FAULTS = 4;
+
+/** A group that has formed goes on reading without its coordinator, but one that is forming cannot. */
+const WHILE_JOINING: Micros = 2_000 * MILLISECOND;
 
 function lasting(time: Micros): { for: string } {
   return { for: formatDuration(Math.round(time / MILLISECOND) * MILLISECOND) };
@@ -75,7 +79,7 @@ function faultOf(form: Form, target: string, at: Micros): Fault {
 interface Targets {
   /** Each plan takes the next of these, and its further faults hit the same partition or quorum. */
   readonly roles: readonly (readonly [leader: string, follower: string])[];
-  /** Any of these may host a coordinator, so each gets its turn to stay down. */
+  /** Any of these may host a coordinator, so each gets its turn to stay down. The weakest come first. */
   readonly servers: readonly string[];
 }
 
@@ -89,8 +93,19 @@ function targetsOf({ scenario, inputs }: FaultQuestion): Targets {
   const names = inputs.map(({ topic, partitions }) => `${topic}-${partitions?.[0] ?? 0}`);
   return {
     roles: names.map((name) => [`leader(${name})`, `any(followers(${name}))`]),
-    servers: brokerIds(scenario.cluster).map(brokerName),
+    servers: [...new Set([...weakSpots(scenario), ...brokerIds(scenario.cluster).map(brokerName)])],
   };
+}
+
+/** A large cluster has more brokers than the sample has trials. These are the ones that the search lacks. */
+function weakSpots({ consumers, admin }: Scenario): string[] {
+  const [group] = consumers.flatMap((consumer) => consumer.group ?? []);
+  const lists = admin.flatMap(({ to }) => (to === undefined ? [] : [to]));
+  const [shortest = []] = lists.sort((a, b) => a.length - b.length);
+  return [
+    ...shortest.slice(0, 1).map(brokerName),
+    ...(group === undefined ? [] : [`coordinator(${group})`]),
+  ];
 }
 
 /** The times count from the start of the load. A plan may still prove to be outside the question. */
@@ -99,7 +114,7 @@ export function* generatedPlans(question: FaultQuestion): Generator<Fault[], voi
   const timeouts = timeoutsOf(scenario, scenario.producers[0]?.config ?? {});
   const random = new RandomStream("faults", "1");
   const { roles, servers } = targetsOf(question);
-  const example = inputs === null ? "zk1" : (servers.at(-1) as string);
+  const example = inputs === null ? "zk1" : brokerName(brokerIds(scenario.cluster).at(-1) ?? 1);
   const isAllowed = (form: Form): boolean =>
     allowedFaults(question, [faultOf(form, example, 0)]).length > 0;
   const forms = formsOf(timeouts).filter(isAllowed);
@@ -129,7 +144,9 @@ export function* generatedPlans(question: FaultQuestion): Generator<Fault[], voi
       const down = Math.min(question.down, plan.length);
       yield plan.map((fault, index) => {
         if (index < plan.length - down) return fault;
-        return faultOf(last, index === plan.length - 1 ? server : leader, fault.at);
+        if (index < plan.length - 1) return faultOf(last, leader, fault.at);
+        const isCoordinator = server.startsWith("coordinator(");
+        return faultOf(last, server, Math.min(fault.at, isCoordinator ? WHILE_JOINING : Infinity));
       });
     }
     if (last === undefined || number >= SINGLE_FAULTS) yield plan;

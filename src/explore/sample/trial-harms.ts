@@ -17,6 +17,7 @@ import { formatStuckState } from "../../trial/phrases.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { CLUSTER_DOWN, NO_PARTITION } from "../../trial/settle/stuck.ts";
 import { groupBy } from "../../util/group-by.ts";
+import { grouped } from "../../util/numbers.ts";
 import { isOutage } from "../engine/answer.ts";
 import { listPhrase } from "../engine/answer-text.ts";
 import type { Sought } from "../engine/sought.ts";
@@ -117,14 +118,16 @@ function harmedRecords(result: TrialResult, sought: Sought): TrialHarm[] {
       concerns(sought, result.scenario, part.first) &&
       isAsDefined(part, result),
   );
+  const total = harmed.reduce((sum, { records }) => sum + records, 0);
   const harms = [...groupBy(harmed, ({ cause }) => cause?.name).values()].map((parts) => {
     const count = parts.reduce((sum, { records }) => sum + records, 0);
-    const description = formatRecords(figure, result.outcome, count);
+    const all = formatRecords(figure, result.outcome, total);
+    const clause =
+      figure === "lost" ? all : all.replace(/records?/, `$& ${total === 1 ? "was" : "were"}`);
+    // The name of a known bug follows the clause, and must not get the blame for the others.
+    const isPart = count < total && parts[0].cause?.status === "known-bug";
     return {
-      description:
-        figure === "lost"
-          ? description
-          : description.replace(/records?/, `$& ${count === 1 ? "was" : "were"}`),
+      description: isPart ? `${clause}, ${grouped(count)} of them through a bug` : clause,
       cause: parts[0].cause,
       failOn: [harm],
     };

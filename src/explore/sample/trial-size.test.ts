@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { prepareText } from "../../campaign/trial-request.ts";
 import { contradictions } from "../../scenario/validation/contradictions.ts";
 import { sizeOf } from "../../trial/assemble/size.ts";
-import { durationOf, reduced } from "./trial-size.ts";
+import { durationOf, reduced, withDuration } from "./trial-size.ts";
 
 const scenarioOf = (text) =>
   prepareText(text, "a.yaml", { overrides: [] }).scenarioFor("1").scenario;
@@ -10,6 +10,17 @@ const scenarioOf = (text) =>
 test("a small scenario stays as it is", () => {
   const scenario = scenarioOf("topics: [{ name: a }]\nproducers: [{}]");
   expect(reduced(scenario, 70_000)).toEqual({ scenario, reductions: [] });
+});
+
+test.each([
+  ["1s", 150],
+  ["10ms", 500],
+])("a longer load does not swamp a consumer that takes %s for a record", (processing, records) => {
+  const whole = scenarioOf(`duration: 30s
+topics: [{ name: a }]
+producers: [{ rate: 5 }]
+consumers: [{ group: g, processing: ${processing} }]`);
+  expect(sizeOf(withDuration(whole, 100_000_000, 1_000_000)).records).toBe(records);
 });
 
 test("a long fault keeps its times, because a timer may expire in it", () => {

@@ -186,5 +186,14 @@ export function withDuration(scenario: Scenario, duration: Micros, interval: Mic
     }));
     return { ...producer, sends: [...sends, ...further] };
   });
-  return { ...fitted, producers, duration: formatDuration(duration) };
+  const lengthened = { ...fitted, producers, duration: formatDuration(duration) };
+  return withinCapacity(lengthened, sizeOf(fitted).records);
+}
+
+/** A longer load must not give a slow consumer a backlog that the user's own `records` do not. */
+function withinCapacity(scenario: Scenario, records: number): Scenario {
+  const times = scenario.consumers.map(({ processing }) => parseDuration(processing) as Micros);
+  const most = Math.max(records, durationOf(scenario) / (2 * Math.max(0, ...times)));
+  const share = most / sizeOf(scenario).records;
+  return share < 1 ? thinned(scenario, share * loadEventsOf(scenario)) : scenario;
 }
