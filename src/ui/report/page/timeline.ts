@@ -320,6 +320,7 @@ export class Timeline {
     new KRaftMetadata(new QuorumView(observers), {
       settings: none,
       topic: none,
+      assignment: none,
       deletion: none,
       broker: none,
       controllerEpoch: none,
