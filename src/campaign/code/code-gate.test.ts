@@ -100,10 +100,11 @@ test("a name cannot hide itself or start another line", () => {
 });
 
 test("code that only some seeds pick is listed, and ordinary picks are no code", () => {
-  const value = "{ pick: [WritesRecover, ReadsRecover, ./claim.ts] }";
-  const overrides = [{ key: "stepCheck", value }];
-  expect(codeOfScenarios("healthy", cwd, { overrides }, [])).toEqual([
-    { kind: "setting", name: `stepCheck=${value}` },
+  const stepCheck = { pick: ["WritesRecover", "ReadsRecover", "./claim.ts"] };
+  const file = { topics: [{ name: "orders" }], stepCheck };
+  writeFileSync(join(cwd, "picks.yaml"), JSON.stringify(file));
+  expect(codeOfScenarios("picks.yaml", cwd, {}, [])).toEqual([
+    { kind: "setting", name: `stepCheck=${JSON.stringify(stepCheck)}` },
   ]);
   expect(codeOfScenarios("swarm", cwd, {}, [])).toEqual([]);
 });
