@@ -54,10 +54,9 @@ function check(question, partition, steps) {
   const logs = found.steps.flatMap(({ after }) => after.replicas.map(({ log }) => log));
   if (offset !== undefined && record !== "a") holds(logs.some((log) => log[offset] === record));
   if (fate === "is lost") holds(!final.includes(record));
-  else if (fate.startsWith("ends up"))
+  else if (fate.startsWith("ends up at"))
     holds(final[fate.at(-1)] === record && logs.some((log) => log[fate.at(-1)] === record));
-  else if (fate.startsWith("a later retry"))
-    holds(final.includes(record) && final[offset] !== record);
+  else if (fate === "ends up elsewhere") holds(final.includes(record) && final[offset] !== record);
   else holds(fate.startsWith(`the leader b${leader} `) && last[offset] !== record);
   return found.harm;
 }

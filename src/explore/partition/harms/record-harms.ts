@@ -133,7 +133,7 @@ function describeLoss(
   const offset = final.indexOf(worst.record);
   if (offset < 0) return `${describePromise(worst)}, and is lost`;
   const isInTable = afterSteps.replicas.some(({ log }) => log[offset] === worst.record);
-  const fate = isInTable ? `ends up at offset ${offset}` : "a later retry stores it elsewhere";
+  const fate = isInTable ? `ends up at offset ${offset}` : "ends up elsewhere";
   return `${describePromise(worst)}, and ${fate}`;
 }
 
