@@ -102,7 +102,7 @@ export class FileRunner {
     return result;
   }
 
-  /** A property that throws is not called again in that trial, which goes on for the other questions. */
+  /** A property that throws is not called again in that trial, which continues for the other questions. */
   #lenient(extension: TrialExtension): TrialExtension {
     const guarded = (property: NamedProperty): NamedProperty => {
       let hasThrown = false;

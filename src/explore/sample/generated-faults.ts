@@ -18,7 +18,7 @@ const MOST_PLANS = 60;
 /** Before any plan has several faults, this many have one. */
 const SINGLE_FAULTS = 4;
 
-/** A group that has formed goes on reading without its coordinator, but one that is forming cannot. */
+/** A group that has formed keeps reading without its coordinator, but one that is forming cannot. */
 const WHILE_JOINING: Micros = 2_000 * MILLISECOND;
 
 function lasting(time: Micros): { for: string } {

@@ -1,4 +1,4 @@
-/** Tells an outage that lasts from one that only outlasted the load, by letting the load go on. */
+/** Extends the load, to distinguish an outage that lasts from one that only outlasted the load. */
 import { brokerConfigOf } from "../../cluster/backend.ts";
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
@@ -55,7 +55,7 @@ export function patienceOf(scenario: Scenario): Micros {
   return Math.max(...timers) + recoveryTime(scenario);
 }
 
-/** Lets a light load go on for `wait` after the last fault or operation. */
+/** Continues a light load for `wait` after the last fault or operation. */
 export function prolonged(scenario: Scenario, wait: Micros): Scenario {
   const own = durationOf(scenario);
   const admin = scenario.admin.filter((action) => timeOf(action) <= own);

@@ -9,7 +9,7 @@ import {
   parseDuration,
   SECOND,
 } from "../../sim/index.ts";
-import { sizeOf } from "../../trial/assemble/size.ts";
+import { EVENTS_OF_A_RECORD, sizeOf } from "../../trial/assemble/size.ts";
 import { plural } from "../../util/numbers.ts";
 
 type Producer = Scenario["producers"][number];
@@ -24,7 +24,6 @@ const MOST_BROKERS = 12;
 const MOST_PARTITIONS = 100;
 /** An idle node of the cluster takes about this many events per second, with Kafka's timeouts. */
 const IDLE_EVENTS = 15;
-const EVENTS_OF_A_RECORD = 11;
 const EVENTS_OF_A_TRANSFER = 60;
 /** Timers do not shrink with a scenario, so the harm of its own faults can depend on their times. */
 const TIMELINE_FACTOR = 10;
@@ -37,7 +36,7 @@ export function timeOf({ at }: { readonly at: string }): Micros {
   return parseDuration(at) as Micros;
 }
 
-/** The time by which the faults have begun, and those that heal by themselves have ended. */
+/** The time by which the faults have started, and those that heal by themselves have ended. */
 export function endOf(faults: readonly Fault[]): Micros {
   return Math.max(0, ...faults.map(({ at, duration }) => at + (duration ?? 0)));
 }

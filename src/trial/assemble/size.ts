@@ -27,7 +27,7 @@ const OF_A_READ = 100;
 /** The program itself. */
 const OF_THE_PROGRAM = 100e6;
 /** A record takes this many events if it has a batch to itself, and fewer in a busy partition. */
-const EVENTS_OF_A_RECORD = 11;
+export const EVENTS_OF_A_RECORD = 11;
 const EVENTS_OF_A_READ = 2;
 const EVENTS_OF_A_BROKER_PER_SECOND = 20;
 

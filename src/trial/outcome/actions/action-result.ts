@@ -1,4 +1,4 @@
-/** What became of the operator's actions. Types only. */
+/** The results of the operator's actions. Types only. */
 import type { Micros } from "../../../sim/index.ts";
 
 /** One action of the operator. The moves that have the same time are one action. */
