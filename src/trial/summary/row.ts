@@ -1,5 +1,6 @@
 /** One labeled row of a summary. */
 import type { NarratedEvent } from "../events.ts";
+import type { Table } from "./table.ts";
 
 export interface SummaryRow {
   readonly label: string;
@@ -8,9 +9,19 @@ export interface SummaryRow {
   /** A shorter form for a screen that is full. It is empty if the row only repeats the story. */
   readonly brief?: readonly string[];
   /** Set if screens and pages treat the row in a way of its own. */
-  readonly role?: "story" | "outage" | "actions" | "warning" | "property" | "link" | "statuses";
+  readonly role?:
+    | "story"
+    | "outage"
+    | "actions"
+    | "warning"
+    | "property"
+    | "link"
+    | "statuses"
+    | "table";
   /** For a story, the events from which it selects. */
   readonly narrative?: readonly NarratedEvent[];
+  /** For a table, the cells that its lines lay out. */
+  readonly table?: Table;
 }
 
 export function warningRow(lines: readonly string[]): SummaryRow {

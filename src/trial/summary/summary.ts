@@ -169,8 +169,10 @@ function idleFaultLines({ status, faultEffects = [] }: SummaryInput): string[] {
 /** Formats a summary as unwrapped plain text, for error messages and CI output. */
 export function formatSummary(summary: Summary): string {
   const { headline, rows } = summary;
-  const lines = rows.flatMap(({ label, lines }) =>
-    lines.map((line, i) => `  ${(i === 0 ? label : "").padEnd(12)} ${line}`),
+  const lines = rows.flatMap(({ label, lines, role }) =>
+    lines.map((line, i) =>
+      role === "table" ? `  ${line}` : `  ${(i === 0 ? label : "").padEnd(12)} ${line}`,
+    ),
   );
   return [`${statusLabel(summary)}  ${headline}`, ...lines].join("\n").replaceAll("\u00a0", " ");
 }

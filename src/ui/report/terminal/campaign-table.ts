@@ -1,27 +1,16 @@
 /** The tables on a campaign's screen: lost records by cause, and results by scenario. */
-import { stripVTControlCharacters } from "node:util";
-import Table from "cli-table3";
 import type { CampaignSummary, LossTotal } from "../../../campaign/results/summary.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { worstStatus } from "../../../trial/status.ts";
-import { colored } from "./summary-lines.ts";
-import { grouped, NO_BORDERS, type Paint, plural, screenWidth } from "./text.ts";
+import { tableRow, widthOf } from "../../../trial/summary/table.ts";
+import { colored, rowLines } from "./summary-lines.ts";
+import { grouped, type Paint, plural, screenWidth } from "./text.ts";
 
 function tableLines(
   columns: { readonly [head: string]: "left" | "right" },
   rows: readonly string[][],
 ): string[] {
-  const table = new Table({
-    head: Object.keys(columns),
-    colAligns: Object.values(columns),
-    style: { head: [], border: [], "padding-left": 0, "padding-right": 2 },
-    chars: NO_BORDERS,
-  });
-  table.push(...rows);
-  return table
-    .toString()
-    .split("\n")
-    .map((line) => `  ${line}`.trimEnd());
+  return rowLines([tableRow({ columns: Object.entries(columns), cells: rows })]);
 }
 
 /** Causes beyond `limit` share the last row, so that the column still adds up to the total. */
@@ -42,7 +31,7 @@ export function lossTable(losses: readonly LossTotal[], limit: number, colors: P
   }
   const columns = { Lost: "right", Status: "left", Cause: "left" } as const;
   const wide = tableLines({ ...columns, Example: "left" }, rows);
-  if (wide.every((line) => stripVTControlCharacters(line).length <= screenWidth())) return wide;
+  if (wide.every((line) => widthOf(line) <= screenWidth())) return wide;
   // There is no room for a fourth column, so each example goes below its cause.
   return tableLines(
     columns,

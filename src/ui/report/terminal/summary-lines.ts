@@ -25,8 +25,18 @@ export function headlineLine(summary: Omit<Summary, "rows">, colors: Paint): str
   return `${colors.bold(colored(status, label, colors))}  ${wrap(headline, screenWidth(), indent)}`;
 }
 
+/** An empty line separates a table from the rows next to it. */
 export function rowLines(rows: readonly SummaryRow[]): string[] {
-  return rows.flatMap(({ label, lines, role }) => {
+  const shown = rows.filter(({ lines }) => lines.length > 0);
+  return shown.flatMap(({ label, lines, role }, index) => {
+    if (role === "table") {
+      const isAfterText = index > 0 && shown[index - 1]?.role !== "table";
+      return [
+        ...(isAfterText ? [""] : []),
+        ...lines.map((line) => `  ${line}`),
+        ...(index < shown.length - 1 ? [""] : []),
+      ];
+    }
     const plain = lines.length === 1 ? field : item;
     const format = role === "story" || role === "outage" || role === "actions" ? timedItem : plain;
     return lines.map((line, i) => format(i === 0 ? label : "", line));

@@ -78,22 +78,3 @@ export function compact(count: number): string {
   if (count >= 10_000) return `${Math.round(count / 1000)}k`;
   return grouped(count);
 }
-
-/** Border characters for a borderless table. */
-export const NO_BORDERS = {
-  top: "",
-  "top-mid": "",
-  "top-left": "",
-  "top-right": "",
-  bottom: "",
-  "bottom-mid": "",
-  "bottom-left": "",
-  "bottom-right": "",
-  left: "",
-  "left-mid": "",
-  mid: "",
-  "mid-mid": "",
-  right: "",
-  "right-mid": "",
-  middle: "",
-};
