@@ -120,7 +120,7 @@ function ofRecords({ rows }: Screen, { outcome }: TrialResult): string[] {
     [
       "Health",
       numberIn(/([\d,]+) ISR shrink/.exec(rows.get("Health") ?? "")?.[1] ?? "0"),
-      outcome.health?.isrShrinks ?? 0,
+      outcome.topicHealth?.user.isrShrinks ?? 0,
     ],
     [
       "Stuck",

@@ -247,14 +247,10 @@ test.each([
 test.each([
   [3.9, "kill: zk1", /^ zk1 out of the quorum for 12.\ds$/],
   [4.4, "disk-stall: ctl2", /ctl2 out of the quorum for 1\d/],
-  [3.9, 'pause: "zk1, zk3"', /; zk1\b[^2]*(out of.*)?zk3 out of the quorum/],
+  [3.9, 'pause: "zk1, zk3"', /; zk1, zk3 out of the quorum/],
   [3.9, "pause: zk1", /zk1 out of the quorum for 1\d.\ds$/],
   [4.4, "partition: ctl2", /ctl2 out of the quorum for 1\d.\ds$/],
-  [
-    3.9,
-    "latency: zk1, peers: zookeeper, by: 3s",
-    /zk1 out of the quorum for .* \(exceeded .*syncLimit\)/,
-  ],
+  [3.9, "latency: zk1, peers: zookeeper, by: 3s", /zk1 out of the quorum for .* \(.*syncLimit/],
 ])("on Kafka %s, Health names the voter under %s", (kafka, fault, words) => {
   expect(screenOf(run(kafka, [fault])).rows.get("Health")).toMatch(words);
 });

@@ -1,6 +1,6 @@
 /** Adds up the outcomes of many trials: totals, the worst outage, and one latency distribution. */
 
-import type { Health } from "../../observe/state/health.ts";
+import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import { healthOf } from "../../trial/failure/health.ts";
 import { latencyAmount, type Percentile } from "../../trial/failure/latency.ts";
@@ -47,8 +47,10 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly load?: Pick<Load, Percentile>;
   /** The highest figure of any one trial. Absent if no trial measured its health. */
   readonly health?: Health;
-  /** The same for the figures that screens show. */
+  /** The same for the figures that conditions test. */
   readonly actualHealth?: Health;
+  /** The same for the user's topics and the internal ones. Absent if a journal lacks them. */
+  readonly topicHealth?: TopicHealth;
   /** The longest absence of each voter in any one trial. Absent if there was none. */
   readonly absentVoters?: readonly AbsentVoter[];
 };
@@ -83,6 +85,8 @@ export class OutcomeSum {
   #load: Pick<Load, Percentile> | undefined;
   #health: Health | undefined;
   #actualHealth: Health | undefined;
+  #topicHealth: TopicHealth | undefined;
+  #lacksTopicHealth = false;
   readonly #absentVoters = new Map<string, AbsentVoter>();
   #trials = 0;
   #trialsWithLoss = 0;
@@ -114,6 +118,8 @@ export class OutcomeSum {
     if (outcome.health) this.#health = highestOf(outcome.health, this.#health);
     const actual = healthOf(outcome);
     if (actual) this.#actualHealth = highestOf(actual, this.#actualHealth);
+    if (outcome.topicHealth) this.#topicHealth = highestOf(outcome.topicHealth, this.#topicHealth);
+    else if (actual) this.#lacksTopicHealth = true;
     for (const voter of outcome.absentVoters ?? []) {
       const key = `${voter.server} ${voter.limits}`;
       if (voter.time > (this.#absentVoters.get(key)?.time ?? 0)) this.#absentVoters.set(key, voter);
@@ -145,6 +151,7 @@ export class OutcomeSum {
       ...(this.#load && { load: this.#load }),
       ...(this.#health && { health: this.#health }),
       ...(this.#actualHealth && { actualHealth: this.#actualHealth }),
+      ...(this.#topicHealth && !this.#lacksTopicHealth && { topicHealth: this.#topicHealth }),
       ...(absentVoters.length > 0 && { absentVoters }),
     };
   }

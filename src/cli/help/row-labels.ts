@@ -39,7 +39,7 @@ const OF_TRIALS: Labels = {
   duplicated: "Records that were stored at more than one offset, by cause.",
   reordered: "Records that were stored or read out of order, by cause.",
   health:
-    "How long the cluster had no quorum, no active controller, or partitions that were offline, under min ISR or under-replicated, and how often an ISR shrank. The counts include internal topics such as __consumer_offsets. It also names the voters that stayed out of their quorum.",
+    "How long the cluster had no quorum, no active controller, or partitions that were offline, under min ISR or under-replicated, and how often an ISR shrank. The counts are about your topics. The partitions of internal topics, such as __consumer_offsets, are counted separately in their worst state. It also says how long voters stayed out of their quorum. --verbose has every figure.",
   findings: "The first finding of each check that a waiver covered.",
   lost: "Acknowledged records that were missing at the end. Retention and compaction do not count.",
   steps: "Each step of a migration or an upgrade, with its duration and what the clients noticed.",

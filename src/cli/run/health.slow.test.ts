@@ -37,7 +37,8 @@ test.each([
   expect((await trial(faulty, "run", "--fail-on", lenient)).code).toBe(0);
   expect((await trial(healthy, "run", "--fail-on", condition)).code).toBe(0);
   const campaign = await trial(faulty, "campaign", "--fail-on", condition);
-  expect([campaign.code, campaign.screen]).toEqual([1, expect.stringMatching(`Health .*${words}`)]);
+  const inRow = words.replace(/^1 partition |active | and 1 expansion/, "");
+  expect([campaign.code, campaign.screen]).toEqual([1, expect.stringMatching(`Health .*${inRow}`)]);
 });
 
 test("a comparison of variants has the measures of health", async () => {

@@ -1,7 +1,8 @@
 /** The measures of a cluster's health, each with its condition for `--fail-on` and its words. */
-import type { Health } from "../../observe/state/health.ts";
+import type { Health, PartitionHealth } from "../../observe/state/health.ts";
+import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import { groupBy } from "../../util/group-by.ts";
-import { plural } from "../../util/numbers.ts";
+import { grouped, plural } from "../../util/numbers.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
 
@@ -14,7 +15,13 @@ export interface HealthMeasure {
   readonly describe: (health: Health) => string;
 }
 
-function ofPartitions(field: keyof Health["mostPartitions"], label: string): HealthMeasure {
+type PartitionState = keyof Health["mostPartitions"];
+
+interface StateMeasure extends HealthMeasure {
+  readonly field: PartitionState;
+}
+
+function ofPartitions(field: PartitionState, label: string): StateMeasure {
   const describe = (health: Health): string => {
     const most = health.mostPartitions[field];
     return `${most > 1 ? "up to " : ""}${plural(most, "partition")} ${label} for ${briefly(health[field])}`;
@@ -55,26 +62,106 @@ export function isHealthName(name: string): name is HealthName {
   return Object.hasOwn(HEALTH, name);
 }
 
-type Measured = Pick<Outcome, "health" | "actualHealth" | "absentVoters">;
+type Measured = Pick<Outcome, "health" | "actualHealth" | "topicHealth" | "absentVoters">;
 
-/** Returns the figures that screens show and that conditions test. */
+/** Returns the figures that conditions test, which include internal topics. */
 export function healthOf({ health, actualHealth }: Measured): Health | undefined {
   return actualHealth ?? health;
 }
 
-/** Empty for a cluster that stayed healthy. */
-export function formatHealth(measured: Measured): string {
+/** Describes one measure as a condition tests it, which is over all topics. */
+export function formatTotal({ field, describe }: HealthMeasure, measured: Measured): string {
   const health = healthOf(measured);
   if (health === undefined) return "";
-  const affected = HEALTH_MEASURES.filter(({ field }) => health[field] > 0);
-  const absences = groupBy(measured.absentVoters ?? [], ({ time, limits }) => {
+  const internal = measured.topicHealth && withoutControlPlane(measured.topicHealth.internal);
+  return `${describe(health)}${internal?.[field] ? ", counting internal topics" : ""}`;
+}
+
+function withoutControlPlane(health: PartitionHealth): Health {
+  return { ...health, noQuorum: 0, noController: 0 };
+}
+
+/** Empty for a cluster that stayed healthy. Unless `verbose`, its length has a bound. */
+export function formatHealth(measured: Measured, verbose = false): string {
+  const total = healthOf(measured);
+  if (total === undefined) return "";
+  const { topicHealth, absentVoters = [] } = measured;
+  const health = { ...total, ...topicHealth?.user };
+  const internal = topicHealth && withoutControlPlane(topicHealth.internal);
+  const phrases = verbose
+    ? [
+        ...everyMeasure(health),
+        ...everyAbsence(absentVoters),
+        internal && everyMeasure(internal).join(", ").replace(/^./, "in internal topics, $&"),
+      ]
+    : [
+        ...summedMeasures(health),
+        internal && worstOfInternal(internal),
+        summedAbsences(absentVoters),
+      ];
+  const text = phrases.filter(Boolean).join("; ");
+  // A result from an earlier release has only the totals.
+  const isMixed = topicHealth === undefined && everyMeasure(withoutControlPlane(total)).length > 0;
+  return isMixed ? `${text} (counting internal topics)` : text;
+}
+
+function everyMeasure(health: Health): string[] {
+  return HEALTH_MEASURES.filter(({ field }) => health[field] > 0).map(({ describe }) =>
+    describe(health),
+  );
+}
+
+/** The states that partitions were in, worst first. */
+function statesOf(health: Health): StateMeasure[] {
+  return [HEALTH.offline, HEALTH["under-min-isr"], HEALTH["under-replicated"]].filter(
+    ({ field }) => health[field] > 0,
+  );
+}
+
+function summedMeasures(health: Health): string[] {
+  const affected = statesOf(health);
+  const firstOfMany = affected.findIndex(({ field }) => health.mostPartitions[field] > 1);
+  const states = affected.map(({ field, label, describe }, i) =>
+    i === 0
+      ? describe(health)
+      : `${i === firstOfMany ? "up to " : ""}${grouped(health.mostPartitions[field])} ${label} for ${briefly(health[field])}`,
+  );
+  return [
+    ...[HEALTH["no-quorum"], HEALTH["no-controller"]]
+      .filter(({ field }) => health[field] > 0)
+      .map(({ field, label }) => `${label} for ${briefly(health[field])}`),
+    states.join(", "),
+    health.isrShrinks > 0 ? plural(health.isrShrinks, "ISR shrink") : "",
+  ];
+}
+
+function worstOfInternal(health: Health): string {
+  const [worst] = statesOf(health);
+  return worst === undefined
+    ? ""
+    : `${plural(health.mostPartitions[worst.field], "internal partition")} ${worst.label} for ${briefly(health[worst.field])}`;
+}
+
+function everyAbsence(voters: readonly AbsentVoter[]): string[] {
+  const absences = groupBy(voters, ({ time, limits }) => {
     const exceeded = limits.length === 0 ? "" : ` (exceeded ${limits.join(" and ")})`;
     return `out of the quorum for ${briefly(time)}${exceeded}`;
   });
-  return [
-    ...affected.map(({ describe }) => describe(health)),
-    ...[...absences].map(
-      ([absence, voters]) => `${voters.map(({ server }) => server).join(", ")} ${absence}`,
-    ),
-  ].join("; ");
+  return [...absences].map(
+    ([absence, alike]) => `${alike.map(({ server }) => server).join(", ")} ${absence}`,
+  );
+}
+
+/** More voters than this are not named. */
+const VOTERS_NAMED = 2;
+
+function summedAbsences(voters: readonly AbsentVoter[]): string {
+  const servers = [...new Set(voters.map(({ server }) => server))];
+  const longest = briefly(Math.max(0, ...voters.map(({ time }) => time)));
+  if (servers.length > VOTERS_NAMED) return `voters absent for up to ${longest}`;
+  const absences = everyAbsence(voters);
+  if (absences.length <= 1) return absences.join();
+  const limits = [...new Set(voters.flatMap(({ limits }) => limits))];
+  const exceeded = limits.length === 0 ? "" : ` (${limits.join(" and ")} exceeded)`;
+  return `${servers.join(", ")} out of the quorum for up to ${longest}${exceeded}`;
 }

@@ -12,7 +12,7 @@ import type { Outcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
 import { STATUS_LABELS } from "../status.ts";
 import { HARMS } from "./harms.ts";
-import { HEALTH, type HealthName, healthOf, isHealthName } from "./health.ts";
+import { formatTotal, HEALTH, type HealthName, healthOf, isHealthName } from "./health.ts";
 import { exceededLatency, isPercentile, type Percentile } from "./latency.ts";
 
 /** A condition that fails the run. `unavailable` is the released name of the harm `outage`. */
@@ -80,9 +80,9 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
   const { outcome } = trial;
   if (outcome === null) return null;
   if (failOn.of === "health") {
-    const { field, describe } = HEALTH[failOn.measure];
+    const measure = HEALTH[failOn.measure];
     const health = healthOf(outcome);
-    return health && health[field] > failOn.limit ? describe(health) : null;
+    return health && health[measure.field] > failOn.limit ? formatTotal(measure, outcome) : null;
   }
   if (failOn.of === "latency")
     return outcome.load ? exceededLatency(outcome.load, failOn.percentile, failOn.limit) : null;

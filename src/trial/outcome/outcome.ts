@@ -4,7 +4,7 @@
  * is independent of what Kafka guarantees.
  */
 
-import type { Health } from "../../observe/state/health.ts";
+import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { NotCounted } from "../../workloads/history-recorder.ts";
@@ -106,10 +106,12 @@ export interface Outcome {
   /** The figures that operators watch. Absent in journals from earlier releases. */
   readonly health?: Health;
   /**
-   * Like `health`, but it includes what a second failure hid from Kafka's metrics. Screens and `--fail-on`
-   * use these figures. Absent if they are those of `health`.
+   * Like `health`, but it includes what a second failure hid from Kafka's metrics. `--fail-on`
+   * tests these figures. Absent if they are those of `health`.
    */
   readonly actualHealth?: Health;
+  /** The actual health of the user's topics and of the internal ones. Absent in results from earlier releases. */
+  readonly topicHealth?: TopicHealth;
   /** The voters that stayed out of a working quorum for a second or longer. Absent if there are none. */
   readonly absentVoters?: readonly AbsentVoter[];
 }

@@ -267,16 +267,18 @@ export class Tally {
     return { latency: this.#latencies.summary(), ...this.#loadFigures };
   }
 
-  #health(): Pick<Outcome, "health" | "actualHealth" | "absentVoters"> {
+  #health(): Pick<Outcome, "health" | "actualHealth" | "topicHealth" | "absentVoters"> {
     const { health: watch, phases, end } = this.#parts;
     if (watch === undefined) return {};
     const span = watch.measured({ from: phases[0]?.to ?? end, to: end });
     const health = watch.summary(span);
-    const actualHealth = watch.summary(span, hiddenStates(this.#parts, span.to));
+    const hidden = hiddenStates(this.#parts, span.to);
+    const actualHealth = watch.summary(span, hidden);
     const absentVoters = watch.controlPlane.absentVoters(span);
     return {
       health,
       ...(JSON.stringify(actualHealth) !== JSON.stringify(health) && { actualHealth }),
+      topicHealth: watch.byTopics(span, hidden),
       ...(absentVoters.length > 0 && { absentVoters }),
     };
   }

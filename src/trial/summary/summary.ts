@@ -104,7 +104,7 @@ export function summarize(
       role: "actions" as const,
       lines: actionLines(result.actions ?? [], verbose),
     },
-    { label: "Health", lines: [formatHealth(result.outcome)] },
+    { label: "Health", lines: [formatHealth(result.outcome, verbose)] },
     { label: "Steps", lines: stepLines(result.steps) },
     { label: "Runbook", lines: runbookLines(result.runbook) },
     { label: "Limits", lines: notRehearsedLines(result.runbook) },

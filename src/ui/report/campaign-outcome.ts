@@ -165,7 +165,7 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
     coverage.trials === 0
       ? "not recorded"
       : formatCoverage(coverage.coverage(), verbose ? undefined : summary.status);
-  const health = formatHealth(sum);
+  const health = formatHealth(sum, verbose);
   const hasRecords = sum.acknowledged > 0;
   const uncounted = summary.trials - sum.trials;
   const scope = uncounted > 0 ? `; not counted for ${plural(uncounted, "trial")}` : "";
