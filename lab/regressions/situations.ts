@@ -200,6 +200,17 @@ function resetToEarlierOffset({ on }: Detector): void {
   on("ConsumerReset", ({ from, to }) => to < from);
 }
 
+function lateUpdateMetadata({ onStep }: Detector): void {
+  onStep("LateUpdateMetadata", () => true);
+}
+
+function staleTransactionLeader({ on, view }: Detector): void {
+  on(
+    "BecameLeader",
+    (o) => o.topic === "__transaction_state" && o.leaderEpoch < currentEpoch(view, o),
+  );
+}
+
 export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "commit-for-deleted-topic": { seed: "5232" },
   "controller-gives-up-session": { seed: "27", detect: electionWithoutSession },
@@ -208,11 +219,14 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "crash-while-loading": { seed: "3" },
   "deleted-by-partial-replica": { seed: "13500165", waiver: "last-known-leader" },
   "deleted-during-flush": { seed: "710203" },
+  "deleted-topic-cached-again": { seed: "1", waiver: "live-leader-taken-for-dead" },
   "deleted-topic-hint": { seed: "7", waiver: "hint-of-deleted-topic" },
   "deletion-inside-snapshot": { seed: "2", detect: commitInsideSnapshot },
+  "deposed-before-registration": { seed: "82003050", detect: staleTransactionLeader },
   "deposed-coordinator-completes": { seed: "13100097", detect: deposedCoordinatorCompletes },
   "dropped-after-failed-commit": { seed: "9765", detect: droppedAfterFailedCommit },
   "eligible-with-hole": { seed: "710617", waiver: "gap-between-segments" },
+  "epoch-start-moved": { seed: "14500417", waiver: "stale-leadership" },
   "follower-deleted-more": { seed: "23224", detect: followerDeletedMore },
   "follower-start-goes-back": { seed: "910288", waiver: "log-start-forgotten" },
   "follower-without-hole": { seed: "301", waiver: "gap-between-segments" },
@@ -229,12 +243,18 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "offline-while-stopping": { seed: "930194", detect: offlineWithCandidate },
   "older-epoch-appended": { seed: "990690", detect: formerLeaderAppendsOlderEpoch },
   "older-marker": { seed: "60237", detect: olderMarkerReplicated },
+  "outdated-leader-served": {
+    seed: "14400852",
+    detect: lateUpdateMetadata,
+    waiver: "live-leader-taken-for-dead",
+  },
   "past-torn-batch": { seed: "7000878", waiver: "hole-in-log" },
   "paused-coordinator-reports": { seed: "2", waiver: "member-without-session" },
   "probe-topic-loses-leader": { seed: "1", isIdle: true, waiver: "last-known-leader" },
   "producer-compacted-away": { seed: "1", detect: compactedProducerForgotten },
   "producer-compacted-on-replicas": { seed: "1", detect: compactedProducerForgotten },
   "producer-compacted-twice": { seed: "1", detect: compactedProducerForgotten },
+  "reader-behind-torn-transaction": { seed: "2", waiver: "transactions-torn" },
   "rejecting-replica-removed": { seed: "780490", waiver: "deleted-unread" },
   "repeated-vote": { seed: "760592" },
   "replaced-member-heartbeat": { seed: "750608" },

@@ -183,8 +183,16 @@ export const CONTROLLER_FACTS = {
   "live-leader-taken-for-dead": {
     reason: either(saw("LeaderTakenForDead"), saw("LateUpdateMetadata")),
     because: {
-      "broker {broker} applied a delayed UpdateMetadata request over a newer one at {at}":
+      "broker {broker} applied a delayed UpdateMetadata request over a newer one at {at}<|, and then had an outdated leader or live brokers for {otherLog}>":
         saw("LateUpdateMetadata"),
+      "broker {broker} applied a delayed UpdateMetadata request over a newer one at {at}, and then rejected the creation of {name} with {word}":
+        saw("LateUpdateMetadata", (late, s, t) =>
+          t.has(
+            "OperationAttempted",
+            {},
+            (e) => e.order > late.order && e.operation.topic === s.name && e.outcome === s.word,
+          ),
+        ),
       "broker {leader} was missing from the live brokers known to broker {broker}, so at {at} broker {broker} ignored the request to follow it for {log}":
         saw("LeaderTakenForDead"),
     },

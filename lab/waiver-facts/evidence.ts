@@ -15,6 +15,7 @@ const STEPS = [
   "ClassicJoinEnded",
   "ControllerRegistrationTimedOut",
   "CoordinatorLoadFailed",
+  "EpochStartMoved",
   "GroupConversionFailed",
   "GroupRecordTooLarge",
   "LateStopReplica",

@@ -134,6 +134,11 @@ const UNNOTICED = {
     ),
 };
 
+const EPOCH_START = {
+  "{failure}; it led {log} again with that log, so at {at} its leader epoch cache moved the start of epoch {epoch} from offset {from} to {to}":
+    lostBy(({ broker, from }, s, t) => from <= s.to && t.has("EpochStartMoved", { ...s, broker })),
+};
+
 const lacksEpochs: Test = (_s, t) => brokerValues(t.scenario, "feature.truncation").includes("hw");
 
 export const REPLICATION_FACTS = {
@@ -226,7 +231,7 @@ export const REPLICATION_FACTS = {
     },
   },
   "only-replica-restarted": { reason: saw("Lost", wasOnlyReplica), because: UNNOTICED },
-  "restart-unnoticed": { reason: saw("Lost", wasInIsr), because: UNNOTICED },
+  "restart-unnoticed": { reason: saw("Lost", wasInIsr), because: { ...UNNOTICED, ...EPOCH_START } },
   "disk-lost-records": {
     reason: saw("Lost", wasInIsr),
     because: { "{failure}, and is still in the ISR of {log}": lostBy(wasInIsr) },
@@ -404,6 +409,7 @@ export const REPLICATION_FACTS = {
   "stale-leadership": {
     reason: anywhere(saw("Lost")),
     because: {
+      ...EPOCH_START,
       "{failure}; at {at} it replayed old metadata and led {log} in epoch {epoch} again, although <it had not registered yet|the current epoch was {other}><|; at {since} its group coordinator failed to load that log>":
         lostBy(({ broker, log }, s, t) => {
           const where = { broker, log, at: s.at, leaderEpoch: s.epoch, asLeader: true };

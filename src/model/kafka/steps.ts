@@ -69,6 +69,14 @@ export interface MarkerStored extends ReplicaStep {
   readonly batch: TracedBatch;
 }
 
+/** A follower's append has moved the start of `epoch` in its leader epoch cache from `from` to `to`. */
+export interface EpochStartMoved extends ReplicaStep {
+  readonly kind: "EpochStartMoved";
+  readonly epoch: number;
+  readonly from: number;
+  readonly to: number;
+}
+
 /** A broker is about to truncate or delete a log. It may crash before it reports the result. */
 export interface LogDiscarding extends ReplicaStep {
   readonly kind: "LogDiscarding";
@@ -307,6 +315,7 @@ export type PartitionStep =
   | LogInspected
   | LogOpened
   | MarkerStored
+  | EpochStartMoved
   | LogDiscarding
   | CheckpointWritten
   | RecoveryPointSet

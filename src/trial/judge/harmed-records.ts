@@ -145,7 +145,8 @@ function covers({ topic, partition }: PublicFinding, place: Damage["place"]): bo
 function whyUnreadable({ value, cause, place }: Damage, trial: HarmSources): HarmCause | null {
   const blocksReads = ({ waiver }: Outside): boolean => {
     const waives = waiversOf(waiver)[0]?.waives ?? [];
-    return waives.includes("Convergence") || !waives.includes("lost-write");
+    const isStall = waives.includes("Convergence") || waives.includes("NoHangingTransactions");
+    return isStall || !waives.includes("lost-write");
   };
   const stall = trial.reporter.found.outside.find(
     (finding) =>

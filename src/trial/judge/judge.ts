@@ -1,6 +1,6 @@
 /** Runs the final checks of a trial that has ended, and puts its result together. */
 
-import { isCheck } from "../../checks/catalogue.ts";
+import { isCheck, OWED_OUTCOME } from "../../checks/catalogue.ts";
 import { ANOMALY_NAMES } from "../../checks/checkers/index.ts";
 import { type Finding, toPublic } from "../../checks/finding.ts";
 import { bySignificance } from "../../checks/significance.ts";
@@ -22,6 +22,7 @@ import { Tally } from "../outcome/tally.ts";
 import { faultEffectsOf } from "../outcome/traffic/fault-effects.ts";
 import { whyNotCounted } from "../outside-clients.ts";
 import { checkOwedOutcome } from "../owed/index.ts";
+import type { Breach } from "../owed/promise.ts";
 import type { Contribution } from "../participant.ts";
 import type { Narration, TimelineEvent, TrialResult, Verdict } from "../result.ts";
 import { metadataAges } from "../settle/client-delays.ts";
@@ -269,10 +270,12 @@ export class Judge {
 
   #checkOwedOutcome(): void {
     const { reporter, recorder, injector, operator, phases, scenario, facts } = this.#parts;
-    const { view, world } = this.#parts;
+    const { view, world, cluster } = this.#parts;
     const killed = [...view.killed].map((id) => world.node(id).name);
     const causes = { faults: injector.applied, killed, operations: operator.timeline, phases };
-    const seen = { clients: recorder.clients, waived: reporter.found.outside };
+    const isWaived = (breach: Breach): boolean =>
+      cluster.waivers?.outside({ ...breach, check: OWED_OUTCOME.name, description: "" }) != null;
+    const seen = { clients: recorder.clients, waived: reporter.found.outside, isWaived };
     checkOwedOutcome({ ...this.#finished(), scenario, facts, ...causes, ...seen }, reporter);
   }
 

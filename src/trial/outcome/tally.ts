@@ -149,6 +149,11 @@ export class Tally {
     );
   }
 
+  /** Returns what the client of an outage waited for at one time. */
+  waitDuring(outage: Outage, at: Micros): ClientWait {
+    return explainWait({ ...outage, lastGood: outage.from }, at, this.#circumstances());
+  }
+
   /** Returns what blocked a producer longest in a span that is too short for an outage. */
   blockageOf(client: string, partition: string, { from, to }: Span): string | undefined {
     const stall: Stall = { of: "writes", client, partition, from, to, lastGood: from };

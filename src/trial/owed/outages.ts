@@ -35,7 +35,16 @@ export const longOutages: Promised = (trial, except) => {
     );
     if (late === undefined) return [];
     const observed = `${client} could not ${of === "writes" ? "write" : "read"} ${outage.partition} from ${formatTime(from)} to ${formatTime(to)}, although the settings allow ${briefly(recovery)} for recovery, which had passed at ${formatTime(late.from)}`;
-    return [{ ...place, at: late.from, observed, excusedAs: "Convergence" }];
+    const breach = { at: late.from, observed };
+    // A reader that stopped at an open transaction waits for the same reason as that transaction.
+    const { transaction } = trial.tally.waitDuring(outage, late.from);
+    const hanging: Breach | undefined = transaction && {
+      ...breach,
+      ...transaction.place,
+      excusedAs: "NoHangingTransactions",
+    };
+    if (hanging !== undefined && trial.isWaived(hanging)) return [hanging];
+    return [{ ...place, ...breach, excusedAs: "Convergence" }];
   });
 };
 

@@ -17,6 +17,7 @@ export interface Evidence extends FinishedTrial {
   readonly operations: readonly TimelineEvent[];
   readonly phases: readonly TrialPhase[];
   readonly waived: readonly OutsideFinding[];
+  isWaived(breach: Breach): boolean;
 }
 
 export type Breach = Omit<Finding, "check" | "description" | "detail">;

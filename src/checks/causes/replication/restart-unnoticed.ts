@@ -1,5 +1,5 @@
 /** A broker that restarts without leaving the ISR never has to catch up. */
-import type { CheckName, Waiver, Watch } from "../cause.ts";
+import type { CheckName, ReplicaShadow, Waiver, Watch } from "../cause.ts";
 import {
   defineCause,
   hasEligibleReplicas,
@@ -10,6 +10,7 @@ import {
   usesZooKeeper,
 } from "../cause.ts";
 import { hasDivergedReplica } from "../shared/divergence.ts";
+import { watchEpochStarts } from "../shared/epoch-starts.ts";
 import { type MemberLoss, Replicas } from "../shared/replicas.ts";
 
 export const RESTART_UNNOTICED = defineCause({
@@ -18,7 +19,7 @@ export const RESTART_UNNOTICED = defineCause({
   reason: "the controller missed a broker's restart",
   fact: "a broker lost records and registered again before any controller noticed that it had been down",
   reach:
-    "the partition from the first lost offset, in leader epochs up to the current one; stalls while the replicas' logs differ",
+    "the partition from the first lost offset, in leader epochs up to the current one; earlier offsets whose epoch its cache forgets; stalls while the replicas' logs differ",
   remedies: ["flush", "newer-release"],
   waives: [...LACKS, ...LOGS_DIFFER, ...STALLED],
   bug: {
@@ -32,9 +33,18 @@ export const RESTART_UNNOTICED = defineCause({
       usesZooKeeper(facts) || !(facts.features.registrationLeavesIsr || hasEligibleReplicas(facts)),
   },
   watch(context) {
-    context.use(Replicas).onMemberLoss((loss) => {
+    const replicas = context.use(Replicas);
+    /** The failure of each replica's latest loss that no controller noticed. */
+    const unnoticed = new Map<ReplicaShadow, string>();
+    replicas.onMemberLoss((loss) => {
       if (loss.partition.assigned?.length === 1) return;
-      return waiveUnnoticed(context, loss);
+      const waiver = waiveUnnoticed(context, loss);
+      if (waiver !== undefined) unnoticed.set(loss.partition.replica(loss.broker), loss.cause);
+      return waiver;
+    });
+    watchEpochStarts(context, (partition, broker, offset) => {
+      const lost = replicas.lostBy(partition, broker, offset);
+      return lost === unnoticed.get(partition.replica(broker)) ? lost : null;
     });
   },
 });

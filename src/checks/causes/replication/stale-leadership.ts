@@ -15,6 +15,7 @@ import {
   usesKRaft,
 } from "../cause.ts";
 import { hasDivergedReplica } from "../shared/divergence.ts";
+import { watchEpochStarts } from "../shared/epoch-starts.ts";
 import { Replicas } from "../shared/replicas.ts";
 
 export const STALE_LEADERSHIP = defineCause({
@@ -23,7 +24,7 @@ export const STALE_LEADERSHIP = defineCause({
   reason: "a restarted broker led again in an old epoch",
   fact: "a broker lost records, replayed old metadata and led again in its previous epoch, in which its coordinators can write",
   reach:
-    "the partition from that broker's log end offset, in leader epochs up to that one; stalls while a replica cannot fetch or its coordinator cannot load the log",
+    "the partition from that broker's log end offset, in leader epochs up to that one; earlier offsets whose epoch its cache forgets; stalls while a replica cannot fetch or its coordinator cannot load the log",
   remedies: ["flush"],
   waives: [...LACKS, ...LOGS_DIFFER, ...STALLED, "HighWatermarkInLog"],
   bug: {
@@ -50,8 +51,12 @@ export const STALE_LEADERSHIP = defineCause({
    * epochs up to 3. Requiring a recorded disk failure at that offset prevents it from excusing a
    * broker that leads in an old epoch for any other reason.
    */
-  watch({ observers, shadow, use, waive }) {
+  watch(context) {
+    const { observers, shadow, use, waive } = context;
     const replicas = use(Replicas);
+    watchEpochStarts(context, (partition, broker, offset) =>
+      shadow.view.isKRaft ? replicas.lostBy(partition, broker, offset) : null,
+    );
     const causes = new Map<ReplicaShadow, string>();
     // If that broker is elected, its coordinator may fail to replay a log with mixed or missing records.
     observers.onStep("CoordinatorLoadFailed", (step, _node, at) => {

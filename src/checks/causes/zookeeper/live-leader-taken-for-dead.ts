@@ -1,6 +1,7 @@
 /** A replica follows only a leader that is in its broker's metadata cache. */
 import { defineCause, STALLED, type Subject, time, usesZooKeeper, type Waiver } from "../cause.ts";
 import { IdleReplicas } from "../shared/idle-replicas.ts";
+import { applied, OutdatedMetadata } from "../shared/outdated-metadata.ts";
 
 export const LIVE_LEADER_TAKEN_FOR_DEAD = defineCause({
   name: "live-leader-taken-for-dead",
@@ -8,7 +9,7 @@ export const LIVE_LEADER_TAKEN_FOR_DEAD = defineCause({
   reason: "a broker went back to outdated metadata",
   fact: "a delayed UpdateMetadata request removed a live broker, so a replica ignored the request to follow it, or the broker serves outdated metadata",
   reach:
-    "the partition, until the controller sends its state to that replica again, and the metadata cache of that process",
+    "the partition, until the controller sends its state to that replica again; the metadata cache of that process, and the partitions and new topics that it misjudges",
   remedies: ["newer-release"],
   waives: [...STALLED, "NodesMatchMetadata"],
   bug: {
@@ -21,12 +22,14 @@ export const LIVE_LEADER_TAKEN_FOR_DEAD = defineCause({
     command: "trial compare stale-update-metadata",
     affects: usesZooKeeper,
   },
-  watch({ observers, use, waive }) {
+  watch(context) {
+    const { observers, use, waive } = context;
     const idle = use(IdleReplicas);
+    new OutdatedMetadata(context);
     const outdated = new Map<number, Waiver>();
     observers.on("BrokerStarting", ({ broker }, _node, at) => outdated.get(broker)?.close(at));
     observers.onStep("LateUpdateMetadata", ({ broker }, _node, at) => {
-      const because = `broker ${broker} applied a delayed UpdateMetadata request over a newer one at ${time(at)}`;
+      const because = applied(broker, at);
       const isReached = (_: unknown, finding?: Subject): boolean =>
         finding?.brokers?.[0] === broker && finding.detail === "cache";
       outdated.get(broker)?.close(at);

@@ -93,10 +93,15 @@ function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContex
   onTransactionsLoaded(observers, ({ broker, partition, leaderEpoch, transactions }, at) => {
     // A stale leader with a shortened log decides nothing [K-20]. An epoch bump for the same leader
     // during the load does not make it stale.
-    const committed = kafka.partition(TRANSACTIONS_TOPIC, partition).state;
-    const { leader = broker, leaderEpoch: present = 0 } = committed ?? {};
-    if (leaderEpoch < present && leader !== broker) return;
+    const isStale = (): boolean => {
+      const committed = kafka.partition(TRANSACTIONS_TOPIC, partition).state;
+      const { leader = broker, leaderEpoch: present = 0 } = committed ?? {};
+      return leaderEpoch < present && leader !== broker;
+    };
+    if (isStale()) return;
     const judge = (now: Micros): void => {
+      // It may have been deposed while it waited to register.
+      if (isStale()) return;
       for (const { transactionalId, state, producerId, producerEpoch } of transactions) {
         evaluate(transactionalId, partition, { state, producerId, producerEpoch }, true, now);
       }

@@ -280,6 +280,12 @@ export const KRAFT_PREMISES: PremiseCases = {
         offset: 1,
       });
     },
+    "the broker whose cache moved the start of an epoch had lost records": (premise) => {
+      const { stream } = cluster().change({ leader: 2, isr: [2, 3] });
+      crash(stream, 1, premise).restart(1, 1).follow(1, 2, 1);
+      emitStep(stream, "EpochStartMoved", { epoch: 0, from: 0, to: 1 });
+      return waiverOf(stream, "HighWatermarkBelowIsr", { offset: 0, brokers: [1] });
+    },
     "a replica with different records has stopped fetching": (premise) => {
       const stream = staleWriter(true);
       return stall(

@@ -192,6 +192,21 @@ function throttled({
   return waiverOf(stream, "Convergence");
 }
 
+/** Broker 2 caches this leader of orders-0, and these live brokers. */
+function cached(stream: Stream, leader: number, alive: readonly number[] = [1, 2, 3]): Stream {
+  const topics = new Map([[PLACE.topic, { partitions: [{ leader }] }]]);
+  return emitStep(stream, "MetadataCached", {
+    broker: 2,
+    cache: { topics, alive: new Set(alive) },
+  });
+}
+
+/** Broker 2 knows that broker 1 leads, and receives another UpdateMetadata request. */
+function toldLeader(isNextLate: boolean): Stream {
+  const stream = cached(cluster().register(1).register(2), 1);
+  return isNextLate ? emitStep(stream, "LateUpdateMetadata", { broker: 2 }) : stream;
+}
+
 export const REPLICATION_PREMISES: PremiseCases = {
   throttled: {
     "the replica is listed": (holds) => throttled({ list: holds ? "*" : "0:2,1:3" }),
@@ -485,6 +500,14 @@ export const REPLICATION_PREMISES: PremiseCases = {
   },
   "live-leader-taken-for-dead": {
     ...untilNotified("LeaderTakenForDead"),
+    "the request that hid the leader was delayed": (premise) =>
+      stall(cached(toldLeader(premise), -1)),
+    "the delayed request changed the leader": (premise) =>
+      stall(cached(toldLeader(true), premise ? -1 : 1)),
+    "the delayed request removed the leader from the live brokers": (premise) =>
+      stall(cached(toldLeader(true), 1, premise ? [2, 3] : [1, 2])),
+    "no later request has named the leader": (premise) =>
+      stall(cached(cached(toldLeader(true), -1), premise ? -1 : 1)),
     "the difference is in the metadata cache": (premise) =>
       waiverOf(emitStep(cluster(), "LateUpdateMetadata"), "NodesMatchMetadata", {
         brokers: [1],

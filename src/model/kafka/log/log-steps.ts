@@ -2,6 +2,7 @@
 
 import type { ProcessContext } from "../../../sim/index.ts";
 import type {
+  EpochStartMoved,
   LogDiscarding,
   LogInspected,
   LogOpened,
@@ -80,6 +81,15 @@ export function reportOpened(log: Log, root: string, isNew: boolean): void {
 export function reportDiscarding({ identity, topic, partition }: Log, from: number): void {
   const { context, brokerId: broker } = identity;
   context.observeStep<LogDiscarding>({ kind: "LogDiscarding", broker, topic, partition, from });
+}
+
+/** Call this before the cache takes `to` for the start of an epoch that is not its latest. */
+export function reportEpochStart(log: Log, epoch: number, to: number): void {
+  const from = log.epochs.entries.find((entry) => entry.epoch === epoch)?.startOffset ?? to;
+  if (from >= to) return;
+  const { context, brokerId: broker } = log.identity;
+  const step = { broker, topic: log.topic, partition: log.partition, epoch, from, to };
+  context.observeStep<EpochStartMoved>({ kind: "EpochStartMoved", ...step });
 }
 
 export function reportMarker(

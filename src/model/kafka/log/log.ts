@@ -35,6 +35,7 @@ import type { LeaderEpochCache } from "./leader-epoch-cache.ts";
 import type { LogIdentity } from "./log-identity.ts";
 import {
   reportDiscarding,
+  reportEpochStart,
   reportLogState,
   reportMarker,
   reportRecoveryPoint,
@@ -205,6 +206,7 @@ export class Log {
     // The epoch may be lower than the cached one. A broker that led again in its epoch with a
     // shorter log has cached an epoch that starts later on the next leader.
     if (epoch !== this.epochs.latestEpoch && decisions.notesEpoch(asLeader)) {
+      if (!asLeader) reportEpochStart(this, epoch, batch.baseOffset);
       this.epochs.assign(epoch, batch.baseOffset);
     }
     const before = this.#prefixHash;
