@@ -8,6 +8,8 @@ focus:
          requests, replication, none, quorum, transactions, groups, none, log, requests, none,
          dense, dense, dense, dense, dense, dense, dense, dense, dense, dense,
          dense, dense, dense, dense, dense, dense, dense, dense, dense, dense]
+# Three trials in four also get a few further features, such as fetching from followers or a busy operator.
+extras: true
 mode: { pick: [zookeeper, kraft] }
 # Many short trials find more bugs than a few long ones. Trials with longer timeouts run for longer.
 timeouts: { pick: [fast, fast, fast, fast, fast, fast, medium, default], with: pace }

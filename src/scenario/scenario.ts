@@ -29,6 +29,7 @@ import { withTopicDefaults } from "./cluster/topic-defaults.ts";
 import { inZooKeeperForm } from "./cluster/zookeeper-form.ts";
 import { splitExpectations } from "./expectations.ts";
 import { withExpectedStatus } from "./expected-status.ts";
+import { withExtras } from "./extras/index.ts";
 import { type Fields, isFields } from "./fields.ts";
 import { type Focused, withFocus } from "./focus/index.ts";
 import { withRounds } from "./focus/rounds.ts";
@@ -210,7 +211,10 @@ function resolveFocused(
   left.push(...unapplied);
   const isWritten = (key: string): boolean =>
     isUsers || overrideAt(["cluster", "config", key], changes) !== null;
-  const leveled = isReal ? withFeatureLevels(whole, kafka, isWritten) : whole;
+  const mayReshape = rounds?.name === "dense" && changes.every(({ key }) => key === "extras");
+  const origin = { written: value as Fields, mayReshape, isReal };
+  const extended = withExtras(whole, { ...origin, ...draw, notes: left });
+  const leveled = isReal ? withFeatureLevels(extended, kafka, isWritten) : extended;
   const searched = withCrash(withRolloutFaults(leveled, streams, drawn), seed, drawn);
   const scenario = withMaintenance(underLoad(withFormerNames(searched)), streams, drawn);
   const choice = { own, converted: meant, kafka, overrides: implied, seed, variant, isShipped };

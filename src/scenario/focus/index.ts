@@ -60,7 +60,7 @@ const RELEASES: { readonly [Plane in Mode]: readonly string[] } = {
 };
 
 /** The fields of a file that also apply to its focused trials. */
-const KEPT = ["name", "description", "says", "focus", "fit", "expect"];
+const KEPT = ["name", "description", "says", "focus", "extras", "fit", "expect"];
 const COMMON = { timeouts: "fast", converge: "1m", checkRecovery: true };
 
 export interface Focused {
@@ -187,7 +187,7 @@ function draft(focus: Focus, setting: Setting, dealer: Dealer | null, { streams 
 /** True if the override means the same in a generated trial as in the one that the file describes. */
 function fitsAnyTrial(override: Override): boolean {
   const { key, from } = override;
-  if (key === "mode" || key === "kafka" || from !== undefined) return true;
+  if (["mode", "kafka", "extras"].includes(key) || from !== undefined) return true;
   const [section, element, field] = settled(override).path;
   if (section === "cluster" || section === "timeouts" || section === "owed") return true;
   // A symbol stands for every element of a list.

@@ -23,7 +23,7 @@ export function withConcerned(value: unknown, seed: string, variant: string | nu
   return value;
 }
 
-/** No seed reads from followers by itself, so a shipped scenario gets that for a variant that needs it. */
+/** Only some seeds read from followers, so a shipped scenario gets that for a variant that needs it. */
 export function withNeededSettings(drawn: unknown, variant: string | null): unknown {
   const isNeeded = variant !== null && concernedBy(variant) === "follower reads";
   return isNeeded && isFields(drawn) ? withFollowerReads(drawn) : drawn;

@@ -25,6 +25,7 @@ import { FOR_CONSUMERS, FOR_PRODUCERS } from "../clients/streams-settings.ts";
 import { capacitySchema } from "../cluster/capacity.ts";
 import { TIMEOUT_NAMES } from "../cluster/timeouts.ts";
 import { zonesSchema } from "../cluster/zones.ts";
+import { EXTRAS } from "../extras/list.ts";
 import { FOCUS_NAMES } from "../focus/names.ts";
 import { REAL_CLUSTER_FIELDS, REAL_TOPIC_FIELDS } from "../real/real-schema.ts";
 import { rolloutSchema } from "../rollout/schema.ts";
@@ -168,6 +169,12 @@ function build(wrap: Wrap, forFile: boolean) {
         .optional()
         .describe(
           "Generates the whole trial from the seed, aimed at one subsystem. With `none`, the trial runs as the file describes it",
+        ),
+      extras: z
+        .union([z.boolean(), z.array(z.enum(Object.keys(EXTRAS), "expected the name of an extra"))])
+        .optional()
+        .describe(
+          "Adds [further features of Kafka](searches.md#extras) to each trial on the model, such as fetching from followers, throttles or a busy operator. With `true`, the seed chooses a few. A list names them",
         ),
       overlaps: z
         .literal(true)

@@ -1,0 +1,93 @@
+/**
+ * Expands a scenario's `extras` into settings, operations and faults.
+ *
+ * Each extra has its own streams, named `configure/extras/...`. A trial without extras is therefore the same as
+ * one without the field, and naming the extras that a seed chose gives the same trial.
+ */
+import type { RandomStreams } from "../../sim/index.ts";
+import { retargetFault } from "../cluster/mode.ts";
+import type { Drawn } from "../random/draw.ts";
+import { type ParsedScenario, scenarioSchema } from "../schema/scenario-schema.ts";
+import { type SettingNote, warningNote } from "../settings/read-settings.ts";
+import { contradictions } from "../validation/contradictions.ts";
+import { type Extra, Host, type Origin } from "./extra.ts";
+import { EXTRAS } from "./list.ts";
+
+/** One feature can hide a bug in another, so one trial of this many gets no extra. */
+const PLAIN = 4;
+
+export interface ExtrasRequest extends Origin {
+  readonly streams: RandomStreams;
+  readonly drawn: Drawn[];
+  readonly notes: SettingNote[];
+  readonly isReal: boolean;
+}
+
+/** Returns the scenario without the field, so that a failure file can be replayed and shrunk. */
+export function withExtras(
+  { extras, ...scenario }: ParsedScenario,
+  request: ExtrasRequest,
+): ParsedScenario {
+  if (!extras) return scenario;
+  const { streams, drawn, notes } = request;
+  const isDrawn = extras === true;
+  if (isDrawn && streams.stream("configure/extras").chance(1, PLAIN)) return scenario;
+  const isChosen = ([name, { oneIn }]: [string, Extra]): boolean =>
+    isDrawn ? streams.stream(`configure/extras/${name}`).chance(1, oneIn) : extras.includes(name);
+  const isPossible = takesExtras(scenario, request);
+  const added: string[] = [];
+  let trial: ParsedScenario = scenario;
+  for (const [name, extra] of Object.entries(EXTRAS).filter(isChosen)) {
+    const next = isPossible ? withExtra(trial, name, extra, request) : null;
+    if (next !== null) added.push(name);
+    else if (!isDrawn) notes.push(warningNote("extras", `${name} does not apply to this trial`));
+    trial = next ?? trial;
+  }
+  if (added.length > 0) drawn.push({ path: "extras", value: added });
+  return trial;
+}
+
+/** The scripts of the focus `requests` expect exact responses, which most settings would change. */
+function takesExtras(scenario: ParsedScenario, { isReal, drawn }: ExtrasRequest): boolean {
+  const hasScripts = drawn.some(({ path, value }) => path === "focus" && value === "requests");
+  const isModel = !isReal && scenario.clients === undefined;
+  return isModel && !hasScripts && scenario.topics.length > 0;
+}
+
+/** Returns null if the extra does not apply, or contradicts the scenario. */
+function withExtra(
+  scenario: ParsedScenario,
+  name: string,
+  extra: Extra,
+  request: ExtrasRequest,
+): ParsedScenario | null {
+  const random = request.streams.stream(`configure/extras/${name}/details`);
+  const host = new Host(editable(scenario), request, random);
+  if (!extra.applies(host)) return null;
+  extra.add(host);
+  const [fields, once] = [scenarioSchema.shape, { jitless: true }];
+  const faults = host.isKRaft ? host.faults.map(retargetFault) : host.faults;
+  const extended = {
+    ...host.scenario,
+    faults: [...scenario.faults, ...fields.faults.parse(faults, once)],
+    admin: [...scenario.admin, ...fields.admin.parse(host.admin, once)],
+  };
+  return contradictions(extended).length === 0 ? extended : null;
+}
+
+/** Copies the parts that an extra may change. */
+function editable(scenario: ParsedScenario): ParsedScenario {
+  const copy = <T extends { config: object }>(owner: T): T => ({
+    ...owner,
+    config: { ...owner.config },
+  });
+  const { cluster, topics, producers, consumers, transfers } = scenario;
+  return {
+    ...scenario,
+    cluster: { ...copy(cluster), zookeeperConfig: { ...cluster.zookeeperConfig } },
+    topics: topics.map(copy),
+    producers: producers.map(copy),
+    consumers: consumers.map(copy),
+    ...(transfers && { transfers: copy(transfers) }),
+  };
+}

@@ -1,0 +1,19 @@
+/** All extras, in the order in which they are added. Those that change the cluster's shape come first. */
+import { COORDINATORS } from "./coordinators.ts";
+import type { Extras } from "./extra.ts";
+import { FAULT_EXTRAS } from "./faults.ts";
+import { LOGS } from "./logs.ts";
+import { OPERATORS } from "./operators.ts";
+import { REPLICATION } from "./replication.ts";
+import { SHAPES } from "./shapes.ts";
+import { TIMING } from "./timing.ts";
+
+export const EXTRAS: Extras = {
+  ...SHAPES,
+  ...REPLICATION,
+  ...LOGS,
+  ...COORDINATORS,
+  ...TIMING,
+  ...OPERATORS,
+  ...FAULT_EXTRAS,
+};

@@ -1,0 +1,73 @@
+/** Extras with the waits and limits that no preset of timeouts changes. */
+import type { ConsumerConfig } from "../../model/clients/config.ts";
+import type { BrokerConfig } from "../../model/kafka/config.ts";
+import type { ZooKeeperConfig } from "../../model/zookeeper/config.ts";
+import type { Choices, Extras } from "./extra.ts";
+
+/** Producers have these settings too. */
+const CONNECTIONS: Choices<ConsumerConfig> = {
+  "retry.backoff.ms": [30, 250],
+  "retry.backoff.max.ms": [250, 600],
+  "reconnect.backoff.ms": [20, 200],
+  "reconnect.backoff.max.ms": [200, 600],
+  "metadata.max.age.ms": [1_500, 4_000],
+  "metadata.recovery.strategy": ["rebootstrap"],
+  "metadata.recovery.rebootstrap.trigger.ms": [1_000, 3_000],
+};
+
+export const TIMING: Extras = {
+  "quorum-timing": {
+    oneIn: 3,
+    description: "Other waits in KRaft's quorum, snapshots by time, and fetches of one batch",
+    applies: ({ isKRaft, isOpenEnded }) => isKRaft && isOpenEnded,
+    add(trial) {
+      trial.setBrokers(
+        trial.some<BrokerConfig>({
+          "controller.quorum.append.linger.ms": [0, 5, 50],
+          "controller.quorum.retry.backoff.ms": [10, 60],
+          "metadata.log.max.snapshot.interval.ms": [Math.ceil(trial.millis / 8)],
+          "metadata.max.idle.interval.ms": [0, 1_000],
+          "initial.broker.registration.timeout.ms": [3 * trial.config["broker.session.timeout.ms"]],
+          "feature.fetchesOneMetadataBatch": [true, false],
+        }),
+      );
+    },
+  },
+  "zookeeper-timing": {
+    oneIn: 3,
+    description:
+      "Other limits in ZooKeeper, such as a commit log so short that followers need snapshots",
+    applies: ({ isKRaft, isOpenEnded }) => !isKRaft && isOpenEnded,
+    add(trial) {
+      trial.setBrokers(trial.some<BrokerConfig>({ "zookeeper.max.in.flight.requests": [1, 2] }));
+      trial.setZooKeeper({
+        commitLogCount: trial.pick(1, 3, 10),
+        ...trial.some<ZooKeeperConfig>({
+          initLimit: [5, 15],
+          syncLimit: [3, 8],
+          electionFinalizeWaitMs: [20, 400],
+          electionNotificationTimeoutMs: [100, 400],
+          electionNotificationTimeoutMaxMs: [800, 3_000],
+          electionConnectTimeoutMs: [500, 2_000],
+        }),
+        // Both are near the brokers' session timeout, which ZooKeeper then changes.
+        ...trial.pick<Partial<ZooKeeperConfig>>(
+          { minSessionTimeoutTicks: 10 },
+          { maxSessionTimeoutTicks: 7 },
+          {},
+        ),
+      });
+    },
+  },
+  "client-timing": {
+    oneIn: 5,
+    description:
+      "Other backoffs in the clients, which also refresh their metadata and bootstrap again sooner",
+    applies: ({ isOpenEnded }) => isOpenEnded,
+    add(trial) {
+      trial.setClients("producers", () => trial.some(CONNECTIONS));
+      trial.setClients("consumers", () => trial.some(CONNECTIONS));
+      trial.setTransfers(trial.some(CONNECTIONS));
+    },
+  },
+};
