@@ -29,6 +29,73 @@ test("a broker that stops after it has answered is not blamed, and acks=0 leads 
   expect(grades).toMatchObject([{ grade: "named" }, { grade: "named" }]);
 });
 
+test("a span neither blames a lossy link for a stalled disk, nor calls its cause unknown", () => {
+  const cases = sampleCases("model", 94, 10).filter(({ seed }) =>
+    ["25", "42", "94"].includes(seed),
+  );
+  const grades = cases.flatMap(gradeCauses).filter(({ harm }) => harm === "outage");
+  expect(grades).toMatchObject(Array(3).fill({ grade: "named" }));
+});
+
+test("a span blames no light fault on the client's own link", () => {
+  const base = `name: causes\ndescription: A test.\nkafka: 3.9\ntimeouts: fast\nduration: 9s
+topics: [{ name: orders, replicas: [[1, 2]], config: { flush.messages: 1 } }]
+producers: [{ rate: 10, config: { acks: 1 } }]
+consumers: [{}]\n`;
+  const suspect = { kind: "disk-stall", at: 3000, rest: "b1, for: 4s" };
+  const grades = [
+    { kind: "loss", at: 500, rest: "p1, rate: 3%" },
+    { kind: "loss", at: 500, rest: "c1, rate: 3%" },
+    { kind: "delay-messages", at: 500, rest: "b1, peers: p1, type: Produce.request, by: 150ms" },
+  ].flatMap((other) => gradeCauses({ seed: "1", base, suspect, faults: [other, suspect] }));
+  expect(grades.filter(({ grade }) => grade !== "named")).toEqual([]);
+  expect(grades.length).toBeGreaterThan(1);
+});
+
+test.each([
+  ["4.4", "kill: b1", "broker.session.timeout.ms", 3000, 60_000],
+  ["3.9", "pause: b1", "zookeeper.session.timeout.ms", 4000, 60_000],
+  ["4.4", "power-off: b2", "broker.session.timeout.ms", 3000, 60_000],
+  ["3.9", "kill: b2", "zookeeper.session.timeout.ms", 4000, 60_000],
+  ["4.4", "partition: b2, peers: b1", "replica.lag.time.max.ms", 2000, 6000],
+  ["3.9", "pause: b2", "replica.lag.time.max.ms", 2000, 4000],
+])("on %s, the wait after %s names %s, and follows it", (kafka, fault, setting, ms, lag) => {
+  const waitWith = (value) => {
+    const config = JSON.stringify({ "replica.lag.time.max.ms": lag, [setting]: value });
+    const { outcome } = run(
+      `duration: 25s
+cluster: { config: ${config} }
+topics: [{ name: orders, replicas: [[1, 2, 3]] }]
+producers: [{ rate: 2 }]
+faults: [{ ${fault}, at: 2s }]`,
+      kafka,
+    ).result;
+    return outcome.outages
+      .flatMap(({ spans }) => spans)
+      .filter(({ description }) => description.endsWith(`(${setting})`))
+      .reduce((sum, { from, to }) => sum + to - from, 0);
+  };
+  expect(waitWith(ms + 6000) - waitWith(ms)).toBeGreaterThan(3e6);
+});
+
+test.each(["kill: b2", "partition: p1", "disk-hang: b1"])(
+  "under %s, failed sends have a state of their outage",
+  (fault) => {
+    const { result } = run(`${SHORT}
+topics: [{ name: orders, replicas: [[1, 2]], config: { min.insync.replicas: 2 } }]
+producers: [{ rate: 5, config: { request.timeout.ms: 1000, delivery.timeout.ms: 2000 } }]
+faults: [{ ${fault}, at: 2s, for: 9s }]`);
+    const states = result.outcome.outages.flatMap(({ spans }) =>
+      spans.map((span) => span.description),
+    );
+    const failed = result.harmedRecords.filter(({ figure }) =>
+      /refused|indeterminate/.test(figure),
+    );
+    expect(failed.length).toBeGreaterThan(0);
+    for (const { cause } of failed) expect(states).toContain(cause.reason);
+  },
+);
+
 const blamedKinds = ({ outcome }) => [
   ...new Set(
     outcome.outages
@@ -104,7 +171,9 @@ topics: [{ name: orders, replicas: [[1, 2]], config: { min.insync.replicas: 2 } 
 producers: [{ rate: 5 }]
 faults: [{ disk-full: b2, at: 1s }]`);
   const failed = result.history.filter(({ error }) => error === "TIMEOUT").length;
-  expect(screen).toMatch(/b2 had exited because the disk was full.*waits for b2, which is down/s);
+  expect(screen).toMatch(
+    /Failed sends .*the ISR lacks b2.*Outage .*waits for b2, which is down.*disk-full b2/s,
+  );
   expect(screen).toMatch(/rejected .*\d+ Produce requests with NOT_ENOUGH_REPLICAS/);
   expect(screen).toContain(`p1 failed ${failed} sends with TIMEOUT`);
   expect(result.story).toEqual([]);

@@ -13,6 +13,7 @@ import type { TrialResult } from "../../src/trial/result.ts";
 import { summarize } from "../../src/trial/summary/summary.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { type Case, scenarioText } from "./cases.ts";
+import { disagreements, spansBlaming } from "./span-oracle.ts";
 
 interface Harm {
   readonly name: "loss" | "outage";
@@ -42,7 +43,8 @@ const HARMS: readonly Harm[] = [
 export interface Grade {
   readonly harm: Harm["name"];
   /**
-   * `wrong` means that a harmless fault was blamed, with or without the harmful one. With `shared`, a
+   * `wrong` means that a harmless fault was blamed, with or without the harmful one, or that a span
+   * disagrees with its cause. With `shared`, a
    * twin without that other fault shows that it added to the harm.
    */
   readonly grade: "named" | "unnamed" | "shared" | "wrong";
@@ -86,6 +88,13 @@ export function gradeCauses(one: Case): Grade[] {
       faults.length > 0 && printed.includes(harmful.kind) && printed.includes(formatTime(at));
     const instead = other === undefined ? "" : `, not ${other.kind} ${other.target}`;
     const details = `${harmful.kind} ${harmful.rest} at ${formatTime(at)}${instead}\n${printed}`;
+    const others = one.faults.filter((fault) => fault !== harmful);
+    const wrongSpans =
+      name === "outage" ? [...disagreements(result), ...spansBlaming(others, harmful, result)] : [];
+    if (!other && wrongSpans.length > 0)
+      return [
+        { harm: name, grade: "wrong", details: `case ${one.seed}: ${wrongSpans.join("\n")}` },
+      ];
     if (other) return [{ harm: name, grade: isHarmfulToo ? "shared" : "wrong", details }];
     return [{ harm: name, grade: isNamed ? "named" : "unnamed", details }];
   });

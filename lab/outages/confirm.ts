@@ -38,7 +38,8 @@ export function spanProblems(options: TrialOptions, outages: readonly Outage[]):
   });
   const probes = outages
     .flatMap(({ spans = [] }) => spans)
-    .filter(({ state }) => state !== "unknown")
+    // An indirect state repeats a cause, which the twins test.
+    .filter(({ state }) => state !== "unknown" && state !== "indirect")
     .flatMap((span) =>
       [span.from, Math.floor((span.from + span.to - 1) / 2), span.to - 1].map((at: Micros) => ({
         at,

@@ -56,6 +56,9 @@ export class Statements {
       ([, role, node]) =>
         node === (role === "controller" ? this.#witness.controller : this.#leader),
     );
+    const [, setting] = / \(([\w.]+)\)$/.exec(description) ?? [];
+    const isKRaft = this.#witness.world.nodesOf("zookeeper").length === 0;
+    if (setting === `${isKRaft ? "zookeeper" : "broker"}.session.timeout.ms`) return false;
     const clauses = description
       .replace(roles, "$2")
       .replace(/(?<=\d), (?=\w+\d)/g, " and ")
@@ -90,9 +93,11 @@ export class Statements {
       [/\S+ does not exist/, () => this.#partition === undefined],
       [/\S+ has no leader(?:, and waits for .*)?/, () => this.#partition?.leader === -1],
       [
-        /(\d) replicas? .*in sync, and (\d) are required/,
-        (count, required) =>
-          Number(count) === isr.length &&
+        /the ISR(?: of \S+)? (?:lacks (.*), and|is complete, but) needs (\d) replicas/,
+        (missing, required) =>
+          isr.length < Number(required) &&
+          (missing.match(/b\d/g) ?? []).filter((broker) => !isr.includes(idOf(broker))).length ===
+            replicas - isr.length &&
           Number(required) === Math.min(replicas, monitor.minIsrOf(topic)),
       ],
       [/a transaction of \S+ is still open/, () => (transactions.get(this.#name)?.size ?? 0) > 0],
@@ -148,7 +153,7 @@ export class Statements {
       ],
       [/(?:is|are) cut off from (\w+)/, (peer) => this.#witness.isCut(node, peer)],
       [
-        /awaits a (?:delayed message|TCP retransmission) on its link to (\w+)/,
+        /awaits a (?:delayed message|dropped message|TCP retransmission) on its link to (\w+)/,
         (peer) =>
           (arrivals.get(`${node} ${peer}`) ?? 0) >= world.now ||
           [...connections].some(
@@ -186,6 +191,11 @@ export class Statements {
       [
         /waits for the controller to confirm its ISR/,
         () => role?.isr?.toSorted().join() !== isr.toSorted().join(),
+      ],
+      [
+        /waits for (.*) to catch up outside the ISR/,
+        (followers) =>
+          followers.split(" and ").every((one) => isBehind(one) && !isr.includes(idOf(one))),
       ],
       [
         /waits for (.*) to fetch its records/,

@@ -11,9 +11,9 @@ import type { Micros } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import type { Assembly } from "../assembly.ts";
 import type { RecordFigure } from "../outcome/harm-names.ts";
+import { mainState, spansOf } from "../outcome/outages.ts";
 import type { Outage } from "../outcome/outcome.ts";
 import { widened } from "../outcome/records.ts";
-import { rankOf } from "../outcome/root-causes.ts";
 import { partitionNameOf } from "../outcome/topic-incarnations.ts";
 import { NO_ROOT } from "../outcome/wait-for.ts";
 import { type FinishedTrial, keyOrderFindings, storedOrderFindings } from "./guarantee-findings.ts";
@@ -90,7 +90,7 @@ export function harmedRecords(figure: RecordFigure, trial: HarmSources): HarmedR
   });
 }
 
-/** The cause of a failed send is its error, and the fault that held up its producer longest meanwhile. */
+/** The cause of a failed send is its error, and the state of its producer's outage that lasted longest meanwhile. */
 function failedRows(errors: ReadonlyMap<number, string>, trial: HarmSources): Row[] {
   const { records, producerNames } = trial.tally;
   return [...errors].map(([value, name]) => {
@@ -98,24 +98,20 @@ function failedRows(errors: ReadonlyMap<number, string>, trial: HarmSources): Ro
     const ended = Math.max(sent, records.endedAt[value] as Micros);
     const producer = producerNames[records.producer[value] as number];
     const overlap = ({ from, to }: Span): Micros => Math.min(to, ended) - Math.max(from, sent);
-    const [phase] = trial
+    const partition = partitionNameOf(keyOf(value, trial));
+    const spans = trial
       .outages()
       .filter(
-        ({ client, partition }) =>
-          client === producer && partition === partitionNameOf(keyOf(value, trial)),
+        (outage) =>
+          outage.client === producer && outage.partition === partition && overlap(outage) >= 0,
       )
-      .flatMap(({ causes }) => causes.filter((cause) => overlap(cause) >= 0))
-      .sort((a, b) => rankOf(a.root ?? null) - rankOf(b.root ?? null) || overlap(b) - overlap(a));
+      .flatMap(spansOf);
+    const inFlight = { from: sent, to: ended };
     // Unlike other errors, a timeout explains nothing by itself.
     const ofTimeout = (): string =>
-      phase?.reason ||
-      (trial.tally.blockageOf(producer ?? "", partitionNameOf(keyOf(value, trial)), {
-        from: sent,
-        to: ended,
-      }) ??
-        NO_ROOT);
-    const reason =
-      (phase?.root ?? phase?.operation)?.description ?? (name === "TIMEOUT" ? ofTimeout() : "");
+      (spans.length === 0 && trial.tally.blockageOf(producer ?? "", partition, inFlight)) ||
+      NO_ROOT;
+    const reason = mainState(spans, inFlight) ?? (name === "TIMEOUT" ? ofTimeout() : "");
     return { value, cause: name + reason === "" ? null : { name, status: "expected", reason } };
   });
 }

@@ -1,4 +1,5 @@
 /** Queries over a trial's outages. */
+import type { Span } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Outage, OutageSpan, Outcome } from "./outcome.ts";
 
@@ -21,6 +22,17 @@ export function spansOf(outage: Outage): readonly OutageSpan[] {
       description: reason,
     }))
   );
+}
+
+/** Describes the known state that lasted longest within a period. Undefined if there is none. */
+export function mainState(spans: readonly OutageSpan[], period: Span): string | undefined {
+  const times = new Map<string, Micros>();
+  for (const { from, to, state, description } of spans) {
+    const overlap = Math.min(to, period.to) - Math.max(from, period.from);
+    if (overlap >= 0 && state !== "unknown")
+      times.set(description, (times.get(description) ?? 0) + overlap);
+  }
+  return [...times].sort(([, a], [, b]) => b - a)[0]?.[0];
 }
 
 /** Returns the outages in progress at a given time, each with only the span and cause at that time. */

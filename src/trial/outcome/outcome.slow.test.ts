@@ -67,7 +67,7 @@ faults:
   - { kill: "b2, b3", at: 2s, for: 14s }`);
     const [first] = outages(result);
     expect(first).toMatch(
-      /^p1 could not write orders-0 for 1\d\.\ds .*waits for b2 and b3, each of which is down.*1 replica is in sync/,
+      /^p1 could not write orders-0 for 1\d\.\ds .*waits for b2 and b3, each of which is down.*the ISR lacks b2 and b3/,
     );
     expect(result.outcome.outages[0]?.causes.slice(0, 3).map(formatCause)).toEqual([
       "b2, b3 were down, so the producer waited for the leader b1, which waited for b2, b3 in the ISR",

@@ -228,6 +228,7 @@ export type BlockingState =
   | "unassigned"
   | "open-transaction"
   | "setting"
+  | "indirect"
   | "unknown";
 
 /** A part of an outage, with a blocking state that was true for all of it. */

@@ -32,10 +32,10 @@ topics:
 producers: [{ rate: 20, keys: 30 }]
 faults: [{ kill: b1, at: 1s, for: 10s }]`);
   expect(brief).toMatch(
-    /^PASSED .*none lost.*no writes for \d.*Outage .*b1 is down, .*1 replica is in sync, and 2 are required.*NOT_ENOUGH_REPLICAS/s,
+    /^PASSED .*none lost.*no writes for \d.*Outage .*b1 is down, .*the ISR lacks b1, and needs 2 replicas.*NOT_ENOUGH_REPLICAS/s,
   );
   expect(answer).toMatch(
-    /p1 could not write orders-0 .*b1 is down, .*1 replica is in sync, and 2 are required/s,
+    /p1 could not write orders-0 .*b1 is down, .*the ISR lacks b1, and needs 2 replicas/s,
   );
   expect(answer).toMatch(/p1 could not write orders-2 .*waits for b1, which is down/s);
   expect(answer.split("  Story ")[0]).not.toContain("orders-1");

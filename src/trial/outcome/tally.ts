@@ -429,15 +429,16 @@ export class Tally {
       const { lastGood: _, idle: __, ...outage } = stall;
       let spans: readonly OutageSpan[] | undefined;
       let causes: readonly Cause[] | undefined;
+      const causesOnce = (): readonly Cause[] => (causes ??= causesOf(stall, circumstances));
       return {
         ...outage,
         ...errorsDuring(stall, circumstances),
         // A campaign needs these for only one outage per trial.
         get spans() {
-          return (spans ??= divideOutage(stall, circumstances));
+          return (spans ??= divideOutage(stall, circumstances, causesOnce()));
         },
         get causes() {
-          return (causes ??= causesOf(stall, circumstances));
+          return causesOnce();
         },
       };
     });

@@ -36,7 +36,7 @@ export function absenceOf(now: Instant, broker: string): string | null {
   const isRegistered = watch.isRegistered(Number(broker.slice(1)), at);
   if (watch.restartedAt(broker, at) !== null)
     return isRegistered
-      ? "has restarted, and waits for its old session to expire"
+      ? `has restarted, and waits for its old session to expire (${sessionSetting(now)})`
       : "has restarted, and has not rejoined the cluster";
   if (isRegistered) return null;
   return usesZooKeeper(now) ? "has no ZooKeeper session" : "is fenced";
@@ -44,6 +44,11 @@ export function absenceOf(now: Instant, broker: string): string | null {
 
 export function usesZooKeeper({ watch, at }: Instant): boolean {
   return watch.votersAt(at).some((voter) => voter.startsWith("zk"));
+}
+
+/** The setting after which a silent broker loses its session. */
+export function sessionSetting(now: Instant): string {
+  return usesZooKeeper(now) ? "zookeeper.session.timeout.ms" : "broker.session.timeout.ms";
 }
 
 /** A disk's fault counts only if a sync was seen to wait. */
@@ -54,7 +59,8 @@ export function machineTroubleOf(now: Instant, node: string): string | null {
       ? watch.traffic.slowSyncsOf(node, period.span).length > 0
       : !KINDS[fault.kind].needsBroker || fault.note === null;
   const own = now.faults.filter(
-    (fault) => fault.targets.includes(node) && !isSlight(fault) && isFelt(fault),
+    (fault) =>
+      fault.targets.includes(node) && !isSlight(fault) && isFelt(fault) && now.mayBlame(fault),
   );
   return firstOf(own, ({ kind }) => KINDS[kind].obstacle?.condition ?? null);
 }
@@ -101,13 +107,17 @@ export function linkTroubleOf(now: Instant, node: string, peer: string): string 
   const lasting = holdups.find(
     (holdup) =>
       !isOfConnection(holdup.hindrance) &&
-      now.faults.some((fault) => targetsBehind(holdup, fault).length > 0),
+      now.faults.some((fault) => targetsBehind(holdup, fault).length > 0 && now.mayBlame(fault)),
   );
   if (lasting !== undefined) return `${OF_LINK[lasting.hindrance]} ${peer}`;
-  const [held] = now.during(holdups);
+  const held = now.during(holdups).find((holdup) => {
+    const behind = now.evidence.faults.filter((fault) => targetsBehind(holdup, fault).length > 0);
+    return behind.length === 0 || behind.some((fault) => now.mayBlame(fault));
+  });
   if (held === undefined) return null;
   const { hindrance } = held;
   if (isOfConnection(hindrance)) return `${OF_LINK[hindrance]} ${peer}`;
+  if (hindrance === "drop") return `awaits a dropped message on its link to ${peer}`;
   const isResent = hindrance === "blocked" || hindrance === "lost";
   return `awaits ${isResent ? "a TCP retransmission" : "a delayed message"} on its link to ${peer}`;
 }

@@ -6,13 +6,14 @@ import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../model/protocol/inter
 import { OUTAGE_FROM, type Span } from "../../../observe/spans.ts";
 import { CAUSED_BY_SETTINGS } from "../../settle/stuck.ts";
 import { ZOOKEEPER } from "../outages.ts";
-import type { OutageSpan } from "../outcome.ts";
+import type { Cause, OutageSpan } from "../outcome.ts";
 import type { Stall } from "../stall.ts";
 import { LATE_FROM } from "../traffic/connection-log.ts";
 import { coordinatorKeyOf } from "../traffic/frames.ts";
 import { NO_ROOT } from "../wait-for.ts";
 import { errorsOf, placeOf } from "../waits/explain-wait.ts";
 import { ASKS_AGAIN } from "../waits/groups.ts";
+import { fromChain } from "./chain.ts";
 import { ClientAt } from "./client.ts";
 import { cutOf, machineTroubleOf } from "./conditions.ts";
 import { unservedSession } from "./control-plane.ts";
@@ -21,10 +22,18 @@ import { type Blockage, type Evidence, firstOf, type Instant, Period } from "./i
 import { PartitionAt } from "./partition.ts";
 import { failedReadReplica, readReplicaOf, slowReadReplica } from "./read-replica.ts";
 
-export function divideOutage(stall: Stall, evidence: Evidence): OutageSpan[] {
+/** `causes` are those of the same outage. They decide which faults a span may blame. */
+export function divideOutage(
+  stall: Stall,
+  evidence: Evidence,
+  causes?: readonly Cause[],
+): OutageSpan[] {
   const unknown: Blockage = { state: "unknown", partition: stall.partition, description: NO_ROOT };
-  return new Period(evidence, stall)
-    .divide((now) => blockageOf(now, stall) ?? unknown)
+  return new Period(evidence, stall, causes)
+    .divide((now) => {
+      const seen = blockageOf(now, stall) ?? unknown;
+      return seen.state === "unknown" ? (fromChain(now, stall) ?? seen) : seen;
+    })
     .map((span) =>
       span.state === "unknown" && span.to - span.from < LATE_FROM
         ? { ...span, description: "too short to explain" }

@@ -1,7 +1,6 @@
 /** The blocking states of a partition, which hold for any client that needs it. */
-import { isInternal } from "../../../model/protocol/internal-topics.ts";
+import { isInternal, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
-import { plural } from "../../../util/numbers.ts";
 import type { RecordedState } from "../cluster-watch.ts";
 import type { BlockingState } from "../outcome.ts";
 import { effectiveMinIsr } from "../past-state.ts";
@@ -14,12 +13,15 @@ import {
   linkTroubleOf,
   machineTroubleOf,
   saturationOf,
+  sessionSetting,
   stopOf,
   throttleOf,
   withCondition,
 } from "./conditions.ts";
 import { isCutFromQuorum, unrepaired } from "./control-plane.ts";
 import type { Blockage, Instant } from "./instant.ts";
+
+const LAG_TIME = "replica.lag.time.max.ms";
 
 export class PartitionAt {
   readonly name: string;
@@ -90,7 +92,9 @@ export class PartitionAt {
       const stopped = this.blocked("leader-stopped", `${this.#title} ${stop}`);
       const blockage = unrepaired(now, stopped, [leader], successors);
       if (blockage !== stopped) return blockage;
-      const session = watch.isRegistered(state.leader, at) ? ", and still has its session" : "";
+      const session = watch.isRegistered(state.leader, at)
+        ? `, and still has its session (${sessionSetting(now)})`
+        : "";
       const rest = successors.length === 0 ? ", and no other in-sync replica is running" : session;
       return { ...stopped, description: `${stopped.description}${rest}` };
     }
@@ -129,13 +133,18 @@ export class PartitionAt {
       replicas.length,
     );
     if (isr.length >= required) return null;
-    const inSync = `${plural(isr.length, "replica")}${this.#of} ${isr.length === 1 ? "is" : "are"} in sync`;
-    const blockage = this.blocked("under-min-isr", `${inSync}, and ${required} are required`);
+    const missing = replicas.filter((id) => !isr.includes(id)).map(brokerName);
+    const lack = missing.length === 0 ? "is complete, but" : `lacks ${formatNodes(missing)}, and`;
+    const setting =
+      topic === TRANSACTIONS_TOPIC ? "transaction.state.log.min.isr" : "min.insync.replicas";
+    const blockage = this.blocked(
+      "under-min-isr",
+      `the ISR${this.#of} ${lack} needs ${required} replicas (${setting})`,
+    );
     const { leader } = this;
-    const able = replicas
-      .filter((id) => !isr.includes(id))
-      .map(brokerName)
-      .filter((broker) => (stopOf(now, broker) ?? cutOf(now, broker, leader)) === null);
+    const able = missing.filter(
+      (broker) => (stopOf(now, broker) ?? cutOf(now, broker, leader)) === null,
+    );
     if (able.length === 0) return blockage;
     const isJoined = able.some((broker) => absenceOf(now, broker) === null);
     return unrepaired(now, blockage, [], isJoined ? [leader] : able);
@@ -152,9 +161,48 @@ export class PartitionAt {
       stopOf(now, broker) ?? cutOf(now, broker, leader);
     const failed = followers.filter((broker) => failureOf(broker) !== null);
     if (failed.length > 0)
-      return unrepaired(now, this.#waitsFor(withCondition(failed, failureOf)), failed, [leader]);
+      return this.#untilRemoved(
+        unrepaired(now, this.#waitsFor(withCondition(failed, failureOf)), failed, [leader]),
+        failed,
+        stall,
+      );
     const gate = now.evidence.facts.features.hwGatedByMinIsr ? this.underMinIsr() : null;
     return gate ?? this.#slowReplication(stall, leader, followers);
+  }
+
+  /** Adds the timeout that ended the wait for these followers, if one did. */
+  #untilRemoved(
+    blockage: Blockage,
+    awaited: readonly string[],
+    { since, leader }: ReplicationStall,
+  ): Blockage {
+    const { watch, at } = this.#now;
+    if (blockage.state !== "replication" || blockage.description.endsWith(")")) return blockage;
+    const ids = awaited.map((broker) => Number(broker.slice(1)));
+    const removal = watch
+      .statesOf(this.name)
+      .find((state) => state.at > at && ids.every((id) => !state.isr.includes(id)));
+    if (removal?.leader !== leader || !ids.every((id) => removal.replicas.includes(id)))
+      return blockage;
+    const lastsUntilThen = watch.stalls
+      .of(this.name)
+      .some((part) => part.since === since && part.from < removal.at && removal.at <= part.to);
+    if (!lastsUntilThen) return blockage;
+    const hasSession = (id: number): boolean => watch.isRegistered(id, removal.at);
+    // A controller also removes a broker that has restarted, or that shuts down.
+    const isLagging = (id: number): boolean =>
+      hasSession(id) &&
+      watch.startedAt(id, removal.at) <= at &&
+      removal.at - since >= this.#now.evidence.facts.patience.grace;
+    const isExpired = (id: number): boolean => !hasSession(id) && watch.isRegistered(id, at);
+    const setting = ids.every(isExpired)
+      ? sessionSetting(this.#now)
+      : ids.every(isLagging)
+        ? LAG_TIME
+        : null;
+    return setting === null
+      ? blockage
+      : { ...blockage, description: `${blockage.description} (${setting})` };
   }
 
   #slowReplication(
@@ -188,7 +236,12 @@ export class PartitionAt {
       throttleOf(now, broker, this.name) ??
       machineTroubleOf(now, broker);
     const troubled = withCondition(awaited, troubleOf);
-    if (troubled !== null) return this.#waitsFor(troubled);
+    if (troubled !== null)
+      return this.#untilRemoved(
+        this.#waitsFor(troubled),
+        awaited.filter((broker) => troubleOf(broker) !== null),
+        stall,
+      );
     const delayed = withCondition(awaited, (broker) =>
       now.isDuring(watch.backoffs.of(broker, this.name))
         ? "is backing off (replica.fetch.backoff.ms)"
@@ -197,9 +250,14 @@ export class PartitionAt {
     if (delayed !== null) return { ...this.#waitsFor(delayed), state: "follower-backoff" };
     const saturated = this.saturated(leader, awaited.length > 0 ? awaited : behind);
     if (saturated !== null) return saturated;
-    const own = machineTroubleOf(now, leader);
-    if (own !== null) return this.blocked("no-response", `${this.#title} ${own}`);
-    if (lagging.length > 0) return this.#waitsFor(`${formatNodes(lagging)} to fetch its records`);
+    const own = this.troubledLeader();
+    if (own !== null) return own;
+    if (lagging.length > 0)
+      return this.#untilRemoved(
+        this.#waitsFor(`${formatNodes(lagging)} to fetch its records`),
+        lagging,
+        stall,
+      );
     const unconfirmed = this.unconfirmedIsr();
     if (unconfirmed !== null) return unconfirmed;
     // The high watermark also waits for a replica outside the ISR that was recently caught up.
@@ -207,9 +265,21 @@ export class PartitionAt {
       behind.filter((broker) => watch.isRegistered(Number(broker.slice(1)), at)),
       (broker) => stopOf(now, broker) ?? troubleOf(broker),
     );
-    return outside === null && followers.length === 0
-      ? null
-      : this.#waitsFor(outside ?? "a follower's next fetch");
+    if (outside !== null) return this.#waitsFor(outside);
+    const copying = behind.filter((broker) =>
+      now.cause?.waits?.some(({ on, nodes }) => on === "catch-up" && nodes.includes(broker)),
+    );
+    if (copying.length > 0)
+      return this.#waitsFor(`${formatNodes(copying)} to catch up outside the ISR (${LAG_TIME})`);
+    return followers.length === 0 ? null : this.#waitsFor("a follower's next fetch");
+  }
+
+  /** Returns what is wrong with the machine of a leader that is running. */
+  troubledLeader(): Blockage | null {
+    const { leader } = this;
+    if (leader === null || stopOf(this.#now, leader) !== null) return null;
+    const trouble = machineTroubleOf(this.#now, leader);
+    return trouble === null ? null : this.blocked("no-response", `${this.#title} ${trouble}`);
   }
 
   /** Returns null if the leader knows the ISR that the controller has committed. */
@@ -235,9 +305,16 @@ export class PartitionAt {
     const trouble = leader === null ? null : troubleOf(this.#now, node, leader);
     if (leader === null || trouble === null) return null;
     const blockage = this.blocked("network", `${node} ${trouble.replace(/\S+$/, this.#title)}`);
-    return isCutFromQuorum(this.#now, leader)
-      ? unrepaired(this.#now, blockage, [leader], this.#followers)
-      : blockage;
+    const now = this.#now;
+    if (!isCutFromQuorum(now, leader)) return blockage;
+    const stuck = unrepaired(now, blockage, [leader], this.#followers);
+    const awaitsExpiry =
+      stuck === blockage &&
+      absenceOf(now, leader) === null &&
+      this.#followers.some((broker) => stopOf(now, broker) === null);
+    return awaitsExpiry
+      ? { ...blockage, description: `${blockage.description} (${sessionSetting(now)})` }
+      : stuck;
   }
 }
 

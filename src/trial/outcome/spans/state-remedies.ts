@@ -43,5 +43,6 @@ export const REMEDIES_OF_STATE: { readonly [State in BlockingState]: readonly Re
   ],
   "open-transaction": ["shorter-transactions"],
   setting: ["larger-messages", "reset-to-earliest", "broker-timestamps"],
+  indirect: [],
   unknown: [],
 };

@@ -1,0 +1,30 @@
+/** Takes the blocking state from the wait-for chain, where the client and its partition show none. */
+import type { Cause } from "../outcome.ts";
+import type { Stall } from "../stall.ts";
+import { NO_ROOT } from "../wait-for.ts";
+import { machineTroubleOf } from "./conditions.ts";
+import { type Blockage, firstOf, type Instant } from "./instant.ts";
+import { PartitionAt } from "./partition.ts";
+
+/** Returns null if the chain does not know the cause either. */
+export function fromChain(now: Instant, { client, partition }: Stall): Blockage | null {
+  const { cause } = now;
+  if (cause === undefined || cause.reason.startsWith(NO_ROOT)) return null;
+  // A cause also covers the short phases next to it, which can precede its fault.
+  if (cause.root?.faults?.length && cause.root.faults.every(({ at }) => now.isBefore(at)))
+    return null;
+  const own = new PartitionAt(now, partition, true);
+  const ofMachine = firstOf(cause.root?.kind === "machine" ? cause.root.nodes : [], (node) => {
+    const trouble = machineTroubleOf(now, node);
+    return trouble === null ? null : own.blocked("no-response", `${node} ${trouble}`);
+  });
+  return own.troubledLeader() ?? ofMachine ?? own.blocked("indirect", describeCause(cause, client));
+}
+
+/** The chain speaks of the past, so the sentence stays true after the fault has ended. */
+function describeCause({ root, operation, reason }: Cause, client: string): string {
+  if (root) return `${client} waits because ${root.description.replace(/^earlier, /, "")}`;
+  return operation
+    ? `${client} waits after the operator's action: ${operation.description}`
+    : reason;
+}
