@@ -160,6 +160,7 @@ export type {
   ActionWait,
   MoveCounts,
 } from "../trial/outcome/actions/action-result.ts";
+export type { ReaderOutcome, TopicOutcome } from "../trial/outcome/breakdown.ts";
 export type { Load, SaturatedNetwork } from "../trial/outcome/load.ts";
 export type {
   BlockingState,

@@ -10,7 +10,14 @@ import type { PropertyFailure } from "../../trial/failure/property.ts";
 import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { formatSummary, type Summary, summarize } from "../../trial/summary/summary.ts";
+import { inBriefForm } from "../../trial/summary/row.ts";
+import {
+  BRIEF_STORY_EVENTS,
+  formatSummary,
+  type Summary,
+  storyRow,
+  summarize,
+} from "../../trial/summary/summary.ts";
 import { inlineVariantLines } from "../test-options.ts";
 import { type GeneratedTrial, SCENARIO_NAME } from "./generated-scenario.ts";
 import { blameBugs } from "./known-bugs.ts";
@@ -88,15 +95,15 @@ export function saveCounterexample(
   ]
     .flat()
     .join(" ");
+  const canConfirm = !real && result.variant === null && summary.status !== "inconclusive";
   const commands = [
-    { label: "Fingerprint", lines: [result.fingerprint] },
-    ...(property === null ? [{ label: "Reproduce", lines: [run] }] : []),
     { label: "Replay", lines: [`npx trial replay ${shellWord(file)}`] },
-    { label: "View", lines: [`npx trial view ${shellWord(file)}`] },
-    ...(real || result.variant !== null || summary.status === "inconclusive"
-      ? []
-      : [{ label: "Real Kafka", lines: [`npx trial replay ${shellWord(file)} --confirm`] }]),
-    ...(property === null ? [] : [{ label: "Trial only", lines: [run, WITHOUT_PROPERTY] }]),
+    canConfirm
+      ? { label: "Real Kafka", lines: [`npx trial replay ${shellWord(file)} --confirm`] }
+      : { label: "View", lines: [`npx trial view ${shellWord(file)}`] },
+    property === null
+      ? { label: "Reproduce", lines: [run] }
+      : { label: "Trial only", lines: [run, WITHOUT_PROPERTY] },
   ];
   return { report: formatSummary({ ...summary, rows: [...summary.rows, ...commands] }), file };
 }
@@ -106,8 +113,14 @@ export function summaryOf(
   property: PropertyFailure | null,
   knownBugs?: readonly string[],
 ): Summary {
-  if (property === null) return summarize(result);
-  const summary = withPropertyFailure(summarize(result, false, { property }), property, "live");
+  const whole = summarize(result, false, { property: property ?? undefined });
+  const rows = whole.rows
+    .filter(({ isContext }) => !isContext)
+    .map((row) =>
+      row.role === "story" ? storyRow(result, BRIEF_STORY_EVENTS, row.narrative) : inBriefForm(row),
+    );
+  if (property === null) return { ...whole, rows };
+  const summary = withPropertyFailure({ ...whole, rows }, property, "live");
   if (knownBugs === undefined) return summary;
   return {
     ...summary,

@@ -248,7 +248,8 @@ function inShort(outcome: Outcome): Outcome {
   const { outages, longestOutage } = outcome;
   const longest = outages.filter(({ from, to }) => to - from >= longestOutage).slice(0, 1);
   // The copy evaluates the causes, and so lets go of the trial.
-  return { ...outcome, partitions: [], outages: longest.map((outage) => ({ ...outage })) };
+  const { topics: _topics, readers: _readers, ...totals } = outcome;
+  return { ...totals, partitions: [], outages: longest.map((outage) => ({ ...outage })) };
 }
 
 function coverageInShort({

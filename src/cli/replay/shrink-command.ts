@@ -9,11 +9,16 @@ import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
+import type { NarratedEvent } from "../../trial/events.ts";
+import type { Requirements } from "../../trial/failure/findings.ts";
+import { unmetDemands } from "../../trial/failure/requirements.ts";
 import {
   type FailureFile,
   failureFile,
   formatFailureFile,
 } from "../../trial/replay/failure-file.ts";
+import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
+import type { TrialResult } from "../../trial/result.ts";
 import { regressionText } from "../../trial/shrink/regression.ts";
 import {
   NotReproduced,
@@ -22,10 +27,17 @@ import {
   type ShrinkResult,
 } from "../../trial/shrink/shrink.ts";
 import { findTarget } from "../../trial/shrink/target.ts";
+import { withFailures } from "../../trial/summary/failed-summary.ts";
+import {
+  BRIEF_STORY_EVENTS,
+  type Summary,
+  storyRow,
+  summarize,
+} from "../../trial/summary/summary.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
-import { storyLines } from "../../ui/report/terminal/narrative.ts";
+import { closeUpEvents, storyLines } from "../../ui/report/terminal/narrative.ts";
 import { ESCAPE } from "../../ui/report/terminal/safe-output.ts";
 import {
   formatProgress,
@@ -60,6 +72,7 @@ import {
 export interface ShrinkCommandOptions extends NamingOptions, Filters {
   readonly budget?: string;
   readonly json?: boolean;
+  readonly verbose?: boolean;
 }
 
 /** The search yields to the event loop this often, so that Ctrl-C works. */
@@ -113,7 +126,8 @@ export async function shrinkCommandLine(
   );
   if (shrunk.scenarioFile !== null) draft?.remove();
   const colors = paint(io.color && options.json !== true);
-  say(shrinkLines({ ...shrunk, result, original: input.scenario.scenario }, colors));
+  const screen = { ...shrunk, result, original: input.scenario.scenario };
+  say(shrinkLines(screen, options.verbose === true, colors));
   if (options.json === true) {
     io.out(jsonLine({ ...shrinkJson(result, shrunk), wallMs: Math.round(wallMs), tool: TOOL }));
   }
@@ -277,13 +291,14 @@ function writeFiles(
   if (file !== null) store.reuseFailure(file);
   warnAboutStore(store, io);
   const found = findTarget(target, whole);
-  const story = storyLines({
+  const about = {
     trial,
     finding,
     until: Math.max(found?.until ?? 0, finding.at),
     clause: found?.waived?.clause ?? null,
     because: found?.waived?.because ?? null,
-  });
+  };
+  const events = closeUpEvents(about);
   const scenarioFile = isKept ? named : null;
   return {
     argument,
@@ -292,8 +307,29 @@ function writeFiles(
     text: regression,
     command,
     isOfProperty: Boolean(property),
-    story,
+    summary: shrunkSummary(
+      whole,
+      { failOn, expected: target.expected, property: property ?? undefined },
+      events,
+    ),
+    story: storyLines(about, events),
   };
+}
+
+/** A condition or a property that the trial was shrunk for takes the headline. */
+function shrunkSummary(
+  whole: TrialResult,
+  required: Requirements,
+  events: readonly NarratedEvent[],
+): Summary {
+  const { property } = required;
+  const own = summarize(whole, false, required);
+  const rows = own.rows.map((row) =>
+    row.role === "story" ? storyRow(whole, BRIEF_STORY_EVENTS, events) : row,
+  );
+  if (property) return withPropertyFailure({ ...own, rows }, property, "live");
+  const failures = unmetDemands(required, whole).map(({ observed }) => observed);
+  return withFailures({ ...own, rows }, failures);
 }
 
 /** The command that runs a shrunk trial from its scenario file. */

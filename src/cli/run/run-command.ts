@@ -25,6 +25,7 @@ import {
   newestCommands,
   runCommand,
   trialCommands,
+  worstOf,
 } from "../../ui/report/terminal/commands.ts";
 import { type Paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -150,10 +151,7 @@ async function print(
   const name = { ...parsed.name, fingerprint: result.fingerprint, failOn: options.failOn };
   const sameTrial = wanted === null ? null : wanted === result.fingerprint;
   const file = writeFailureFile(result, parsed, options, io);
-  const commands = [
-    ...trialCommands(name, file, result.outcome.lost > 0),
-    ...newestCommands(result, file),
-  ];
+  const commands = trialCommands(name, file, worstOf(result), newestCommands(result, file));
   const { expected = {}, unenforced } = trial.scenario;
   const demands = { failOn: options.failOn, expected, unenforced };
   const summary = summarize(result, output.verbose, demands);

@@ -229,6 +229,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
       "--budget <duration>",
       "stop after this much real time (default: 60s, or 10m on real Kafka)",
     )
+    .option("--verbose", "show every change, and the path of each record")
     .option("--json", JSON_HELP)
     .action(async (argument: string, options: ShrinkCommandOptions) => {
       const { shrinkCommandLine } = await import("../replay/shrink-command.ts");

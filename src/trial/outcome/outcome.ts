@@ -8,6 +8,7 @@ import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { NotCounted } from "../../workloads/history-recorder.ts";
+import type { ReaderOutcome, TopicOutcome } from "./breakdown.ts";
 import type { Load, SaturatedNetwork } from "./load.ts";
 import type { RootCause } from "./root-causes.ts";
 import type { Wait } from "./wait-for.ts";
@@ -71,6 +72,10 @@ export interface Outcome {
   readonly indeterminate: number;
   /** Details for the partitions with lost, unreadable, duplicated, reordered or skipped records. */
   readonly partitions: readonly PartitionOutcome[];
+  /** The figures of each topic, in the order of their names. Absent unless clients used several topics. */
+  readonly topics?: readonly TopicOutcome[];
+  /** The figures of each group, and of each consumer without one. Absent unless there are several. */
+  readonly readers?: readonly ReaderOutcome[];
   /** Outages in order of their start. If there are very many, only the longest are listed. */
   readonly outages: readonly Outage[];
   /** The length of the longest outage, or 0 if there was none. */

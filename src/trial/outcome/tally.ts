@@ -17,6 +17,7 @@ import type { FinalReads } from "../settle/final-reads.ts";
 import type { ActionResult } from "./actions/action-result.ts";
 import { actionResults } from "./actions/action-results.ts";
 import { actuallyAvailable, available } from "./availability.ts";
+import { readerOutcomes, topicLatencies, topicOutcomes } from "./breakdown.ts";
 import { causesOf, errorsDuring } from "./causes.ts";
 import { ClientErrors } from "./client-errors.ts";
 import type { Deletions } from "./deletions.ts";
@@ -87,6 +88,7 @@ export class Tally {
   readonly #counts = { acknowledged: 0, unconfirmed: 0, refused: 0, indeterminate: 0 };
   /** The world may run on before the outcome is read, so these are taken at once. */
   readonly #loadFigures: Pick<Outcome, "load" | "saturated">;
+  readonly #topicLatencies: ReadonlyMap<string, Micros | null>;
   #outcome: Outcome | null = null;
 
   constructor(parts: TallyParts) {
@@ -97,6 +99,7 @@ export class Tally {
     const load = loadOf(parts.recorder.load, this.#load());
     const saturated = watch.traffic.saturatedNetworks();
     this.#loadFigures = { ...(load && { load }), ...(saturated.length > 0 && { saturated }) };
+    this.#topicLatencies = topicLatencies(parts.recorder.load);
     this.records = new RecordOutcomes(ops);
     this.#readers = new Readers(ops, clients);
     this.#writes = new WriteStalls(
@@ -246,6 +249,7 @@ export class Tally {
       refused: this.#counts.refused,
       indeterminate: this.#counts.indeterminate,
       partitions,
+      ...this.#breakdown([...noWrites, ...noReads]),
       outages,
       longestOutage: longest(outages.map(({ from, to }) => to - from)),
       downtime: {
@@ -266,6 +270,12 @@ export class Tally {
       ...this.#timings(),
       ...this.#health(),
     };
+  }
+
+  #breakdown(stalls: readonly Stall[]): Pick<Outcome, "topics" | "readers"> {
+    const sources = { tally: this, keys: this.#ops.keys, stalls, latencies: this.#topicLatencies };
+    const [topics, readers] = [topicOutcomes(sources), readerOutcomes(sources)];
+    return { ...(topics.length > 1 && { topics }), ...(readers.length > 1 && { readers }) };
   }
 
   #timings(): Pick<Outcome, "latency" | "load" | "saturated"> {

@@ -29,15 +29,6 @@ export function omissionLines(
   return [`(${plural(omitted.length, "event")} not shown${among})`];
 }
 
-/** Like `mostImportant`, but also returns every fault that the user wrote. */
-export function withWrittenFaults(
-  events: readonly NarratedEvent[],
-  budget: number,
-): NarratedEvent[] {
-  const best = mostImportant(events, budget);
-  return events.filter((event) => event.isWritten || best.includes(event));
-}
-
 /**
  * Times count from the boot, but a scenario's `at` counts from the `load`, so a story with faults says so.
  */

@@ -5,17 +5,14 @@ import { brokerPath } from "../../model/kafka/zookeeper/paths.ts";
 import { formatZxid } from "../../model/zookeeper/txn.ts";
 import { stopsGracefully } from "../../observe/declared-effects.ts";
 import { brokerName } from "../../observe/state/roles.ts";
-import { formatTime, MILLISECOND, type Micros, type ObservationOf } from "../../sim/index.ts";
+import { formatTime, type Micros, type ObservationOf } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import type { LogEntry } from "./event-log.ts";
-import { PRIORITY, type Sentence } from "./sentence.ts";
+import { fewNames, PRIORITY, type Sentence, TOGETHER } from "./sentence.ts";
 import type { StorySources } from "./subject.ts";
 
 const { input, major, useful, background, minor } = PRIORITY;
-
-/** The same event on several nodes within this time gets one sentence. */
-const TOGETHER: Micros = 100 * MILLISECOND;
 
 /** `#` stands for one node, and in the second wording for several. */
 type Wording = readonly [singular: string, plural?: string];
@@ -38,16 +35,16 @@ export function clusterSentences(sources: StorySources, isAboutZooKeeper: boolea
   const reader = new ClusterReader(sources, isAboutZooKeeper ? useful : minor);
   for (const entry of sources.log.entries) reader.read(entry);
   return reader.drafts.map(({ wording: [singular, several = singular], nodes, ...sentence }) => {
-    const text = (nodes.size > 1 ? several : singular).replace(
-      "#",
-      [...nodes.keys()].sort().join(", "),
-    );
+    const names = [...nodes.keys()].sort();
+    const wording = nodes.size > 1 ? several : singular;
+    const text = wording.replace("#", names.join(", "));
     const later = [...groupBy([...nodes], ([, at]) => formatTime(at))]
       .slice(1)
       .map(([time, same]) => `${same.map(([node]) => node).join(", ")} at ${time}`);
     return {
       ...sentence,
       description: later.length === 0 ? text : `${text} (${later.join("; ")})`,
+      ...(nodes.size > 1 && { brief: wording.replace("#", fewNames(names) ?? names.join(", ")) }),
     };
   });
 }
@@ -116,12 +113,22 @@ class ClusterReader {
       case "NodePaused":
       case "NodeExited":
         this.#stopped(entry, STOPS[event.kind]);
-        if (event.kind === "NodePoweredOff" && event.losses.length > 0)
+        if (event.kind === "NodePoweredOff" && event.losses.length > 0 && !this.#isWiped(entry))
           this.#tell(entry, "log", useful, "# loses unsynced data", "# lose unsynced data");
         break;
       case "LogDirectoryFailed":
         this.#tell(entry, "log", major, "a log directory of # goes offline");
     }
+  }
+
+  /** The fault's own sentence says what a wiped disk loses. */
+  #isWiped({ node, at }: LogEntry): boolean {
+    return this.#sources.faults.some(
+      (fault) =>
+        fault.at === at &&
+        fault.targets.includes(node) &&
+        effectsOf(fault).disk?.loses === "everything",
+    );
   }
 
   #stopped(entry: LogEntry, wording: Wording): void {

@@ -11,7 +11,7 @@ import { plural } from "../../util/numbers.ts";
 import { blame, isSlight } from "../outcome/blame.ts";
 import type { TrialResult } from "../result.ts";
 import { describeFault, formatFaultDuration } from "./format-fault.ts";
-import { distinct, PRIORITY, type Sentence } from "./sentence.ts";
+import { distinct, fewNames, PRIORITY, type Sentence } from "./sentence.ts";
 import type { StorySources, Subject } from "./subject.ts";
 
 const GROUP_NAMES = {
@@ -47,10 +47,16 @@ export function faultSentences(
     const isIdle = !isBlamed && faults.every(({ index }) => idle.has(index));
     const priority =
       (isIdle || isSlight(first)) && fired.length > 3 ? PRIORITY.background : PRIORITY.input;
+    const isWiped = effectsOf(fault).disk?.loses === "everything";
+    const wiped = isWiped ? `; ${targets.length > 1 ? "they lose" : "it loses"} everything` : "";
+    const describe = (nodes: string): string =>
+      `${describeStart({ ...fault, target: nodes }, targets, sources)}${healed}${wiped}${isIdle ? ", with no effect" : ""}`;
+    const few = target.startsWith("all ") ? null : fewNames(targets);
     const start: Sentence = {
       at,
       kind: "fault",
-      description: `${describeStart({ ...fault, target }, targets, sources)}${healed}${isIdle ? ", with no effect" : ""}`,
+      description: describe(target),
+      ...(few !== null && { brief: describe(few) }),
       priority: isBlamed || fired.length === 1 ? PRIORITY.essential : priority,
       faults: isBlamed ? faults : [],
       ...(group.some((applied) => written.includes(applied)) && { isWritten: true }),

@@ -4,6 +4,7 @@
  */
 
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import { plural } from "../../util/numbers.ts";
 import type { TrialFinding } from "../failure/trial-finding.ts";
 import { topicOfKey } from "../outcome/topic-incarnations.ts";
 import type { NarratedEvent, Narration, StoryLine, TrialResult } from "../result.ts";
@@ -14,7 +15,7 @@ import { faultSentences } from "./fault-sentences.ts";
 import { operatorSentences } from "./operator-sentences.ts";
 import { leadershipSentences, partitionSentence } from "./partition-sentences.ts";
 import { recordSentence } from "./record-sentences.ts";
-import { distinct, PRIORITY, type Sentence } from "./sentence.ts";
+import { distinct, PRIORITY, type Sentence, TOGETHER } from "./sentence.ts";
 import { loadEndOf, type StorySources, type Subject, subjectOf } from "./subject.ts";
 
 const STORY_LINES = 6;
@@ -31,7 +32,7 @@ const FIRST: readonly Sentence["kind"][] = [
   "rejection",
   "node",
 ];
-const LAST: readonly Sentence["kind"][] = ["election", "isr", "harm", "record", "finding"];
+const LAST: readonly Sentence["kind"][] = ["election", "isr", "record", "harm", "finding"];
 
 /** A result is plain data, so what it takes to tell it again is kept here, by its narrative. */
 const narrators = new WeakMap<Narration["narrative"], (about: TrialFinding) => Narration>();
@@ -59,7 +60,7 @@ export function narrate(
   const context = observed
     .filter((sentence) => !isRetold(sentence))
     .map((sentence) => ({ ...sentence, priority: priorityIn(subject, sentence, result) }));
-  const narrative = ranked(inOrder([...distinct(subject.sentences), ...context]), subject);
+  const narrative = ranked(inOrder([...distinct(subject.sentences), ...summed(context)]), subject);
   narrators.set(narrative, (finding) => narrate(result, sources, finding));
   const timeline = observed
     .filter(
@@ -127,6 +128,31 @@ function inOrder(sentences: readonly Sentence[]): Sentence[] {
   return sentences.toSorted((a, b) => a.at - b.at || place(a) - place(b));
 }
 
+/** Lets the most important sentence stand for those that say the same about the user's other partitions. */
+function summed(sentences: readonly Sentence[]): Sentence[] {
+  const bursts: Sentence[][] = [];
+  for (const sentence of sentences) {
+    const { at, ofSeveral, priority, partition = "" } = sentence;
+    if (ofSeveral === undefined || priority >= PRIORITY.minor || isInternal(partition)) continue;
+    const burst = bursts.findLast(([first]) => first?.ofSeveral === ofSeveral);
+    if (burst?.[0] !== undefined && at - burst[0].at <= TOGETHER) burst.push(sentence);
+    else bursts.push([sentence]);
+  }
+  const briefs = new Map<Sentence, string>();
+  for (const burst of bursts) {
+    const others = new Set(burst.map(({ partition }) => partition)).size - 1;
+    if (others < 2) continue;
+    const main = burst.reduce((a, b) => (b.priority < a.priority ? b : a));
+    for (const sentence of burst) briefs.set(sentence, "");
+    const rest = `${plural(others, "other partition")} ${main.ofSeveral}`;
+    briefs.set(main, `${main.brief ?? main.description}, and ${rest}`);
+  }
+  return sentences.map((sentence) => {
+    const brief = briefs.get(sentence);
+    return brief === undefined ? sentence : { ...sentence, brief };
+  });
+}
+
 function priorityIn(
   subject: Subject,
   { at, kind, partition, priority }: Sentence,
@@ -165,18 +191,31 @@ function ranked(sentences: readonly Sentence[], { to, leadsUpToEnd }: Subject): 
     .sort((a, b) => a.score - b.score);
   const ranks = new Map(scored.map(({ sentence }, rank) => [sentence, rank]));
   return sentences.map((sentence) => {
-    const { priority, partition: _, faults = [], ...line } = sentence;
+    const {
+      priority,
+      partition: _partition,
+      ofSeveral: _ofSeveral,
+      faults = [],
+      ...line
+    } = sentence;
     return {
       ...line,
       faults,
       rank: ranks.get(sentence) as number,
       isMinor: priority >= PRIORITY.minor,
+      ...(priority === PRIORITY.essential && { isEssential: true as const }),
     };
   });
 }
 
 function storyOf(narrative: readonly NarratedEvent[]): StoryLine[] {
   return mostImportant(narrative, STORY_LINES).map(
-    ({ kind: _kind, rank: _rank, isMinor: _isMinor, isWritten: _isWritten, ...line }) => line,
+    ({ at, description, faults, lost, decision }) => ({
+      at,
+      description,
+      faults,
+      ...(lost !== undefined && { lost }),
+      ...(decision !== undefined && { decision }),
+    }),
   );
 }

@@ -45,18 +45,21 @@ export function leadershipSentences(partition: string, recorded: Recorded): Sent
         "election",
         isBrief || replicas.length === 0 ? PRIORITY.minor : major,
         `${partition} has no leader`,
-      );
+      ).map((sentence) => ({ ...sentence, ofSeveral: "have none either" }));
     }
     const isNew = led === undefined || leaderEpoch === 0 || before?.replicas.length === 0;
     const returns = isNew ? [] : endingsOf(states, i, led?.isr);
-    const how =
-      isNew || led?.isr.includes(leader) || isr.length > 1
-        ? `(${[`ISR ${isr.join(", ")}`, ...returns].join("; ")})`
-        : "from outside the ISR";
-    const description = `${brokerName(leader)} is elected leader of ${partition} ${how}`;
+    const isClean = isNew || led?.isr.includes(leader) || isr.length > 1;
+    const election = `${brokerName(leader)} is elected leader of ${partition}${isClean ? "" : " from outside the ISR"}`;
+    const details = isClean ? ` (${[`ISR ${isr.join(", ")}`, ...returns].join("; ")})` : "";
     // Brokers that are fenced together are each elected in turn, but never lead.
     const isUndone = states[i + 1]?.at === at && states[i + 1]?.leader !== leader;
-    return tell("election", isNew || isUndone ? PRIORITY.minor : input, description);
+    const priority = isNew || isUndone ? PRIORITY.minor : input;
+    return tell("election", priority, `${election}${details}`).map((sentence) => ({
+      ...sentence,
+      brief: election,
+      ...(isClean && { ofSeveral: "get new leaders" }),
+    }));
   });
 }
 

@@ -1,6 +1,6 @@
 /** What the narrator collects: one sentence about an event, and how much that event usually matters. */
 import { brokerName } from "../../observe/state/roles.ts";
-import type { Micros } from "../../sim/index.ts";
+import { MILLISECOND, type Micros } from "../../sim/index.ts";
 import type { NarratedEvent } from "../events.ts";
 
 /** A short story starts with the lowest priorities, and leaves out what is minor even if it has room. */
@@ -13,14 +13,19 @@ export const PRIORITY = {
   minor: 20,
 } as const;
 
+/** The same event on several nodes or partitions within this time gets one sentence. */
+export const TOGETHER: Micros = 100 * MILLISECOND;
+
 export interface Sentence
-  extends Partial<Pick<NarratedEvent, "faults" | "lost" | "decision" | "isWritten">> {
+  extends Partial<Pick<NarratedEvent, "faults" | "lost" | "decision" | "isWritten" | "brief">> {
   readonly at: Micros;
   readonly kind: NarratedEvent["kind"];
   readonly description: string;
   readonly priority: number;
   /** The only partition that the event concerns. */
   readonly partition?: string | undefined;
+  /** How a short story says that the same happened to several partitions at once, such as `have no leader`. */
+  readonly ofSeveral?: string;
 }
 
 export function formatBrokers(ids: readonly number[]): string {
@@ -34,4 +39,13 @@ export function distinct(sentences: readonly Sentence[]): Sentence[] {
       sentences.map((sentence) => [`${sentence.at} ${sentence.description}`, sentence]),
     ).values(),
   ];
+}
+
+/** A short story names this many nodes in one sentence. */
+const NODES_NAMED = 4;
+
+/** Returns a list such as `b1, b2 and 7 more`, or null if it would have all names. */
+export function fewNames(names: readonly string[]): string | null {
+  if (names.length <= NODES_NAMED) return null;
+  return `${names.slice(0, 2).join(", ")} and ${names.length - 2} more`;
 }

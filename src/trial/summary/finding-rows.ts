@@ -4,19 +4,19 @@ import type { KnownBug } from "../../checks/bugs/catalog.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
 import { formatTime } from "../../sim/index.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
-import { grouped } from "../../util/numbers.ts";
+import { grouped, plural } from "../../util/numbers.ts";
 import type { TrialFinding } from "../failure/findings.ts";
 import { FATES, successOf } from "../failure/harms.ts";
 import { tierOf } from "../failure/ranking.ts";
 import { knownBugsOf } from "../judge/status-rules.ts";
 import type { RecordFigure } from "../outcome/harm-names.ts";
-import { OUTAGES_LISTED } from "../outcome/outages.ts";
 import { NO_ROOT } from "../outcome/wait-for.ts";
 import { formatOffsets } from "../phrases.ts";
-import { formatLoad, formatSaturation } from "./format-load.ts";
-import { byKind, groupedOutages, groupLines, outageLines } from "./format-outages.ts";
-import { formatCause, formatUnsent, listed } from "./format-outcome.ts";
+import { durabilitySettings } from "./durability-settings.ts";
+import { groupedOutages, groupLines } from "./format-outages.ts";
+import { formatCause, listed } from "./format-outcome.ts";
 import { flawPhrases, type SummaryInput } from "./headline.ts";
+import { outageLines } from "./outage-sums.ts";
 import type { SummaryRow } from "./row.ts";
 
 const LABELS: { readonly [Figure in RecordFigure]?: string } = {
@@ -62,10 +62,9 @@ export function damageRows(printing: Printing): SummaryRow[] {
   );
   return [
     ...opening,
-    ...(isCause || first === worst[0] ? evidenceRows(first, findings) : []),
+    ...(isCause || first === worst[0] ? evidenceRows(first, printing) : []),
     ...(isCause ? rowOf(worst) : []),
     ...others.flatMap(rowOf),
-    { label: "Also damaged", lines: tier === "severe" || result.verdict !== "held" ? flaws : [] },
     waivedRow(
       distinctBy(waived, ({ cause }) => cause?.name),
       printing,
@@ -78,37 +77,27 @@ export function damageRows(printing: Printing): SummaryRow[] {
   ];
 }
 
-/** A full screen gives only the name of a waiver that explains no harm. */
 function waivedRow(waived: readonly TrialFinding[], printing: Printing): SummaryRow {
   const format = (finding: TrialFinding): string =>
-    `${formatCauseOf(finding, printing)} (${finding.check} failed)`;
-  const harmless = waived.filter(
-    (finding) => !finding.waived?.bug && tierOf(finding, printing.result) === "waived",
-  );
-  const names = harmless.map(({ cause }) => cause?.name).join(", ");
-  const brief = [...waived.filter((finding) => !harmless.includes(finding)).map(format), names];
-  return { label: "Waived", lines: waived.map(format), brief: brief.filter(Boolean) };
+    `${formatCauseOf(finding, printing)}${printing.verbose ? `, so ${finding.check} failed` : ""}`;
+  return { label: "Waived", lines: waived.map(format) };
 }
 
 function evidenceRows(
   finding: TrialFinding | undefined,
-  all: readonly TrialFinding[],
+  { findings, verbose }: Printing,
 ): SummaryRow[] {
   const isOfStall = (other: TrialFinding): boolean =>
     other.kind === "waived" && other.cause?.name === finding?.cause?.name;
-  const waived = finding?.stuck ? all.find(isOfStall)?.waived : finding?.waived;
+  const waived = finding?.stuck ? findings.find(isOfStall)?.waived : finding?.waived;
   if (finding === undefined || waived === undefined) return [];
   const { waiver, because, observed, bug } = waived;
+  // A story tells how records were lost, but not the step in which a bug lies.
+  if (finding.figure === "lost" && bug === undefined && !verbose) return [];
   // The headline of a misconfiguration already has its cause.
   const lines = [waiver === "misconfigured" ? observed : because];
-  // A story tells how records were lost, but not the step in which a bug lies.
-  return [
-    {
-      label: "Evidence",
-      lines,
-      ...(finding.figure === "lost" && bug === undefined && { brief: [] }),
-    },
-  ];
+  const isSecondary = finding.figure !== undefined && bug === undefined;
+  return [{ label: "Evidence", lines, ...(isSecondary && { brief: [] }) }];
 }
 
 /** A loss without a figure is one of ZooKeeper's writes. */
@@ -121,18 +110,36 @@ function labelOf({ harm, figure, stuck, amount }: TrialFinding): string | undefi
 function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow {
   const first = parts[0] as TrialFinding;
   const label = labelOf(first) as string;
-  if (first.stuck) return { label, lines: parts.map((part) => formatStuck(part, printing)) };
+  if (first.stuck) return { label, lines: stuckLines(parts, printing) };
   const { isReadBackSkipped } = printing.result.outcome;
   if (first.figure === "unreadable" && isReadBackSkipped)
     return { label: "Unchecked", lines: [`${grouped(amountOf(parts))}: no final read was tried`] };
   const keyOf = ({ figure, cause, records }: TrialFinding): string =>
-    `${figure} ${cause?.name} ${cause?.reason} ${printing.verbose && records?.partition}`;
+    `${figure} ${cause?.name} ${printing.verbose && `${cause?.reason} ${records?.partition}`}`;
   const lines = [...groupBy(parts, keyOf).values()].map((same) => {
     const [{ figure }] = same;
     const place = figure === undefined ? " in ZooKeeper" : formatPlace(same, printing);
-    return `${grouped(amountOf(same))}${place}: ${formatCauseOf(same[0], printing)}`;
+    const { main, share } = mainReasonOf(same);
+    const cause = formatCauseOf(main, printing, share);
+    return `${grouped(amountOf(same))}${place}: ${cause}`;
   });
-  return { label, lines };
+  const settings = first.figure === "lost" ? durabilitySettings(printing.result, parts) : "";
+  const written = amountOf(parts) === 1 ? "It was written" : "They were written";
+  return { label, lines: settings === "" ? lines : [...lines, `${written} with ${settings}.`] };
+}
+
+/**
+ * The reasons for one cause can name different nodes. This finds the one with the most records, and words its
+ * share unless it has them all.
+ */
+function mainReasonOf(parts: readonly TrialFinding[]): {
+  readonly main: TrialFinding;
+  readonly share: string;
+} {
+  const alike = [...groupBy(parts, ({ cause }) => cause?.reason).values()];
+  const most = alike.reduce((a, b) => (amountOf(b) > amountOf(a) ? b : a));
+  const share = alike.length === 1 ? "" : `for ${grouped(amountOf(most))} of them, `;
+  return { main: most[0], share };
 }
 
 function amountOf(parts: readonly TrialFinding[]): number {
@@ -151,13 +158,13 @@ function formatPlace(parts: readonly TrialFinding[], { result, verbose }: Printi
   return ` in ${partition}${offsets ? ` (${formatOffsets(...offsets)})` : ""}${when}`;
 }
 
-function formatCauseOf({ cause }: TrialFinding, { result, verbose }: Printing): string {
+function formatCauseOf({ cause }: TrialFinding, { result, verbose }: Printing, share = ""): string {
   if (cause === undefined) return NO_ROOT;
   if (cause.status === "violated") return `the check ${cause.name} failed`;
   const bug = knownBugsOf(result).find(({ name }) => name === cause.name);
-  if (bug !== undefined) return `${formatBug(bug)}: ${cause.reason}`;
+  if (bug !== undefined) return `${formatBug(bug)}: ${share}${cause.reason}`;
   const clause = verbose ? waiversOf(cause.name)[0]?.clause : undefined;
-  return `${cause.name}${clause === undefined ? "" : `\u00a0(${clause})`}: ${cause.reason}`;
+  return `${share}${cause.reason} (${cause.name}${clause === undefined ? "" : `,\u00a0${clause}`})`;
 }
 
 /** For example `former-replica-eligible (Kafka 4.1 to 4.4)`. A suspicion is not tied to releases. */
@@ -170,57 +177,57 @@ export function formatBug(bug: KnownBug): string {
   return `${name} (${/^\d/.test(versions) ? "Kafka " : ""}${versions}${caveat})`;
 }
 
-function formatStuck(finding: TrialFinding, printing: Printing): string {
-  const { error = null, reason } = finding.stuck ?? {};
-  const why = finding.cause ? formatCauseOf(finding, printing) : (reason ?? NO_ROOT);
-  return `${finding.observed}: ${formatCause({ error, reason: why })}`;
+/** Clients that are stuck in the same way share a line, unless `verbose`. */
+function stuckLines(parts: readonly TrialFinding[], printing: Printing): string[] {
+  const keyOf = (part: TrialFinding): unknown =>
+    printing.verbose ? part : `${part.stuck?.of} ${part.stuck?.error} ${part.cause?.name}`;
+  return [...groupBy(parts, keyOf).values()].map(([first, ...others]) => {
+    const { error = null, reason } = first.stuck ?? {};
+    const why = first.cause ? formatCauseOf(first, printing) : (reason ?? NO_ROOT);
+    const also = others.length === 0 ? "" : ` (like ${plural(others.length, "other client")})`;
+    return `${first.observed}${also}: ${formatCause({ error, reason: why })}`;
+  });
 }
 
-/** The rows about failed sends, the load and outages. */
+/** True if nothing worse than a failed send, an outage or a lag happened. */
+export function hasOnlyDelays({ result, findings }: Printing): boolean {
+  return findings.every((finding) => ["delay", "routine"].includes(tierOf(finding, result)));
+}
+
+/** The rows about failed sends and outages. */
 export function delayRows(printing: Printing): SummaryRow[] {
-  const { verbose } = printing;
-  const { outcome } = printing.result;
-  const failed = (["refused", "indeterminate"] as const).flatMap((figure) =>
-    formatFailed(figure, printing),
-  );
-  const isComplete = outcome.outages.length < OUTAGES_LISTED;
-  const outages = byKind(outcome.outages).map(
-    (alike): SummaryRow => ({
-      label: "Outage",
-      role: "outage",
-      lines: outageLines(alike, isComplete, true),
-      brief: outageLines(alike, isComplete, false),
-    }),
-  );
+  const { result, verbose } = printing;
+  const { outcome } = result;
+  const outage = { label: "Outage", role: "outage" } as const;
   return [
-    { label: "Failed sends", lines: failed },
-    {
-      label: "Load",
-      lines: [formatLoad(outcome.load), formatUnsent(outcome)].filter((line) => line !== ""),
-    },
-    { label: "Saturated", lines: [formatSaturation(outcome.saturated)] },
-    ...(verbose
-      ? [
-          {
-            label: "Outage",
-            role: "outage" as const,
-            lines: groupedOutages(outcome).flatMap(groupLines),
-          },
-        ]
-      : outages),
+    { label: "Failed sends", lines: failedSendLines(printing) },
+    verbose
+      ? { ...outage, lines: groupedOutages(outcome).flatMap(groupLines) }
+      : {
+          ...outage,
+          lines: outageLines(outcome.outages, false),
+          ...(!hasOnlyDelays(printing) && { brief: outageLines(outcome.outages, true) }),
+        },
   ];
 }
 
-/** For example `190 not written in orders-0 (TIMEOUT): b1 was down`, once for each cause. */
-function formatFailed(figure: RecordFigure, printing: Printing): string[] {
-  const parts = printing.findings.filter((finding) => finding.figure === figure);
-  return [...groupBy(parts, ({ cause }) => `${cause?.name} ${cause?.reason}`).values()].map(
-    (same) => {
-      const { name, reason } = same[0].cause ?? {};
-      const amount = `${grouped(amountOf(same))} ${FATES[figure]}${formatPlace(same, printing)}`;
-      return `${amount}${name ? ` (${name})` : ""}${reason ? `: ${reason}` : ""}`;
-    },
-  );
+const FAILED_SENDS: readonly RecordFigure[] = ["refused", "indeterminate"];
+
+/** For example `190 not written in orders-0 (TIMEOUT): b1 was down`, once for each error. */
+function failedSendLines(printing: Printing): string[] {
+  const parts = printing.findings.filter(({ figure }) => figure && FAILED_SENDS.includes(figure));
+  const keyOf = ({ figure, cause }: TrialFinding): string =>
+    `${cause?.name} ${printing.verbose && `${figure} ${cause?.reason}`}`;
+  return [...groupBy(parts, keyOf).values()].map((same) => {
+    const amounts = FAILED_SENDS.flatMap((figure) => {
+      const amount = amountOf(same.filter((part) => part.figure === figure));
+      return amount === 0 ? [] : `${grouped(amount)} ${FATES[figure]}`;
+    });
+    const { main, share } = mainReasonOf(same);
+    const { name, reason } = main.cause ?? {};
+    const why = `${name ? ` (${name})` : ""}${reason ? `: ${share}${reason}` : ""}`;
+    return `${amounts.join(" and ")}${formatPlace(same, printing)}${why}`;
+  });
 }
 
 export function formatPossibleBug(bug: KnownBug): string {

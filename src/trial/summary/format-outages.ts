@@ -1,5 +1,5 @@
 /** Describes outages: who could not work and for how long, and the spans of that time. */
-import { covered, type Span } from "../../observe/spans.ts";
+import type { Span } from "../../observe/spans.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
@@ -12,9 +12,11 @@ import { listed, shortened } from "./format-outcome.ts";
 /** Lengths are printed in tenths of a second, to which a shorter span adds nothing. */
 const VISIBLE_FROM: Micros = 50 * MILLISECOND;
 
+const PARTITIONS_NAMED = 2;
+
 export type ShownSpan = Pick<OutageSpan, "from" | "to" | "description">;
 
-const lengthOf = ({ from, to }: Span): Micros => to - from;
+export const lengthOf = ({ from, to }: Span): Micros => to - from;
 
 /** A time that is small next to the outage. */
 const slackOf = (outage: Span): Micros => Math.min(SECOND, lengthOf(outage) / 10);
@@ -24,20 +26,18 @@ function longestOf<Item extends Span>(spans: readonly Item[]): Item {
 }
 
 /** Returns the outages of each kind, starting with the kind that has the longest one. */
-export function byKind(outages: readonly Outage[]): Outage[][] {
+function byKind(outages: readonly Outage[]): Outage[][] {
   const longestFirst = outages.toSorted((a, b) => lengthOf(b) - lengthOf(a));
   return [...groupBy(longestFirst, kindOf).values()];
 }
 
 /** For example `no writes for 2.5s (the longest of 3 outages)`. Empty if there was no outage. */
 export function outagePhrase(outages: readonly Outage[]): string {
-  return byKind(outages)
-    .map(longestOf)
-    .map(
-      (longest) =>
-        `no ${kindOf(longest)} for ${briefly(lengthOf(longest))}${amongOthers(outages, longest)}`,
-    )
-    .join(", ");
+  const longest = byKind(outages).map(longestOf);
+  const phrases = longest.map((outage) => `no ${kindOf(outage)} for ${briefly(lengthOf(outage))}`);
+  const among = longest.map((outage) => amongOthers(outages, outage)).join("");
+  const qualifier = longest.length > 1 && among !== "" ? " (the longest outages)" : among;
+  return `${phrases.join(", ")}${qualifier}`;
 }
 
 /** Outages that coincide and have the same states. The times are those of the longest one. */
@@ -46,7 +46,7 @@ export interface OutageGroup extends Outage {
 }
 
 /** True if another outage of the same client has nearly the same start and end. */
-function coincides(outage: Outage, other: Outage): boolean {
+export function coincides(outage: Outage, other: Outage): boolean {
   const difference = Math.abs(outage.from - other.from) + Math.abs(outage.to - other.to);
   return outage.of === other.of && outage.client === other.client && difference <= slackOf(outage);
 }
@@ -119,10 +119,15 @@ function spanLines(spans: readonly ShownSpan[]): string[] {
 }
 
 /** For example `p1 could not write pay-1 for 55.4s (also pay-0, pay-2)`. */
-function titleOf(outage: Outage, coinciding: readonly Outage[]): string {
+export function titleOf(outage: Outage, coinciding: readonly Outage[], isComplete = true): string {
   const { client, of, partition } = outage;
-  const others = coinciding.map((other) => other.partition).filter((name) => name !== partition);
-  const also = others.length === 0 ? "" : ` (also ${listed(others, "partitions")})`;
+  const others = [...new Set(coinciding.map((other) => other.partition))].filter(
+    (name) => name !== partition,
+  );
+  const count = `${isComplete ? "" : "at least "}${plural(others.length, "other partition")}`;
+  const names =
+    isComplete && others.length <= PARTITIONS_NAMED ? listed(others, "partitions") : count;
+  const also = others.length === 0 ? "" : ` (also ${names})`;
   return `${client} ${formatInability(of, partition)} for ${briefly(lengthOf(outage))}${also}`;
 }
 
@@ -134,34 +139,7 @@ export function groupLines(group: OutageGroup): string[] {
   ];
 }
 
-/**
- * Takes outages of one kind. It gives the spans of the longest, and the number and the total of the others.
- */
-export function outageLines(
-  outages: readonly Outage[],
-  isComplete: boolean,
-  hasErrors: boolean,
-): string[] {
-  const longest = longestOf(outages);
-  const coinciding = outages.filter((outage) => coincides(longest, outage));
-  const others = outages.filter((outage) => !coinciding.includes(outage));
-  const sum = (spans: readonly Span[]): Micros =>
-    spans.reduce((total, span) => total + lengthOf(span), 0);
-  const all = [longest, ...others];
-  const overlap =
-    sum(all) - covered(all) < VISIBLE_FROM
-      ? ""
-      : `. Outages overlap, so with the longest they cover ${briefly(covered(outages))}`;
-  const rest = `${isComplete ? "" : "At least "}${plural(others.length, `other ${longest.of === "reads" ? "read" : "write"} outage`)} lasted ${briefly(sum(others))}${others.length > 1 ? " in all" : ""}`;
-  return [
-    titleOf(longest, coinciding),
-    ...spanLines(shownSpans(longest)),
-    ...(hasErrors ? errorLines(longest) : []),
-    ...(others.length === 0 ? [] : [`${rest}${overlap}.`]),
-  ];
-}
-
-function errorLines({ client, rejected = [], reported = [] }: Outage): string[] {
+export function errorLines({ client, rejected = [], reported = [] }: Outage): string[] {
   const repeated = rejected.filter(({ count }) => count > 1);
   const errors = [
     ...(repeated.length === 0 ? [] : [`brokers rejected ${formatErrors(repeated, " request")}`]),

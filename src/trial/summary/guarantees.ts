@@ -1,7 +1,8 @@
 /** Says which of the three guarantees held in a trial. */
 import type { CheckName } from "../../checks/catalogue.ts";
 import { isCheck } from "../../checks/catalogue.ts";
-import { commonAcks, type SummaryInput } from "./headline.ts";
+import { commonAcks } from "./durability-settings.ts";
+import type { SummaryInput } from "./headline.ts";
 
 interface Guarantee {
   readonly name: string;

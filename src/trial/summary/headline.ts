@@ -1,8 +1,7 @@
-/** The first line of a result: the status, and the worst thing that happened. */
+/** The first line of a result: the status, and each kind of harm that clients had, the worst first. */
 
 import { isCheck, isCustomCheck } from "../../checks/catalogue.ts";
 import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
-import { clusterFacts } from "../../scenario/facts.ts";
 import { formatTime } from "../../sim/index.ts";
 import { distinctBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
@@ -30,47 +29,56 @@ export type SummaryInput = Omit<TrialResult, "history">;
 
 /** Returns the text that follows the status label. `findings` are the trial's own, without any demand. */
 export function headlineOf(result: SummaryInput, findings = findingsOf(result)): string {
-  const edits = result.status === "passed" ? requiredEditsPhrase(result.runbook) : "";
-  const { outcome, verdict } = result;
-  const stuck = stuckPhrase(outcome.stuck ?? []);
-  if (verdict !== "held") return joined([...failurePhrases(result, findings), stuck]);
+  const { outcome, verdict, status, followed } = result;
+  const edits = status === "passed" ? requiredEditsPhrase(result.runbook) : "";
+  const delays = [
+    HARMS["failed-send"].observe(result, 0) ?? "",
+    outagePhrase(outcome.outages),
+    lagPhrase(result),
+  ];
+  const harms = lastingHarms(result, findings);
   const severe = findings.filter((finding) => tierOf(finding, result) === "severe");
-  if (severe.length > 0) return joined([...severePhrases(result, severe, findings), stuck]);
+  if (verdict !== "held") return joined([...failurePhrases(result, findings), ...harms, ...delays]);
+  if (severe.length > 0)
+    return joined([...severePhrases(result, severe, findings), ...harms, ...delays]);
+  if (joined(harms) === "") return joined([edits, ...intactPhrases(result, findings), ...delays]);
+  return joined([edits, ...harms, followed ? formatFollowed(followed) : "", ...delays]);
+}
+
+/** Words the clients that never recovered, and all damage other than a loss. */
+function lastingHarms(result: SummaryInput, findings: readonly TrialFinding[]): string[] {
+  const { outcome } = result;
+  // Records that nobody tried to read back were not harmed, as far as we know.
+  const counts =
+    outcome.isReadBackSkipped && result.verdict !== "held"
+      ? { ...outcome, unreadable: 0 }
+      : outcome;
   const damage = [
     ...flawPhrases(result),
-    ...damagePhrases(outcome, (figure) => amountPhrase(figure, result, findings)),
+    ...damagePhrases(counts, (figure) => amountPhrase(figure, result, findings)),
   ];
   // The damage already names a reader that read nothing at all.
-  const others = outcome.stuck?.filter(
-    (one) => !outcome.silent?.some(({ client }) => client === one.client),
+  const stuck = (outcome.stuck ?? []).filter(
+    ({ client }) => !outcome.silent?.some((silent) => silent.client === client),
   );
-  const harms = [stuckPhrase(others ?? []), damage.join(", ")];
-  if (stuck === "" && damage.length === 0)
-    return joined([edits, ...intactPhrases(result, findings)]);
-  return joined([edits, ...harms, keptPhrase(result)]);
+  return [stuckPhrase(stuck), damage.join(", ")];
 }
 
 function failurePhrases(result: SummaryInput, findings: readonly TrialFinding[]): string[] {
-  const {
-    violations: [violation],
-    outcome,
-    why,
-  } = result;
+  const { violations, outcome, why } = result;
+  const [violation] = violations;
+  const loss = outcome.lost > 0 ? amountPhrase("lost", result, findings) : "";
   if (violation !== undefined) {
     const failed = isCustomCheck(violation)
       ? `${violation.check}: ${shortened(violation.observed)}`
       : `${violation.check} failed at ${formatTime(violation.at)}`;
-    const hasLost = findings.some(
-      ({ figure, cause }) => figure === "lost" && cause?.status === "violated",
-    );
-    return [failed, hasLost ? amountPhrase("lost", result, findings) : "", znodeLoss(result)];
+    return [failed, loss, znodeLoss(result)];
   }
   const reason = shortened(why ?? "the trial was not completed");
-  if (outcome.notCounted !== undefined)
-    return [outcome.lost > 0 ? amountPhrase("lost", result, findings) : "", reason];
+  if (outcome.notCounted !== undefined) return [loss, reason];
   const idle =
     outcome.acknowledged === 0 && failedSends(outcome) > 0 ? "no send was acknowledged" : "";
-  return [reason, reason.endsWith(idle) ? "" : idle];
+  return [reason, reason.endsWith(idle) ? "" : idle, loss];
 }
 
 /** A known bug must neither take the blame for what has another cause, nor hide it. */
@@ -123,8 +131,7 @@ function amountPhrase(
     if (parts.every(({ cause }) => cause?.status === "expected"))
       return `${phrase} as expected (${names(parts)})`;
   }
-  const settings = figure === "lost" ? durabilitySettings(result, parts) : "";
-  return settings === "" ? phrase : `${phrase} (${settings})`;
+  return phrase;
 }
 
 /** Describes the harm that an application or a reader shows, and that no figure of records counts. */
@@ -134,34 +141,18 @@ export function flawPhrases({ outcome, streams, transfers }: SummaryInput): stri
   return [...streamFlaws(account), ...transferFlaws(transfers), ...idleReaderPhrases(outcome)];
 }
 
-/** A record that could not be read back may be lost too. */
-function keptPhrase({ outcome, followed, znodes }: SummaryInput): string {
-  if (followed !== undefined) return formatFollowed(followed);
-  if (outcome.acknowledged === 0)
-    return znodes ? formatZnodeWrites(znodes) : "no records were written";
-  return outcome.unreadable > 0 ? "" : `none of ${formatWritten(outcome)} was lost`;
-}
-
+/** Says what came through unharmed, if no record was damaged and no client is stuck. */
 function intactPhrases(result: SummaryInput, findings: readonly TrialFinding[]): string[] {
   const { outcome, followed, znodes, status } = result;
   const waived =
     status === "passed" ? undefined : findings.find(({ kind }) => kind === "waived")?.waived;
-  const failed = HARMS["failed-send"].observe(result, 0) ?? "";
-  const delays = [failed, outagePhrase(outcome.outages), lagPhrase(result)];
   if (znodes !== undefined && outcome.acknowledged === 0)
-    return [waived?.reason ?? "", keptPhrase(result), ...delays];
+    return [waived?.reason ?? "", followed ? formatFollowed(followed) : formatZnodeWrites(znodes)];
   if (waived !== undefined) return [`no records were lost, although ${waived.reason}`];
-  if (followed !== undefined || outcome.acknowledged === 0) return [keptPhrase(result)];
+  if (followed !== undefined) return [formatFollowed(followed)];
+  if (outcome.acknowledged === 0) return ["no records were written"];
   const deleted = outcome.deleted === 0 ? "" : `${grouped(outcome.deleted)} deleted as configured`;
-  return [`${formatWritten(outcome)}, ${intactPhrase(outcome)}`, deleted, ...delays];
-}
-
-/** The producers' `acks`, if they all have the same and no other client writes. */
-export function commonAcks({ scenario, inputs = [] }: SummaryInput): number | "all" | undefined {
-  if (scenario.apps.length + inputs.length > 0) return undefined;
-  const { producers } = clusterFacts(scenario);
-  const [level, other] = new Set(producers.map(({ acks }) => (acks === -1 ? "all" : acks)));
-  return other === undefined ? level : undefined;
+  return [`${formatWritten(outcome)}, ${intactPhrase(outcome)}`, deleted];
 }
 
 /** Names a reader that did not catch up while the load ran. */
@@ -178,24 +169,4 @@ function intactPhrase({ wireOnly }: SummaryInput["outcome"]): string {
   if (wireOnly === undefined) return "none lost, duplicated or reordered";
   if (wireOnly.equalRecords === 0) return "none lost or duplicated";
   return `none lost; ${plural(wireOnly.equalRecords, "record")} equal to an earlier one`;
-}
-
-/** Names the settings that all of the lost records had, unless they could be mistaken for the cause. */
-function durabilitySettings(result: SummaryInput, losses: readonly TrialFinding[]): string {
-  const { scenario } = result;
-  const level = commonAcks(result);
-  if (level === undefined) return "";
-  const { topics } = clusterFacts(scenario);
-  const hit = losses.map((loss) => topics.find(({ name }) => name === loss.topic));
-  if (hit.every((topic) => topic?.replicationFactor === 1) && scenario.admin.length === 0)
-    return `acks=${level}, replication factor 1`;
-  if (level !== "all")
-    return losses.every(({ cause }) => cause?.name === `acks-${level}`) ? `acks=${level}` : "";
-  const [required, other] = new Set(hit.map((topic) => topic?.minInsyncReplicas ?? null));
-  const wasChanged = scenario.admin.some((action) =>
-    JSON.stringify(action).includes("min.insync.replicas"),
-  );
-  return required === null || other !== undefined || wasChanged
-    ? "acks=all"
-    : `acks=all, min.insync.replicas=${required}`;
 }

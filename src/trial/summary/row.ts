@@ -8,6 +8,8 @@ export interface SummaryRow {
   readonly lines: readonly string[];
   /** A shorter form for a screen that is full. It is empty if the row only repeats the story. */
   readonly brief?: readonly string[];
+  /** True if the row is about no harm or cause, so that the report of a shrunk trial leaves it out. */
+  readonly isContext?: boolean;
   /** Set if screens and pages treat the row in a way of its own. */
   readonly role?:
     | "story"
@@ -26,4 +28,8 @@ export interface SummaryRow {
 
 export function warningRow(lines: readonly string[]): SummaryRow {
   return { label: "Warning", role: "warning", lines };
+}
+
+export function inBriefForm(row: SummaryRow): SummaryRow {
+  return { ...row, lines: row.brief ?? row.lines };
 }

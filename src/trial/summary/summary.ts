@@ -19,22 +19,38 @@ import { failsRun } from "../failure/trial-finding.ts";
 import { changeCoverageOf, otherTrialOf } from "../judge/change-coverage.ts";
 import { possibleBugsOf } from "../judge/possible-bugs.ts";
 import { unsentByUser } from "../outcome/load.ts";
+import type { Backlog } from "../outcome/outcome.ts";
 import { whyNotCounted } from "../outside-clients.ts";
 import type { NarratedEvent } from "../result.ts";
 import { type LabeledStatus, statusLabel } from "../status.ts";
-import { eventLines, omissionLines, withWrittenFaults } from "../story/budget.ts";
+import { eventLines, omissionLines } from "../story/budget.ts";
 import { retold } from "../story/narrator.ts";
+import { inBrief, shortStory } from "../story/short-story.ts";
 import { variantLines } from "../variant/report.ts";
-import { damageRows, delayRows, formatPossibleBug } from "./finding-rows.ts";
+import {
+  damageRows,
+  delayRows,
+  formatPossibleBug,
+  hasOnlyDelays,
+  type Printing,
+} from "./finding-rows.ts";
 import { actionLines } from "./format-actions.ts";
 import { formatCoverage, formatExemptions } from "./format-coverage.ts";
-import { formatBacklog, formatLateMember, formatTwins, shortened } from "./format-outcome.ts";
+import { formatLoad, formatSaturation } from "./format-load.ts";
+import {
+  formatBacklog,
+  formatLateMember,
+  formatTwins,
+  formatUnsent,
+  shortened,
+} from "./format-outcome.ts";
 import { changeLines, otherTrialLines, serverErrorLines } from "./format-real.ts";
 import { notRehearsedLines, requiredEditLines, runbookLines } from "./format-runbook.ts";
 import { stepLines } from "./format-steps.ts";
 import { formatStreamAccount } from "./format-streams.ts";
 import { formatTransferAccount, transferCauses } from "./format-transfers.ts";
 import { formatGuarantees } from "./guarantees.ts";
+import { harmTableRows } from "./harm-table.ts";
 import { headlineOf, type SummaryInput } from "./headline.ts";
 import { type SummaryRow, warningRow } from "./row.ts";
 
@@ -49,7 +65,10 @@ export interface Summary extends LabeledStatus {
 }
 
 /** The most events that a story has without `--verbose`. */
-export const STORY_EVENTS = 12;
+export const STORY_EVENTS = 8;
+
+/** The events of a story that is printed below its scenario. */
+export const BRIEF_STORY_EVENTS = 6;
 
 /** The most names that a list has without `--verbose`. */
 const NAMES = 4;
@@ -71,8 +90,9 @@ export function summarize(
     verbose ? Infinity : STORY_EVENTS,
     isDemanded ? retold(narrative, about) : narrative,
   );
-  // A full narrative is too long to precede the other rows.
-  const isStoryEarly = !verbose && (result.story ?? []).length > 0;
+  const { outcome } = result;
+  // Next to worse harm, a full screen leaves out the rows that only give context.
+  const context = { isContext: true, ...(!hasOnlyDelays(printing) && { brief: [] }) };
   const untested = [
     ...untestedConditions(required.failOn, result.scenario),
     ...lighterLoadWarnings(required.failOn, unsentByUser(result.outcome)),
@@ -92,24 +112,34 @@ export function summarize(
     },
     ...serverLogRows(result, verbose),
     warningRow([...notCountedLines(result), ...unmet, ...result.warnings, ...untested]),
+    ...harmTableRows(outcome, verbose),
     ...damageRows(printing),
-    ...(isStoryEarly ? [story] : []),
     { label: "Your variant", lines: variantLines(result.variantReport, verbose) },
     ...guaranteeRows(result, verbose, required.property?.unevaluated),
     { label: "No effect", lines: idleFaultLines(result) },
-    ...clientRows(result),
+    {
+      label: "Load",
+      lines: [formatLoad(outcome.load), formatUnsent(outcome)].filter(Boolean),
+      ...(unsentByUser(outcome) === 0 && context),
+    },
+    { label: "Saturated", lines: [formatSaturation(outcome.saturated)] },
+    ...clientRows(printing),
     ...delayRows(printing),
     {
       label: "Operator",
       role: "actions" as const,
       lines: actionLines(result.actions ?? [], verbose),
     },
-    { label: "Health", lines: [formatHealth(result.outcome, verbose)] },
+    {
+      label: "Health",
+      lines: [formatHealth(result.outcome, verbose)],
+      ...context,
+    },
     { label: "Steps", lines: stepLines(result.steps) },
     { label: "Runbook", lines: runbookLines(result.runbook) },
     { label: "Limits", lines: notRehearsedLines(result.runbook) },
     { label: "Not counted", lines: wireOnlyLines(result) },
-    ...(isStoryEarly ? [] : [story]),
+    story,
     { label: "Seen", lines: (result.applications ?? []).map(formatWork) },
     { label: "Checked", lines: verbose ? [formatCoverage(result.coverage)] : [] },
   ];
@@ -132,13 +162,13 @@ export function storyRow(
   budget: number,
   narrative: readonly NarratedEvent[] = result.narrative ?? [],
 ): SummaryRow {
-  const shown = budget === Infinity ? narrative : withWrittenFaults(narrative, budget);
+  const shown = budget === Infinity ? narrative : shortStory(narrative, budget);
   const omission = omissionLines(narrative, shown);
   const load = result.phases.find(({ name }) => name === "chaos");
   return {
     label: "Story",
     role: "story",
-    lines: [...eventLines(shown, load), ...omission],
+    lines: [...eventLines(budget === Infinity ? shown : shown.map(inBrief), load), ...omission],
     ...(narrative !== result.narrative && { narrative }),
   };
 }
@@ -150,7 +180,7 @@ function guaranteeRows(
 ): SummaryRow[] {
   return [
     { label: "Not held", lines: [formatGuarantees(result, "broken")] },
-    { label: "Held", lines: [formatGuarantees(result, "held", unevaluated)] },
+    { label: "Held", lines: [formatGuarantees(result, "held", unevaluated)], isContext: true },
     { label: "Unproven", lines: [formatGuarantees(result, "unproven", unevaluated)] },
     { label: "Exempt", lines: verbose ? [] : [formatExemptions(result.coverage, result.status)] },
   ];
@@ -229,21 +259,19 @@ function serverLogRows(result: SummaryInput, verbose: boolean): SummaryRow[] {
   }));
 }
 
-function clientRows({
-  outcome,
-  streams,
-  transfers,
-  znodes,
-  groups = [],
-}: SummaryInput): SummaryRow[] {
-  const members = groups.flatMap(({ late = [], twins = [] }) => [
-    ...twins.map(formatTwins),
-    ...late.map(formatLateMember),
-  ]);
-  const withBrief = (label: string, lines: readonly string[], noun: string): SummaryRow => {
-    const others = lines.length > 1 ? ` (and ${plural(lines.length - 1, `other ${noun}`)})` : "";
-    return { label, lines, brief: [`${lines[0]}${others}`] };
-  };
+function clientRows({ result, findings, verbose }: Printing): SummaryRow[] {
+  const { outcome, streams, transfers, znodes, groups = [] } = result;
+  const summed = (lines: readonly string[], noun: string): readonly string[] =>
+    verbose || lines.length < 2
+      ? lines
+      : [`${lines[0]} (and ${plural(lines.length - 1, `other ${noun}`)})`];
+  const twins = groups.flatMap((group) => group.twins ?? []).map(formatTwins);
+  const late = groups.flatMap((group) => group.late ?? []).map(formatLateMember);
+  const { backlogs = [], outages, readers } = outcome;
+  // A backlog that an outage built up, and that was soon gone, is no news of its own.
+  const isOfOutage = ({ client, at }: Backlog): boolean =>
+    outages.some((own) => own.client === client && own.from <= at && at <= own.to);
+  const isRoutine = !findings.some(({ harm }) => harm === "lag") && backlogs.every(isOfOutage);
   return [
     { label: "ZooKeeper", lines: znodes ? [formatZnodeCounts(znodes)] : [] },
     { label: "Streams", lines: streams ? [formatStreamAccount(streams)] : [] },
@@ -251,7 +279,12 @@ function clientRows({
       label: "Transfers",
       lines: transfers ? [formatTransferAccount(transfers), ...transferCauses(transfers)] : [],
     },
-    withBrief("Group", members, "member"),
-    withBrief("Lag", (outcome.backlogs ?? []).map(formatBacklog), "reader"),
+    { label: "Group", lines: [...summed(twins, "member"), ...summed(late, "member")] },
+    {
+      label: "Lag",
+      // With several readers, the table has the lag of each.
+      lines: isRoutine && readers && !verbose ? [] : summed(backlogs.map(formatBacklog), "reader"),
+      ...(isRoutine && { brief: [] }),
+    },
   ];
 }

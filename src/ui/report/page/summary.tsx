@@ -1,6 +1,8 @@
 /** Renders the summary of a trial or campaign: its headline and its rows. */
+
 import { Fragment } from "preact";
 import type { SummaryRow } from "../../../trial/summary/summary.ts";
+import type { Table } from "../../../trial/summary/table.ts";
 
 export function capitalized(text: string): string {
   return `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
@@ -9,17 +11,48 @@ export function capitalized(text: string): string {
 export function SummaryRows({ rows }: { readonly rows: readonly SummaryRow[] }) {
   return (
     <dl class="summary">
-      {rows.map(({ label, lines, role }) => (
+      {rows.map(({ label, lines, role, table }) => (
         <Fragment key={`${label} ${lines[0]}`}>
           <dt>{label}</dt>
           <dd class={role === "warning" ? "warning" : undefined}>
-            {lines.map((line) => (
-              <p key={line}>{role === "link" ? <BugLink report={line} /> : line}</p>
-            ))}
+            {table ? (
+              <SummaryTable table={table} />
+            ) : (
+              lines.map((line) => (
+                <p key={line}>{role === "link" ? <BugLink report={line} /> : line}</p>
+              ))
+            )}
           </dd>
         </Fragment>
       ))}
     </dl>
+  );
+}
+
+function SummaryTable({ table: { columns, cells } }: { readonly table: Table }) {
+  return (
+    <table>
+      <thead>
+        <tr>
+          {columns.map(([heading, side]) => (
+            <th key={heading} style={{ textAlign: side }}>
+              {heading}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {cells.map((row) => (
+          <tr key={row.join()}>
+            {columns.map(([heading, side], i) => (
+              <td key={heading} style={{ textAlign: side }}>
+                {row[i]}
+              </td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
   );
 }
 

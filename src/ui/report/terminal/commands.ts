@@ -3,6 +3,8 @@
 import { shellWord } from "../../../campaign/shell-word.ts";
 import { isOfNemesis, type Override } from "../../../scenario/overrides.ts";
 import { isFitReal } from "../../../scenario/real/fit.ts";
+import { findingsOf } from "../../../trial/failure/findings.ts";
+import { tierOf } from "../../../trial/failure/ranking.ts";
 import { newerReleaseFor, newerZooKeeperFor } from "../../../trial/replay/newer-release.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { isOlder } from "../../../util/versions.ts";
@@ -86,16 +88,38 @@ export type Commands = readonly (readonly [
   use?: "spare" | "verbose",
 ])[];
 
-/** `file` is null if no failure file was written. */
-export function trialCommands(name: TrialName, file: string | null, hasLoss = false): Commands {
+/** What a trial's worst finding is. It decides which commands are worth running next. */
+export type WorstFinding = "violation" | "loss" | "harm" | null;
+
+export function worstOf(result: TrialResult): WorstFinding {
+  if (result.verdict === "violated") return "violation";
+  if (result.outcome.lost > 0) return "loss";
+  const hasHarm = findingsOf(result).some((finding) => tierOf(finding, result) !== "routine");
+  return hasHarm && result.verdict === "held" ? "harm" : null;
+}
+
+/** Returns the most useful first. `file` is null if no failure file was written. */
+export function trialCommands(
+  name: TrialName,
+  file: string | null,
+  worst: WorstFinding = null,
+  onNewerReleases: Commands = [],
+): Commands {
   const { fingerprint: _, ...trial } = name;
   const run = runCommand(trial);
   const isReal = trial.overrides.some(({ key }) => key === "real");
+  // The experiments of `--why` take minutes on real Kafka.
+  const isExplained = worst === "loss" || (worst === "harm" && !isReal);
+  const [explain, ...further] = isExplained ? lossCommands(trial, file) : [];
   return [
-    ["Reproduce", runCommand(name)],
+    ...(explain ? [explain] : file === null ? [] : [shrinkCommand(file)]),
+    ...onNewerReleases,
     ...(file === null ? [] : [["Replay", replayCommand(file)] as const]),
-    ...(hasLoss ? lossCommands(trial, file) : file === null ? [] : [shrinkCommand(file)]),
+    ["Reproduce", runCommand(name)],
     ...(isReal && !name.needsReal ? [["Model", runCommand(inModel(trial)), "spare"] as const] : []),
+    ...further.map(([label, command]) => {
+      return [label, command, worst === "loss" ? "spare" : "verbose"] as const;
+    }),
     ["Verify", `${run} --verify`, "verbose"],
     ["Log", `${run} --log short`, "verbose"],
   ];
@@ -119,11 +143,20 @@ function shrinkCommand(file: string): Commands[number] {
   return ["Shrink", `npx trial shrink ${shellWord(file)}`];
 }
 
-/** Selects the commands for the default screen, which points to `--verbose` for the rest. */
-export function screenCommands(commands: Commands): Commands {
-  const main = commands.filter(([, , use]) => use !== "verbose");
-  const first = commands[0]?.[1].replace(/ --fingerprint \w+$/, "");
-  return [...main, ["Details", `${first} --verbose`]];
+const MOST_COMMANDS = 3;
+
+/** Selects the commands for the default screen. They always include the one that repeats the trial. */
+export function screenCommands(commands: Commands, hasRoom: boolean): Commands {
+  const labeled = (name: string): Commands[number] | undefined =>
+    commands.find(([label]) => label === name);
+  const repeat = labeled("Reproduce") ?? labeled("Replay");
+  if (repeat === undefined) return commands.slice(0, MOST_COMMANDS);
+  const details = `${repeat[1].replace(/ --fingerprint \w+$/, "")} --verbose`;
+  const offered: Commands = [...commands, ["Details", details, "spare"]];
+  const others = [undefined, ...(hasRoom ? ["spare"] : [])]
+    .flatMap((wanted) => offered.filter((command) => command[2] === wanted && command !== repeat))
+    .slice(0, MOST_COMMANDS - 1);
+  return offered.filter((command) => command === repeat || others.includes(command));
 }
 
 /** Returns the equivalent trial on the model. */

@@ -4,6 +4,7 @@ import type { PublicFinding } from "../../../checks/finding.ts";
 import { ENSEMBLE } from "../../../checks/waivers/groups-of-checks.ts";
 import { VARIANTS, type VariantId } from "../../../model/variants/registry.ts";
 import { formatTime } from "../../../sim/index.ts";
+import type { NarratedEvent } from "../../../trial/events.ts";
 import { mostImportant, omissionLines } from "../../../trial/story/budget.ts";
 import { followClosely, partitionOf } from "../../../trial/story/event-log.ts";
 import { Trial, type TrialOptions } from "../../../trial/trial.ts";
@@ -26,7 +27,8 @@ export interface StoryOptions {
   readonly because: string | null;
 }
 
-export function storyLines(options: StoryOptions): string[] {
+/** Returns the events up to the finding. */
+export function closeUpEvents(options: StoryOptions): NarratedEvent[] {
   const { trial, finding, until = finding.at } = options;
   const closeUp = {
     partition: partitionOf(finding) ?? null,
@@ -40,7 +42,10 @@ export function storyLines(options: StoryOptions): string[] {
     ...trial,
     onWorld: ({ world }) => followClosely(world, closeUp),
   }).run();
-  const events = narrative.filter(({ at, isMinor }) => at <= until && !isMinor);
+  return narrative.filter(({ at, isMinor }) => at <= until && !isMinor);
+}
+
+export function storyLines(options: StoryOptions, events = closeUpEvents(options)): string[] {
   const shown = mostImportant(events, EVENTS);
   return [
     ...shown.map(({ at, kind, description }) =>

@@ -3,19 +3,14 @@ import { isUnder } from "../../../checks/waivers/table.ts";
 import { isWarning } from "../../../scenario/settings/names/relevance.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { withFailures } from "../../../trial/summary/failed-summary.ts";
+import { inBriefForm } from "../../../trial/summary/row.ts";
 import { type Summary, storyRow, summarize } from "../../../trial/summary/summary.ts";
 import { type Commands, commandLines, screenCommands } from "./commands.ts";
 import { type Details, detailLines } from "./detail-lines.ts";
 import { field } from "./fields.ts";
-import {
-  FULL_LAYOUT,
-  type Layout,
-  layouts,
-  OVERFLOWING_LAYOUT,
-  SCREEN_LINES,
-} from "./screen-layouts.ts";
+import { type Layout, layouts, SCREEN_LINES } from "./screen-layouts.ts";
 import { settingLines } from "./setting-lines.ts";
-import { type Setup, setupLines } from "./setup-lines.ts";
+import { clusterLines, type Setup, scenarioLine } from "./setup-lines.ts";
 import { headlineLine, rowLines } from "./summary-lines.ts";
 import { type Paint, screenWidth } from "./text.ts";
 
@@ -40,12 +35,12 @@ export function runLines(screen: RunScreen, colors: Paint): string[] {
     screen.summary ?? summarize(screen.result, verbose),
     screen.failures ?? [],
   );
-  if (verbose) return linesIn({ ...FULL_LAYOUT, events: Infinity }, screen, summary, colors);
-  for (const layout of layouts()) {
-    const lines = linesIn(layout, screen, summary, colors);
-    if (heightOf(lines) <= SCREEN_LINES) return lines;
+  let lines: string[] = [];
+  for (const layout of verbose ? [{ events: Infinity, isBrief: false }] : layouts()) {
+    lines = linesIn(layout, screen, summary, colors);
+    if (heightOf(lines) <= SCREEN_LINES) break;
   }
-  return linesIn(OVERFLOWING_LAYOUT, screen, summary, colors);
+  return lines;
 }
 
 /** A command stays on one line so that it can be pasted, but the terminal wraps it. */
@@ -64,9 +59,11 @@ function linesIn(layout: Layout, screen: RunScreen, summary: Summary, colors: Pa
   const { seed, variant, real = null, fingerprint } = result;
   const rows = summary.rows
     .map((row) => (row.role === "story" ? storyRow(result, layout.events, row.narrative) : row))
-    .map((row) => (layout.isBrief ? { ...row, lines: row.brief ?? row.lines } : row));
-  const offered = verbose || commands.length === 0 ? commands : screenCommands(commands);
-  const shown = offered.filter(([, , use]) => use !== "spare" || layout.hasSpareCommands);
+    .map((row) => (layout.isBrief ? inBriefForm(row) : row));
+  const shown = verbose ? commands : screenCommands(commands, !layout.isBrief);
+  const setup = { resolved, seed, variant, real, zookeeper: result.zookeeper };
+  // That command has the scenario, the seed, the variant and the fingerprint.
+  const isNamed = !verbose && shown.some(([, command]) => command.endsWith(fingerprint));
   return [
     ...above,
     headlineLine(summary, colors),
@@ -76,18 +73,9 @@ function linesIn(layout: Layout, screen: RunScreen, summary: Summary, colors: Pa
     ...settingLines((resolved.notes ?? []).filter((note) => !isWarning(note))),
     // An expectation that is not enforced has a warning in the summary.
     ...(resolved.unenforced === undefined ? unmetExpectationLines(result) : []),
-    ...setupLines(
-      {
-        resolved,
-        seed,
-        variant,
-        real,
-        zookeeper: result.zookeeper,
-        services: result.services ?? [],
-      },
-      verbose,
-    ),
-    ...(!layout.isBrief || shown.length === 0 ? [field("Fingerprint", fingerprint)] : []),
+    ...(isNamed && variant === null ? [] : [scenarioLine(setup, verbose)]),
+    ...clusterLines({ ...setup, services: result.services ?? [] }, verbose),
+    ...(verbose || shown.length === 0 ? [field("Fingerprint", fingerprint)] : []),
     ...(details === null ? [] : detailLines(result, details, colors)),
     ...below,
     ...(shown.length === 0 ? [] : ["", ...commandLines(shown)]),

@@ -7,21 +7,19 @@ export const SCREEN_LINES = 25;
 export interface Layout {
   /** How many events the story gets. */
   readonly events: number;
-  /** Rows take their brief form, and only the first command has the fingerprint. */
+  /** Rows take their brief form, and spare commands are left out. */
   readonly isBrief: boolean;
-  readonly hasSpareCommands: boolean;
 }
 
-export const FULL_LAYOUT: Layout = { events: STORY_EVENTS, isBrief: false, hasSpareCommands: true };
+/** The fewest events that are still a story. */
+const FEWEST_EVENTS = 4;
 
-/** A screen that cannot fit anyway keeps a story that is long enough to follow. */
-export const OVERFLOWING_LAYOUT: Layout = { events: 8, isBrief: true, hasSpareCommands: true };
-
-/** From the fullest to the tightest. */
-export function* layouts(): Generator<Layout> {
-  yield FULL_LAYOUT;
-  for (let events = STORY_EVENTS; events >= 7; events--)
-    yield { events, isBrief: true, hasSpareCommands: true };
-  for (let events = STORY_EVENTS; events >= 4; events--)
-    yield { events, isBrief: true, hasSpareCommands: false };
+/** Returns the layouts from the fullest to the tightest. A screen that fits none of them gets the last. */
+export function layouts(): Layout[] {
+  const stories = (most: number, fewest: number): number[] =>
+    Array.from({ length: most - fewest + 1 }, (_, i) => most - i);
+  return [
+    ...stories(STORY_EVENTS, FEWEST_EVENTS + 2).map((events) => ({ events, isBrief: false })),
+    ...stories(STORY_EVENTS, FEWEST_EVENTS).map((events) => ({ events, isBrief: true })),
+  ];
 }

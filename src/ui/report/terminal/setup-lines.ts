@@ -29,26 +29,56 @@ export function formatEngine({ name, title, engine }: ServiceEngine): string {
 }
 
 export function setupLines(setup: Setup, verbose: boolean): string[] {
-  const { resolved, seed, variant, real, services = [] } = setup;
-  const { scenario, drawn } = resolved;
+  return [scenarioLine(setup, verbose), ...clusterLines(setup, verbose)];
+}
+
+export function scenarioLine(
+  { resolved: { scenario }, seed, variant }: Setup,
+  verbose: boolean,
+): string {
   const planted = variant === null ? "" : `, with the ${describeVariant(variant)}`;
-  const historical = real === null ? historicalRelease(scenario) : null;
   const description = verbose ? `. ${scenario.description}` : "";
+  return field("Scenario", `${scenario.name}, seed ${seed}${planted}${description}`);
+}
+
+export function clusterLines(setup: Setup, verbose: boolean): string[] {
+  const { resolved, real, services = [] } = setup;
+  const { scenario, drawn } = resolved;
+  const historical = real === null ? historicalRelease(scenario) : null;
   return [
-    field("Scenario", `${scenario.name}, seed ${seed}${planted}${description}`),
-    field("Cluster", formatCluster(scenario, real, setup.zookeeper)),
+    field("Cluster", formatCluster(scenario, real, setup.zookeeper, verbose)),
     ...(historical === null ? [] : [field("Behaves like", historical)]),
     ...(services.length === 0 ? [] : [field("Services", services.map(formatEngine).join("; "))]),
     ...(verbose ? generatedLines(drawn) : []),
   ];
 }
 
-export function formatCluster(scenario: Scenario, real: string | null, zookeeper?: string): string {
+/** More topics are counted, unless `verbose`. */
+const TOPICS_NAMED = 2;
+
+function formatTopics(topics: Scenario["topics"], verbose: boolean): string {
+  if (verbose || topics.length <= TOPICS_NAMED) {
+    const names = topics.map(({ name, partitions, replicationFactor }) =>
+      together(`${name} (${partitions} x RF ${replicationFactor})`),
+    );
+    return names.join(", ");
+  }
+  const partitions = topics.reduce((sum, topic) => sum + topic.partitions, 0);
+  const factors = topics.map((topic) => topic.replicationFactor).sort((a, b) => a - b);
+  const range = [...new Set([factors[0], factors.at(-1)])].join(" to ");
+  return together(
+    `${plural(topics.length, "topic")} (${plural(partitions, "partition")}, RF ${range})`,
+  );
+}
+
+export function formatCluster(
+  scenario: Scenario,
+  real: string | null,
+  zookeeper?: string,
+  verbose = false,
+): string {
   const { cluster, topics, timeouts } = scenario;
   const backend = formatBackend(scenario, real, zookeeper);
-  const names = topics.map(({ name, partitions, replicationFactor }) =>
-    together(`${name} (${partitions} x RF ${replicationFactor})`),
-  );
   const added = scenario.rollout?.controllers;
   const nodes = [
     together(backend),
@@ -58,7 +88,7 @@ export function formatCluster(scenario: Scenario, real: string | null, zookeeper
   ];
   const parts = [
     nodes.join(", "),
-    names.join(", "),
+    formatTopics(topics, verbose),
     timeouts === "default" ? "" : `${timeouts} timeouts`,
   ];
   return parts.filter((part) => part !== "").join("; ");

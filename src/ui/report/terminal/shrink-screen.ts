@@ -1,20 +1,25 @@
 /** Formats the output of `trial shrink`: progress, the result screen and JSON. */
 
+import { stringify } from "yaml";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { Fault } from "../../../faults/plan.ts";
 import { formatFault } from "../../../faults/schema.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { formatTime } from "../../../sim/index.ts";
 import { formatDifferences } from "../../../trial/shrink/differences.ts";
+import { writtenScenario } from "../../../trial/shrink/regression.ts";
 import type { ShrinkProgress, ShrinkResult } from "../../../trial/shrink/shrink.ts";
-import { describeFault } from "../../../trial/story/format-fault.ts";
-import { formatControlPlane } from "../../../trial/summary/format-cluster.ts";
-import { commandLines } from "./commands.ts";
-import { field, items } from "./fields.ts";
+import { joined } from "../../../trial/summary/format-outcome.ts";
+import { inBriefForm } from "../../../trial/summary/row.ts";
+import type { Summary, SummaryRow } from "../../../trial/summary/summary.ts";
+import { groupBy } from "../../../util/group-by.ts";
+import { type Commands, commandLines } from "./commands.ts";
+import { formatChanges } from "./shrink-changes.ts";
+import { rowLines } from "./summary-lines.ts";
 import { grouped, type Paint, plural, screenWidth, wrap } from "./text.ts";
 
-/** Maximum number of faults in the headline. */
-const FAULTS_LISTED = 4;
+/** A search that ran out of time may have left more faults or actions than a screen should list. */
+const ENTRIES_LISTED = 6;
 
 /** The files and commands for a shrunk trial. */
 export interface Shrunk {
@@ -30,6 +35,9 @@ export interface Shrunk {
   readonly command: string;
   /** True if the failure is in a property's own code, which that command does not run. */
   readonly isOfProperty: boolean;
+  /** The shrunk trial's own summary, with a short story. */
+  readonly summary: Summary;
+  /** The story in full detail. */
   readonly story: readonly string[];
 }
 
@@ -43,98 +51,124 @@ export interface ShrinkScreen extends Shrunk {
   readonly original: Scenario;
 }
 
-export function shrinkLines(screen: ShrinkScreen, colors: Paint): string[] {
-  const { result, original, story } = screen;
-  const { target, finding } = result;
-  const what = target.clause === null ? target.check : `${target.check} (waived, ${target.clause})`;
-  const operations = original.zookeeperClients === undefined ? "sends and polls" : "requests";
-  const lines = [
-    colors.bold(wrap(formatNeeded(result), screenWidth(), 2)),
-    `${colors.bold(colors.red("SHRUNK"))}  ${colors.bold(what)}`,
-    field("observed", `${formatTime(finding.at)}: ${finding.observed}`),
-    field("faults", `${result.faultsBefore} -> ${result.faultsAfter}`),
-    field(
-      "operations",
-      `${grouped(result.opsBefore)} -> ${grouped(result.opsAfter)} (${operations})`,
-    ),
-    field("cluster", `${formatCluster(original)} -> ${formatCluster(result.scenario)}`),
-    field("attempts", `${grouped(result.attempts)}, ${grouped(result.events)} events`),
-    ...faultLines(result),
-    ...items("changed", formatDifferences(result.differences)),
-    field("other seeds", formatOtherSeeds(result)),
+export function shrinkLines(screen: ShrinkScreen, verbose: boolean, colors: Paint): string[] {
+  const { result, original, summary, scenarioFile } = screen;
+  const label = "SHRUNK";
+  const headline = joined([summary.headline, formatReduction(result, original)]);
+  const { harm, failOn } = result.target;
+  // The headline is enough for outages that merely accompany a worse failure.
+  const mayBeOfOutage = harm === "outage" || failOn !== undefined || screen.isOfProperty;
+  const isShown = ({ isContext, role, brief }: SummaryRow): boolean => {
+    if (verbose) return role !== "story";
+    return !isContext && (role !== "outage" || brief === undefined || mayBeOfOutage);
+  };
+  const { tried, failed } = result.otherSeeds;
+  const changes = formatChanges(original, result.scenario, result.differences);
+  const rows = [
+    ...summary.rows.filter(isShown).map((row) => (verbose ? row : inBriefForm(row))),
+    ...(verbose ? detailRows(result) : [{ label: "Changed", lines: changes ? [changes] : [] }]),
+    {
+      label: "Other seeds",
+      lines:
+        tried === 0
+          ? []
+          : [`${failed} of ${tried} fail too, with the same faults and other latencies`],
+    },
+    { label: "Caveat", lines: caveatsOf(screen) },
   ];
-  if (!result.complete) {
-    lines.push(field("note", "the time budget ran out, so a smaller trial may exist"));
-  }
-  lines.push("", colors.bold("STORY"), ...story, "");
-  const { file, scenarioFile, command } = screen;
-  if (scenarioFile === null) {
-    // Print the scenario, so that a full disk does not lose the result.
+  const lines = [
+    `${colors.bold(colors.red(label))}  ${wrap(headline, screenWidth(), label.length + 2)}`,
+    "",
+    ...inputLines(result, verbose ? Infinity : ENTRIES_LISTED),
+    ...rowLines(rows),
+    ...(verbose ? ["", colors.bold("STORY"), ...screen.story] : []),
+    "",
+  ];
+  // Print the scenario, so that a full disk does not lose the result.
+  if (scenarioFile === null)
     return [...lines, colors.bold("SCENARIO  (could not be saved)"), screen.text];
-  }
-  const replay: [string, string][] =
-    file === null ? [] : [["Replay", `npx trial replay ${shellWord(file)}`]];
-  const label = screen.isOfProperty ? "Trial only" : "Keep";
-  if (screen.isOfProperty) lines.push(field("note", "the scenario file runs without the property"));
-  const commands = [[label, command] as const, ["Log", `${command} --log short`] as const];
-  return [...lines, ...commandLines([...replay, ...commands])];
+  return [...lines, ...commandLines(commandsOf(screen, verbose))];
 }
 
-/** The headline: the faults that the failure needs. */
-function formatNeeded({ complete, necessary, plan, fewestFaults, scenario }: ShrinkResult): string {
-  const actions =
-    scenario.admin.length === 0 ? null : plural(scenario.admin.length, "operator action");
-  const faults = complete ? necessary : plan.faults;
-  if (faults.length === 0 && hasSteps(scenario))
-    return "The failure needs no faults beyond the scenario's steps, which do not shrink";
-  if (faults.length === 0)
-    return `The failure needs no faults${actions ? `, only ${actions}` : ""}`;
-  const words = faults.slice(0, FAULTS_LISTED).map(describeFault).join("; ");
-  const more = faults.length > FAULTS_LISTED ? `; and ${faults.length - FAULTS_LISTED} more` : "";
-  const needs =
-    fewestFaults === undefined ? "The failure needs" : "In most timings, the failure needs";
-  const verb = complete ? needs : `${needs} at most`;
-  return `${verb} ${plural(faults.length, "fault")}: ${words}${more}${actions ? ` (with ${actions})` : ""}`;
+/** For example `from 19 faults to 3, and from 197 operations to 1`. */
+function formatReduction(result: ShrinkResult, original: Scenario): string {
+  const { faultsBefore, faultsAfter, opsBefore, opsAfter } = result;
+  const operation = original.zookeeperClients === undefined ? "operation" : "request";
+  const reductions = [
+    [faultsBefore, faultsAfter, "fault"],
+    [opsBefore, opsAfter, operation],
+  ] as const;
+  return reductions
+    .filter(([before, after]) => before !== after)
+    .map(([before, after, noun]) => `from ${plural(before, noun)} to ${grouped(after)}`)
+    .join(", and ");
 }
 
-function hasSteps({ steps, quorumSteps }: Scenario): boolean {
-  return (steps ?? quorumSteps) !== undefined;
-}
-
-function faultLines({ necessary, plan, irrelevant, complete, scenario }: ShrinkResult): string[] {
-  const lines: string[] = [];
-  const kept = complete ? necessary : plan.faults;
-  const label = complete ? "necessary" : "left";
-  kept.forEach((fault, i) => {
-    lines.push(field(i === 0 ? label : "", formatFault(fault)));
+/** The faults and the operator's actions that are left, as the scenario file has them. */
+function inputLines(
+  { necessary, plan, complete, scenario }: ShrinkResult,
+  limit: number,
+): string[] {
+  const actions = writtenScenario(scenario)["admin"] as readonly unknown[];
+  const lists = {
+    faults: (complete ? necessary : plan.faults).map(formatFault),
+    admin: actions.map((action) =>
+      stringify(action, { collectionStyle: "flow", lineWidth: 0 }).trim(),
+    ),
+  };
+  const lines = Object.entries(lists).flatMap(([name, entries]) => {
+    const more = entries.length - limit;
+    return [
+      ...(entries.length === 0 ? [] : [`  ${name}:`]),
+      ...entries.slice(0, limit).map((entry) => `    - ${entry}`),
+      ...(more > 0 ? [`    # and ${grouped(more)} more`] : []),
+    ];
   });
-  if (kept.length === 0 && !hasSteps(scenario)) lines.push(field(label, "no faults"));
-  if (irrelevant.length > 0) lines.push(field("irrelevant", formatKinds(irrelevant)));
-  return lines;
+  return lines.length === 0 ? [] : [...lines, ""];
+}
+
+function detailRows(result: ShrinkResult): SummaryRow[] {
+  const { target, finding, irrelevant, attempts, events, differences } = result;
+  const waived = target.clause === null ? "" : ` (waived, ${target.clause})`;
+  return [
+    {
+      label: "Kept",
+      lines: [`${target.check}${waived} at ${formatTime(finding.at)}: ${finding.observed}`],
+    },
+    { label: "Irrelevant", lines: irrelevant.length === 0 ? [] : [formatKinds(irrelevant)] },
+    { label: "Changed", lines: formatDifferences(differences) },
+    { label: "Attempts", lines: [`${grouped(attempts)}, with ${plural(events, "event")}`] },
+  ];
 }
 
 /** `3 kill, 12 partition`. */
 function formatKinds(faults: readonly Fault[]): string {
-  const counts = new Map<string, number>();
-  for (const { kind } of faults) counts.set(kind, (counts.get(kind) ?? 0) + 1);
-  const kinds = [...counts.keys()].sort();
-  return kinds.map((kind) => `${counts.get(kind)} ${kind}`).join(", ");
+  return [...groupBy(faults, ({ kind }) => kind)]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([kind, { length }]) => `${length} ${kind}`)
+    .join(", ");
 }
 
-function formatCluster({ cluster, topics }: Scenario): string {
-  let partitions = 0;
-  for (const topic of topics) partitions += topic.partitions;
+function caveatsOf({ result, isOfProperty }: ShrinkScreen): string[] {
+  const { complete, fewestFaults, scenario } = result;
   return [
-    plural(cluster.brokers, "broker"),
-    formatControlPlane(cluster),
-    plural(partitions, "partition"),
-  ].join(", ");
+    complete ? [] : "the budget ran out, so a smaller trial may exist",
+    fewestFaults === undefined
+      ? []
+      : `in a rare timing, it also fails with ${plural(fewestFaults, "fault")}`,
+    (scenario.steps ?? scenario.quorumSteps) === undefined
+      ? []
+      : "the scenario's steps do not shrink",
+    isOfProperty ? "the scenario file runs without the property" : [],
+  ].flat();
 }
 
-function formatOtherSeeds({ otherSeeds, seed }: ShrinkResult): string {
-  const { tried, failed } = otherSeeds;
-  const others = `also fails with ${failed} of ${tried} other seeds (same faults, different startup and latencies)`;
-  return `seed ${seed}; ${others}`;
+function commandsOf({ file, command, isOfProperty }: Shrunk, verbose: boolean): Commands {
+  return [
+    ...(file === null ? [] : [["Replay", `npx trial replay ${shellWord(file)}`] as const]),
+    [isOfProperty ? "Trial only" : "Keep", command],
+    ...(verbose ? [["Log", `${command} --log short`] as const] : []),
+  ];
 }
 
 export function shrinkJson(

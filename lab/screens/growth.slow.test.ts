@@ -1,0 +1,150 @@
+/** A screen grows with the kinds of harm and their causes, and not with the size of its trial. */
+import fc from "fast-check";
+import { afterAll, expect, test } from "vitest";
+import { TestFolder } from "../../entries/testing/captured.ts";
+import { STATE_NAMES } from "../../src/trial/summary/outage-sums.ts";
+import { sized } from "../../src/util/testing/samples.ts";
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+const ONCE = { partitions: 1, topics: 1, clients: 1, faults: 1, duration: 1 };
+const DIMENSIONS = Object.keys(ONCE);
+const times = (count, make) => Array.from({ length: count }, (_, i) => make(i));
+
+const bases = fc.record({
+  kafka: fc.constantFrom("3.9", "4.4"),
+  brokers: fc.constantFrom(3, 6),
+  topics: fc.constantFrom(1, 2),
+  replicationFactor: fc.constantFrom(2, 3),
+  config: fc.constantFrom(
+    { acks: "all" },
+    { acks: 1, "enable.idempotence": false },
+    { acks: "all", "request.timeout.ms": 500, "delivery.timeout.ms": 1000 },
+  ),
+  fault: fc.constantFrom("kill", "pause", "stop", "power-off", "partition", "wipe-disk"),
+  target: fc.constantFrom("leader(t0-0)", "brokers", "coordinator(g0)", "c1"),
+  seed: fc.integer({ min: 1, max: 1000 }),
+});
+
+function scenarioOf(base, factor) {
+  const { kafka, brokers, replicationFactor, config } = base;
+  const fault = base.target === "c1" && /power|wipe/.test(base.fault) ? "kill" : base.fault;
+  return {
+    kafka,
+    timeouts: "fast",
+    duration: `${Math.max(7 * factor.duration, 7 * factor.faults)}s`,
+    converge: "60s",
+    cluster: { brokers, config: { "offsets.topic.num.partitions": 2 } },
+    topics: times(base.topics * factor.topics, (i) => ({
+      name: `t${i}`,
+      partitions: factor.partitions,
+      replicationFactor,
+      config: { "min.insync.replicas": 2 },
+    })),
+    producers: [{ count: factor.clients, rate: 4 * factor.topics, config }],
+    consumers: times(factor.clients, (i) => ({ group: `g${i}` })),
+    faults: times(factor.faults, (i) => ({
+      [fault]: base.target,
+      at: `${7 * i + 2}s`,
+      for: "3s",
+    })),
+  };
+}
+
+async function run(base, factor) {
+  folder.write("s.yaml", JSON.stringify(scenarioOf(base, factor)));
+  const { out, err } = await folder.trial("run", "s.yaml", "--seed", `${base.seed}`, "--json");
+  expect(out, err).not.toBe("");
+  const screen = err.slice(err.search(/^[A-Z ]{6,} {2}/m)).trimEnd();
+  const json = JSON.parse(out);
+  return { screen, height: screen.split("\n").length, json, news: newsOf(json) };
+}
+
+const HARMS = {
+  lost: /\blost\b/,
+  duplicated: /duplicated/,
+  outOfOrder: /out of order/,
+  skipped: /skipped/,
+  reprocessed: /reprocessed/,
+  refused: /sends? failed/,
+  indeterminate: /sends? failed/,
+};
+
+/** Returns each kind of harm, cause and caveat in a JSON result, with a test of whether a screen has it. */
+function newsOf({ outcome, lostRecords, damagedRecords, knownBugs, violations, warnings, why }) {
+  const news = new Map();
+  const inHeadline = (pattern) => (text) => pattern.test(text.split(" | ")[0]);
+  const add = (word) => news.set(word, (text) => text.includes(word));
+  for (const [figure, pattern] of Object.entries(HARMS))
+    if (outcome[figure] > 0) news.set(figure, inHeadline(pattern));
+  for (const { of } of outcome.outages) news.set(of, inHeadline(new RegExp(`no ${of} for`)));
+  for (const { of } of outcome.stuck ?? []) news.set(`stuck ${of}`, (text) => /Stuck/.test(text));
+  for (const { cause } of [...lostRecords, ...damagedRecords]) add(cause);
+  for (const { name } of knownBugs) add(name);
+  if (violations.length > 0) add(violations[0].check);
+  if (why !== null) add(why.slice(0, 40));
+  // Warnings that differ only in their numbers are of one kind.
+  for (const warning of warnings)
+    news.set(warning.replace(/\d+/g, ""), (text) =>
+      text.replace(/\d+/g, "").includes(warning.replace(/\d+/g, "")),
+    );
+  const spans = outcome.outages.flatMap((outage) => outage.spans);
+  for (const { from, to, spans: own } of outcome.outages) {
+    for (const { state } of own.filter((span) => span.to - span.from >= (to - from) / 20)) {
+      const words = spans.filter((span) => span.state === state).map((span) => span.description);
+      news.set(state, (text) => [STATE_NAMES[state], ...words].some((one) => text.includes(one)));
+    }
+  }
+  return news;
+}
+
+function expectAllNews({ screen, news }) {
+  const text = screen.replace("\n\n", " | ").replace(/\s+/g, " ");
+  for (const [name, isShown] of news) expect(isShown(text), `${name} in\n${screen}`).toBe(true);
+}
+
+/** A table's counts add up to the trial's, and its longest outage is the trial's. */
+function expectTableAgrees({ screen, json: { outcome } }) {
+  const [head, ...rows] = /^ {2}Topic .*(\n.+)*/m.exec(screen)?.[0].split("\n") ?? [];
+  if (head === undefined) return;
+  const cells = (heading) => {
+    const end = head.indexOf(`  ${heading}`) + heading.length + 2;
+    const own = head.includes(`  ${heading}`)
+      ? rows.filter((row) => !/^ {2}read by/.test(row))
+      : [];
+    return own.map((row) => /\S*$/.exec(row.slice(0, end))[0].replaceAll(",", ""));
+  };
+  const sum = (heading) => cells(heading).reduce((total, cell) => total + Number(cell), 0);
+  expect([sum("Lost"), sum("Duplicated"), sum("Reordered"), sum("Failed sends")], screen).toEqual([
+    outcome.lost,
+    outcome.duplicated,
+    outcome.outOfOrder,
+    outcome.refused + outcome.indeterminate,
+  ]);
+  if (head.includes("Acknowledged")) expect(sum("Acknowledged"), screen).toBe(outcome.acknowledged);
+  const outages = [...cells("No writes"), ...cells("No reads")].map(
+    (cell) => Number.parseFloat(cell) || 0,
+  );
+  expect(Math.max(0, ...outages), screen).toBeCloseTo(outcome.longestOutage / 1e6, 0);
+}
+
+test.each(DIMENSIONS)(
+  "ten times the %s add at most five lines, unless they add a kind of harm or cause",
+  async (dimension) => {
+    const property = fc.asyncProperty(bases, async (base) => {
+      const small = await run(base, ONCE);
+      const large = await run(base, { ...ONCE, [dimension]: 10 });
+      for (const result of [small, large]) {
+        expectAllNews(result);
+        expectTableAgrees(result);
+      }
+      const added = [...large.news.keys()].filter((name) => !small.news.has(name));
+      expect(large.height - small.height, `${small.screen}\n\n${large.screen}`).toBeLessThanOrEqual(
+        5 + 3 * added.length,
+      );
+    });
+    const index = DIMENSIONS.indexOf(dimension);
+    await fc.assert(property, { numRuns: sized(3, 40), endOnFailure: true, path: `${3 * index}` });
+  },
+);

@@ -1,0 +1,102 @@
+/** Divides a trial's figures among its topics and its readers. */
+import type { Micros } from "../../sim/index.ts";
+import { groupBy } from "../../util/group-by.ts";
+import { getOrCreate } from "../../util/maps.ts";
+import type { LoadMeter } from "../../workloads/load-meter.ts";
+import { percentilesOf } from "./load.ts";
+import { ZOOKEEPER } from "./outages.ts";
+import type { Stall } from "./stall.ts";
+import type { Tally } from "./tally.ts";
+import { topicOfKey } from "./topic-incarnations.ts";
+
+/** The part of a trial's outcome that concerns one topic. `Outcome.partitions` has its damaged records. */
+export interface TopicOutcome {
+  /** The topic's name. An internal topic is listed only if a client had an outage in it. */
+  readonly topic: string;
+  /** Records whose write was acknowledged to the client. */
+  readonly acknowledged: number;
+  /** Non-transactional sends that failed, or whose result the client never learned. */
+  readonly failedSends: number;
+  /** The longest outage of writes in any of its partitions, or 0 if there was none. */
+  readonly noWrites: Micros;
+  /** The longest outage of reads in any of its partitions, or 0 if there was none. */
+  readonly noReads: Micros;
+  /** As `Load.p99`. Absent if none of the scenario's producers wrote to the topic. */
+  readonly p99?: Micros | null;
+}
+
+/** The part of a trial's outcome that concerns one consumer group, or one consumer without a group. */
+export interface ReaderOutcome {
+  /** The consumer's name, or its group's name if it has one. */
+  readonly client: string;
+  /** Records that it moved past and never processed. */
+  readonly skipped: number;
+  /** How many times it processed a record again. */
+  readonly reprocessed: number;
+  /** Its longest outage in any partition, or 0 if there was none. */
+  readonly noReads: Micros;
+}
+
+interface Sources {
+  readonly tally: Pick<Tally, "records" | "failedSends" | "readers">;
+  /** The history's keys, which name partitions. */
+  readonly keys: readonly string[];
+  /** All outages, including those that the outcome does not list. */
+  readonly stalls: readonly Stall[];
+  /** The p99 of each topic's load. */
+  readonly latencies: ReadonlyMap<string, Micros | null>;
+}
+
+type Counts<Figures> = { -readonly [Name in keyof Figures]: Figures[Name] };
+
+export function topicLatencies(meter: LoadMeter): Map<string, Micros | null> {
+  const records = groupBy([...meter.dueAt.keys()], (i) => topicOfKey(meter.partition[i] as string));
+  return new Map([...records].map(([topic, own]) => [topic, percentilesOf(meter, own).p99]));
+}
+
+export function topicOutcomes({ tally, keys, stalls, latencies }: Sources): TopicOutcome[] {
+  const { records, failedSends } = tally;
+  const topics = new Map<string, Counts<TopicOutcome>>();
+  const countsOf = (partition: string): Counts<TopicOutcome> => {
+    const topic = topicOfKey(partition);
+    const p99 = latencies.get(topic);
+    const nothing = { acknowledged: 0, failedSends: 0, noWrites: 0, noReads: 0 };
+    return getOrCreate(topics, topic, () => ({
+      topic,
+      ...nothing,
+      ...(p99 !== undefined && { p99 }),
+    }));
+  };
+  for (const [partition, key] of keys.entries()) {
+    const values = records.valuesOf(partition);
+    if (values.length === 0) continue;
+    const counts = countsOf(key);
+    for (const value of values) {
+      if (records.isAcknowledged(value)) counts.acknowledged++;
+      if (failedSends.refused.has(value) || failedSends.indeterminate.has(value))
+        counts.failedSends++;
+    }
+  }
+  for (const { of, partition, from, to } of stalls) {
+    if (partition === ZOOKEEPER) continue;
+    const [counts, field] = [countsOf(partition), of === "reads" ? "noReads" : "noWrites"] as const;
+    counts[field] = Math.max(counts[field], to - from);
+  }
+  return [...topics.values()].sort((a, b) => (a.topic < b.topic ? -1 : 1));
+}
+
+export function readerOutcomes({ tally, stalls }: Sources): ReaderOutcome[] {
+  const readers = new Map<string, Counts<ReaderOutcome>>(
+    tally.readers.map(({ name, skipped, again }) => [
+      name,
+      { client: name, skipped, reprocessed: again, noReads: 0 },
+    ]),
+  );
+  for (const { of, client, partition, from, to } of stalls) {
+    if (of !== "reads" || partition === ZOOKEEPER) continue;
+    const nothing = { client, skipped: 0, reprocessed: 0, noReads: 0 };
+    const counts = getOrCreate(readers, client, () => nothing);
+    counts.noReads = Math.max(counts.noReads, to - from);
+  }
+  return [...readers.values()];
+}

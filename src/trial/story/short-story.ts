@@ -1,0 +1,27 @@
+/** Selects the events of a story on a screen: the faults that matter, and the steps that led to the harm. */
+import type { NarratedEvent } from "../events.ts";
+import { mostImportant } from "./budget.ts";
+
+/** A trial with at most this many faults has all those told that its scenario lists. Of more, only those that matter are. */
+const FEW_FAULTS = 3;
+
+/** The steps that explain a harm may exceed a smaller budget, up to this number. */
+const MOST_ESSENTIAL = 6;
+
+/** Returns the selected events in time order. */
+export function shortStory(narrative: readonly NarratedEvent[], budget: number): NarratedEvent[] {
+  const events = narrative.filter(({ brief }) => brief !== "");
+  const faults = events.filter(({ kind }) => kind === "fault");
+  const essential = events.filter(({ isEssential }) => isEssential);
+  const kept = new Set([
+    ...(faults.length <= FEW_FAULTS ? faults.filter(({ isWritten }) => isWritten) : []),
+    ...mostImportant(essential, Math.max(budget, MOST_ESSENTIAL)),
+  ]);
+  const others = events.filter((event) => !kept.has(event));
+  for (const event of mostImportant(others, Math.max(0, budget - kept.size))) kept.add(event);
+  return events.filter((event) => kept.has(event));
+}
+
+export function inBrief(event: NarratedEvent): NarratedEvent {
+  return { ...event, description: event.brief ?? event.description };
+}
