@@ -90,7 +90,7 @@ function lastsUntilRepair(run: Run, name: Measure): boolean {
   return growth >= GROWTH * extra * SECOND && lasted(prolonged, name, shortFault + extra);
 }
 
-const LOSSES: readonly Measure[] = ["lost", "unreadable", "skipped"];
+export const LOSSES: readonly Measure[] = ["lost", "unreadable", "skipped"];
 
 /** Only a loss outranks an outage that lasts until the repair, however short it was in the trial. */
 export function worstFirst(runs: readonly Run[]): Run[] {

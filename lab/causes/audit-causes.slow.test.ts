@@ -39,8 +39,7 @@ test("each harm to records has its own cause, and the headline has the worst", a
     for (const cause of causes.filter((one) => one.includes(" waited for ")))
       expect.soft(cause).toMatch(/^no (writes|reads): /);
     if (worst === "skipped") expect.soft(causes[0]).toContain("committed offset");
-    if (worst !== "reprocessed")
-      expect.soft(headline).toContain(`records were ${worst.replace("unreadable", "lost")}`);
+    if (worst !== "reprocessed") expect.soft(headline).toContain(`records were ${worst}`);
   }
   expect([...worstHarms]).toEqual(expect.arrayContaining(["lost", "skipped"]));
 });

@@ -14,6 +14,8 @@ import { LABELS } from "./audit-amounts.ts";
 const HIDDEN_OUTAGE =
   "the partition had no leader until the repair. Running clients keep using the former leader, but stop at their next metadata refresh (metadata.max.age.ms)";
 
+export const KNOWN_BUG = "known Kafka bug";
+
 export function causesOf(run: Run): string[] {
   const { trial } = run;
   const { violations, why } = trial;
@@ -23,7 +25,10 @@ export function causesOf(run: Run): string[] {
       .slice(0, 1)
       .map(({ check, observed }) => `${check} failed: ${shortened(observed)}`),
     ...(why === null ? [] : [shortened(why)]),
-    ...knownBugsOf(trial).map((bug) => `known Kafka bug ${formatBug(bug)}`),
+    ...knownBugsOf(trial).map((bug) => {
+      const { reason } = trial.outside.find((finding) => finding.bug?.name === bug.name) ?? {};
+      return `${reason ? `${reason}, which is the ` : ""}${KNOWN_BUG} ${formatBug(bug)}`;
+    }),
     ...harms.flatMap((harm) => recordCauses(trial, harm)),
     ...(hidesOutage(run) ? [HIDDEN_OUTAGE] : []),
     ...outageCause(run),
@@ -47,7 +52,7 @@ function reasonsFor(trial: TrialSummary, harm: RecordHarm): string[] {
       ? losses.filter(({ status }) => status !== "inconclusive")
       : damagedRecords.filter(({ damage }) => damage === harm);
   if (explained.length > 0 || (harm !== "skipped" && harm !== "reprocessed"))
-    return explained.map(({ reason }) => reason);
+    return explained.toSorted((a, b) => b.records - a.records).map(({ reason }) => reason);
   return groups
     .flatMap(({ gaps, repeats }) => (harm === "skipped" ? gaps : repeats))
     .sort((a, b) => b.to - b.from - (a.to - a.from))

@@ -225,9 +225,13 @@ function headlineOf({ impacts }: Audit): string {
     where(({ status }) => status === "inconclusive", "nothing could be proven"),
     where(({ status }) => status === "known-bug", "a known bug was hit"),
   ];
+  const fates = [
+    ...(ran.some(({ impact }) => impact.lost > 0) ? ["lost"] : []),
+    ...(ran.some(({ impact }) => impact.lost === 0 && impact.unreadable > 0) ? ["unreadable"] : []),
+  ];
   const loss = where(
     ({ lost, unreadable }) => lost + unreadable > 0,
-    "acknowledged records were lost",
+    `acknowledged records were ${fates.join(" or ")}`,
   );
   const [otherDamage = ""] = (["skipped", "duplicated", "outOfOrder"] as const)
     .map((name) => where((impact) => impact[name] > 0, `records were ${LABELS[name]}`))

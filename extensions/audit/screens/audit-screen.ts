@@ -1,4 +1,5 @@
 /** The default screen of an audit: the whole recommendation, and what else fits into 60 lines. */
+
 import type { SummaryRow } from "../../../src/trial/summary/summary.ts";
 import { field, items } from "../../../src/ui/report/terminal/fields.ts";
 import { headlineLine, rowLines } from "../../../src/ui/report/terminal/summary-lines.ts";
@@ -7,6 +8,7 @@ import { grouped } from "../../../src/util/numbers.ts";
 import { commandRow, reproductions, settingTexts, tableLines } from "./audit-lines.ts";
 import type { AuditReport } from "./audit-report.ts";
 import type { AuditReading, SystemReport } from "./audit-system.ts";
+import { toldIncidents } from "./audit-worst.ts";
 
 export const SCREEN_LINES = 60;
 const EXPOSURE_LINES = 10;
@@ -93,13 +95,7 @@ export function briefAudit(report: AuditReport, colors: Paint, room: number): st
     entries: [entries.join("\n")],
     round: -SCREEN_LINES,
   });
-  const worst =
-    report.incidents.find(
-      ({ result }) => result?.status === report.status && report.status !== "expected",
-    ) ??
-    report.incidents.find(({ result }) => result?.measures.lost) ??
-    report.incidents.find(({ result }) => result?.untilRepair.length);
-  const told = worst?.result && !worst.isHarmless ? [worst] : [];
+  const told = toldIncidents(report.incidents);
   return fitted(
     [
       fixed(headlineLine(report, colors)),
@@ -107,14 +103,12 @@ export function briefAudit(report: AuditReport, colors: Paint, room: number): st
       fixed("", ...tableLines(report, colors, true)),
       section({
         label: "Worst",
-        lines: told.map(({ title, targets, causes }) =>
-          [`${title}: ${targets[0]?.target}`, ...causes.slice(0, 1)].join("; "),
-        ),
+        lines: told.map(({ text }) => text),
       }),
       section(
         {
           label: "Reproduce",
-          lines: told.flatMap(({ result }) => (result ? reproductions(result) : [])),
+          lines: told.flatMap(({ incident: { result } }) => (result ? reproductions(result) : [])),
         },
         commandRow,
       ),
