@@ -1,4 +1,5 @@
 /** An assertion about named checks that cannot pass by accident. */
+
 import { INVARIANTS } from "../checks/invariants/index.ts";
 import { FailedCheck } from "../trial/failure/property.ts";
 import { isProbedOnly } from "../trial/judge/coverage.ts";
@@ -6,6 +7,7 @@ import type { TrialResult } from "../trial/result.ts";
 import { suggestion } from "../util/nearest.ts";
 import { unmetPremise } from "./check-premises.ts";
 import { DAMAGE, damageOf } from "./ruled-out-damage.ts";
+import { callerFrames, withUserStack } from "./user-stack.ts";
 
 /** The error with which `assertChecksHeld` reports a check that was neither violated nor held. */
 export class UnevaluatedCheck extends Error {
@@ -63,7 +65,7 @@ export function assertChecksHeld(
     worst.error,
     skipped.map(({ check }) => check),
   );
-  throw worst.error;
+  throw withUserStack(worst.error, callerFrames());
 }
 
 const UNEVALUATED = new WeakMap<Error, readonly string[]>();

@@ -1,5 +1,6 @@
 /** Runs a property, and prints what its runs have reached. */
 import fc from "fast-check";
+import { callerFrames, withUserStack } from "../user-stack.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import { PassSummary } from "./pass-summary.ts";
 import { searchOf } from "./trial-property.ts";
@@ -27,9 +28,13 @@ export function assertProperty(
   if (reporter !== undefined || asyncReporter !== undefined)
     throw new TypeError("assertProperty: cannot have a reporter. Use fc.assert for that");
   search.summary = new PassSummary();
-  search.supervise(() => fc.assert(property, parameters));
-  if (search.summary.isEmpty)
-    throw new Error("INCONCLUSIVE  no run counted, so the property tested nothing.");
+  try {
+    search.supervise(() => fc.assert(property, parameters));
+    if (search.summary.isEmpty)
+      throw new Error("INCONCLUSIVE  no run counted, so the property tested nothing.");
+  } catch (error) {
+    throw withUserStack(error, callerFrames());
+  }
   // Some test reporters hide the console output of tests that pass.
   process.stdout.write(`${search.summary.format()}\n`);
 }

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { firstLineOf } from "../../util/first-line.ts";
 import { messageShape } from "../../util/message-shape.ts";
 import { noteBlocking } from "../blocked-worker.ts";
+import { keepingUserStack } from "../user-stack.ts";
 import { COMMANDS_FOLDER } from "./call-file.ts";
 import { folderFor } from "./counterexample.ts";
 import { checkOptions, isArbitrary, isPass } from "./options.ts";
@@ -42,30 +43,34 @@ export function clusterProperty<Commands>(
   }
   const search: Search = { first: null };
   const shapes = isArbitrary<SimulatedClusterOptions>(shape) ? shape : fc.constant(shape);
-  return fc.property(new NewSearch(shapes, search), commands, (shape, sequence) => {
-    noteBlocking();
-    const cluster = new SimulatedCluster(shape);
-    try {
-      const verdict: unknown = test(cluster, sequence);
-      if (verdict instanceof Promise) {
-        verdict.catch(() => {});
-        throw new TypeError("the test must be synchronous, but it returned a promise");
+  return fc.property(
+    new NewSearch(shapes, search),
+    commands,
+    keepingUserStack((shape: SimulatedClusterOptions, sequence: Commands) => {
+      noteBlocking();
+      const cluster = new SimulatedCluster(shape);
+      try {
+        const verdict: unknown = test(cluster, sequence);
+        if (verdict instanceof Promise) {
+          verdict.catch(() => {});
+          throw new TypeError("the test must be synchronous, but it returned a promise");
+        }
+        if (!isPass(verdict, "it")) throw new Error("it returned false");
+        cluster.finish();
+      } catch (error) {
+        if (fc.PreconditionFailure.isFailure(error)) throw error;
+        // Assertions print the values that they compared, which change as the commands shrink.
+        const signature = messageShape(firstLineOf(error).split(/: |\[|\{/)[0] as string);
+        search.first ??= {
+          signature,
+          folder: folderFor(COMMANDS_FOLDER, cluster.fingerprint, options.cwd),
+        };
+        if (signature !== search.first.signature) return;
+        const report = cluster.saveFailure(error, { ...options, folder: search.first.folder });
+        throw new Error(report, { cause: error });
       }
-      if (!isPass(verdict, "it")) throw new Error("it returned false");
-      cluster.finish();
-    } catch (error) {
-      if (fc.PreconditionFailure.isFailure(error)) throw error;
-      // Assertions print the values that they compared, which change as the commands shrink.
-      const signature = messageShape(firstLineOf(error).split(/: |\[|\{/)[0] as string);
-      search.first ??= {
-        signature,
-        folder: folderFor(COMMANDS_FOLDER, cluster.fingerprint, options.cwd),
-      };
-      if (signature !== search.first.signature) return;
-      const report = cluster.saveFailure(error, { ...options, folder: search.first.folder });
-      throw new Error(report, { cause: error });
-    }
-  });
+    }),
+  );
 }
 
 /** The first failure of a search. Shrinking only accepts others like it, and saves them in its place. */

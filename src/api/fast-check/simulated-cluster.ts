@@ -8,6 +8,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { formatTime, type Micros, SECOND, type SimNode } from "../../sim/index.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { checkVariant } from "../test-options.ts";
+import { callerFrames, withUserStack } from "../user-stack.ts";
 import { type Call, type Method, saveCalls } from "./call-file.ts";
 import { ClusterRecords, type RecordCounts } from "./cluster-records.ts";
 import { CLUSTER_FIELDS, prepareGenerated } from "./generated-scenario.ts";
@@ -363,7 +364,7 @@ export class SimulatedCluster {
       return result;
     } catch (error) {
       record({ error: firstLineOf(error) });
-      throw error;
+      throw withUserStack(error, callerFrames());
     }
   }
 

@@ -2,6 +2,7 @@
 
 import fc from "fast-check";
 import { VARIANT_FILES } from "../../campaign/variants/variant-files.ts";
+import { keepingUserStack } from "../user-stack.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import {
   checkPropertyOptions,
@@ -36,12 +37,15 @@ export function trialProperty(
     throw new TypeError("trialProperty: expected a predicate function");
   const trials = new Trials(arbitraries);
   const search = new PropertySearch(trials, predicate, options, host);
-  const property = fc.property(trials, (trial) => {
-    const stored = storedExampleOf(trial);
-    if (stored !== undefined) return search.testStored(trial, stored);
-    const derivation = trials.derivationOf(trial);
-    return derivation === undefined ? search.test(trial) : search.testSmaller(trial, derivation);
-  });
+  const property = fc.property(
+    trials,
+    keepingUserStack((trial: GeneratedTrial) => {
+      const stored = storedExampleOf(trial);
+      if (stored !== undefined) return search.testStored(trial, stored);
+      const derivation = trials.derivationOf(trial);
+      return derivation === undefined ? search.test(trial) : search.testSmaller(trial, derivation);
+    }),
+  );
   SEARCHES.set(property, search);
   return property;
 }

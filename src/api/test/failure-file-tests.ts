@@ -1,4 +1,5 @@
 /** Makes a folder of failure files into tests. It runs `trial replay`, so both give the same verdicts. */
+
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { failureFilesIn } from "../../campaign/files/failure-folder.ts";
@@ -8,6 +9,7 @@ import { isFields } from "../../scenario/fields.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
+import { callerFrames, withUserStack } from "../user-stack.ts";
 
 /** The options of `testFailureFiles`. Each means the same as that flag of `trial replay`. */
 export interface FailureFileTestOptions {
@@ -62,6 +64,7 @@ export function testFailureFiles(
     );
   const flags = flagsOf(options);
   const cwd = process.cwd();
+  const origin = callerFrames();
   let replays: Promise<readonly Replayed[]> | undefined;
   for (const file of failureFilesIn(folder, cwd)) {
     test(file, { timeout: NO_TIMEOUT }, async () => {
@@ -75,7 +78,7 @@ export function testFailureFiles(
       }
       const command = `npx trial replay ${[file, ...flags].map(shellWord).join(" ")}`;
       const label = replayed?.exitCode === 2 ? "inconclusive: " : "";
-      throw new Error(label + [...lines, command].join("\n"));
+      throw withUserStack(new Error(label + [...lines, command].join("\n")), origin);
     });
   }
 }
