@@ -4,13 +4,23 @@ import type { Io } from "./io.ts";
 
 const SILENT_MS = 1000;
 const REDRAW_MS = 200;
-const PLAIN_LINE_MS = 10_000;
+export const PLAIN_LINE_MS = 10_000;
 
 const BAR_WIDTH = 20;
 
 /** `done` runs from 0 to 1. */
 export function progressBar(done: number): string {
   return `[${"#".repeat(Math.floor(done * BAR_WIDTH)).padEnd(BAR_WIDTH, "-")}]`;
+}
+
+/** For steps that each keep their line on a terminal. Elsewhere, it skips those that come too soon. */
+export function progressLog(io: Pick<Io, "terminal" | "err" | "now">): (text: string) => void {
+  let shownAt = -Infinity;
+  return (text) => {
+    if (!io.terminal && io.now() - shownAt < PLAIN_LINE_MS) return;
+    shownAt = io.now();
+    io.err(`${text}\n`);
+  };
 }
 
 export class ProgressLine {

@@ -6,9 +6,9 @@ import type { SingleBar } from "cli-progress";
 import type { CampaignSummary } from "../campaign/results/summary.ts";
 import { compact, grouped, plural } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
+import { PLAIN_LINE_MS } from "./progress-line.ts";
 
 const REDRAW_MS = 200;
-const PLAIN_LINE_MS = 10_000;
 
 export interface ProgressOptions {
   readonly io: Io;

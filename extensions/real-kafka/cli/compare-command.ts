@@ -1,8 +1,10 @@
 /** `trial compare` runs stories on the model and on real Kafka, and reports the differences. */
+
 import { resolve } from "node:path";
 import { packageRoot } from "../../../src/campaign/library.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
+import { progressLog } from "../../../src/cli/progress-line.ts";
 import { readJvmStart } from "../../../src/cli/request/real-option.ts";
 import {
   findStory,
@@ -110,7 +112,7 @@ async function compareOn(
   io: Io,
 ): Promise<Comparison[]> {
   if (scripts.length === 0) return [];
-  const say = (text: string) => io.err(`${text}\n`);
+  const say = progressLog(io);
   const print = options.json === true ? io.err : io.out;
   const logs = options.logs === undefined ? null : resolve(io.cwd, options.logs);
   try {

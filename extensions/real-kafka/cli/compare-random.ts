@@ -1,8 +1,10 @@
 /** `trial compare --random`: the model beside Kafka's own classes, by random steps. */
+
 import { join } from "node:path";
 import { packageRoot } from "../../../src/campaign/library.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
+import { progressLog } from "../../../src/cli/progress-line.ts";
 import { stopOrQuit } from "../../../src/cli/quit.ts";
 import { CannotRunKafka } from "../../../src/cluster/errors.ts";
 import { VARIANT_IDS } from "../../../src/model/variants/registry.ts";
@@ -54,7 +56,7 @@ export async function compareRandomly(options: RandomOptions, io: Io): Promise<E
       const outcome = await compareByRandom({
         ...{ subject, release, seed, steps, variant, all },
         helpers: join(packageRoot(), "dist", "differential"),
-        say: (text) => io.err(`${text}\n`),
+        say: progressLog(io),
         started: (end) => {
           close = end;
         },

@@ -14,6 +14,7 @@ import { jsonLine } from "../../../src/cli/json.ts";
 import { gateOf } from "../../../src/cli/no-code.ts";
 import { readCount } from "../../../src/cli/options.ts";
 import type { Output } from "../../../src/cli/output.ts";
+import { progressLog } from "../../../src/cli/progress-line.ts";
 import { trialOfRequest } from "../../../src/cli/request/named-trial.ts";
 import { clusterOptionsOf } from "../../../src/cli/request/real-option.ts";
 import { readRequest } from "../../../src/cli/request/request-options.ts";
@@ -73,7 +74,8 @@ export async function confirmFailure(
     if (options.json === true) io.out(jsonLine({ ...untestedJson(failure), tool: TOOL }));
     return ExitCode.UNKNOWN;
   }
-  io.err("Expressing the faults in roles and triggers\n");
+  const log = progressLog(io);
+  log("Expressing the faults in roles and triggers");
   const portable = portableFormOf(file, failure, io);
   const forms = [
     writeScenario(portable.rewritten, "with-roles.yaml", path, io),
@@ -85,7 +87,7 @@ export async function confirmFailure(
     const [form, seed] = [forms[i % 2] as string, String(1 + Math.floor(i / 2))];
     const use = { real: String(file.scenario.kafka), overrides: [{ key: "fit", value: "real" }] };
     gate.require(form, codeOfScenarios(form, io.cwd, use, gate.extensions), "no trial was run");
-    io.err(`Running ${form} on real Kafka, seed ${seed}\n`);
+    log(`Running ${form} on real Kafka, seed ${seed}`);
     const reads = failure.own && new Subscriptions(failure.own);
     const result = await run({ scenario: form, seed, file, own: reads?.own }, io);
     attempts.push(attempt(commandOf(form, seed, file), result, failure, reads));

@@ -1,15 +1,16 @@
 /** Reports the progress of an installation step where it cannot be redrawn, as in a CI log. */
+import { progressLog } from "../../../src/cli/progress-line.ts";
 
-const STEP_PERCENT = 25;
-
-/** Returns a `progress` function that prints a line at the start and at every quarter. */
+/** Returns a `progress` function that prints a line at the start, and then at most every ten seconds. */
 export function progressLines(
   say: (text: string) => void,
 ): (task: string, percent: number) => void {
-  let shown = -1;
+  const log = progressLog({
+    terminal: false,
+    err: (text) => say(text.trimEnd()),
+    now: () => performance.now(),
+  });
   return (task, percent) => {
-    const step = Math.floor(percent / STEP_PERCENT);
-    if (step !== shown && percent < 100) say(`${task}: ${percent}%`);
-    shown = percent < 100 ? step : -1;
+    if (percent < 100) log(`${task}: ${percent}%`);
   };
 }

@@ -38,7 +38,6 @@ import { runTrial } from "../../trial/trial.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
 import { closeUpEvents, storyLines } from "../../ui/report/terminal/narrative.ts";
-import { ESCAPE } from "../../ui/report/terminal/safe-output.ts";
 import {
   formatProgress,
   type Shrunk,
@@ -52,6 +51,7 @@ import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import { readBudget } from "../options.ts";
 import { printerOf, warnAboutStore } from "../output.ts";
+import { ProgressLine } from "../progress-line.ts";
 import { type Backend, backendFor, searchBudgetMs } from "../request/backend.ts";
 import { readFailure, withoutProperty } from "../request/named-failure.ts";
 import {
@@ -77,7 +77,6 @@ export interface ShrinkCommandOptions extends NamingOptions, Filters {
 
 /** The search yields to the event loop this often, so that Ctrl-C works. */
 const TURN_MS = 50;
-const PLAIN_LINE_MS = 2_000;
 /** An interrupted search runs several more trials for its report, if each takes less than this. */
 const QUICK_TRIAL_MS = 1_000;
 
@@ -225,33 +224,19 @@ async function search(
   };
   const forget = draft === null ? io.onInterrupt(stop) : null;
   const began = io.now();
-  const show = progressLine(io);
+  const progress = new ProgressLine(io);
   let more = true;
   while (more && !interrupted && io.now() - began < budgetMs) {
     const turn = io.now();
     do more = shrinker.step();
     while (more && draft === null && io.now() - turn < TURN_MS);
     draft?.update();
-    show(formatProgress(shrinker.progress), !more);
+    progress.show(() => formatProgress(shrinker.progress));
     await new Promise<void>((resume) => setImmediate(resume));
   }
-  show(formatProgress(shrinker.progress), true);
+  progress.clear();
   forget?.();
   return { interrupted, wallMs: io.now() - began };
-}
-
-/** Updates one line in place on a terminal, and otherwise prints a line occasionally. */
-function progressLine(io: Io): (message: string, last: boolean) => void {
-  let shown = "";
-  let at = io.now();
-  return (message, last) => {
-    if (message === shown && !(last && io.terminal)) return;
-    if (io.terminal) io.err(`${ESCAPE}[G${ESCAPE}[K${last ? "" : message}`);
-    else if (last || io.now() - at >= PLAIN_LINE_MS) io.err(`${message}\n`);
-    else return;
-    shown = message;
-    at = io.now();
-  };
 }
 
 interface Origin {

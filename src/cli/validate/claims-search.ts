@@ -4,9 +4,8 @@ import { modelRunner } from "../../campaign/workers/work.ts";
 import { grouped } from "../../ui/report/terminal/text.ts";
 import type { SearchOptions } from "../../validate/claims/search.ts";
 import type { Io } from "../io.ts";
+import { PLAIN_LINE_MS } from "../progress-line.ts";
 import { stopOrQuit } from "../quit.ts";
-
-const PROGRESS_MS = 10_000;
 
 /** Ctrl-C ends the search and returns the results so far. */
 export async function conducted<Result>(
@@ -25,7 +24,7 @@ export async function conducted<Result>(
   });
   const onTrial = () => {
     trials++;
-    if (io.now() - reported < PROGRESS_MS) return;
+    if (io.now() - reported < PLAIN_LINE_MS) return;
     reported = io.now();
     const of = total === null ? "" : ` of ${grouped(total)}`;
     io.err(`${grouped(trials)}${of} trials, ${Math.round((reported - from) / 1000)} s\n`);

@@ -27,6 +27,7 @@ import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import { readBudget, readCount, readSearch, readShippedVariant, readWorkers } from "../options.ts";
 import { printerOf } from "../output.ts";
+import { progressLog } from "../progress-line.ts";
 import { stopOrQuit } from "../quit.ts";
 import { printWarnings } from "../request/named-trial.ts";
 
@@ -73,6 +74,7 @@ export async function variantsCommandLine(
   const release = stopOrQuit(io, () => {
     stopped = true;
   });
+  const log = progressLog(io);
   let table: KillTable;
   try {
     table = await runKillTable({
@@ -87,9 +89,8 @@ export async function variantsCommandLine(
       now: io.now,
       stopped: () => stopped,
       onHunt: ({ variant, search, caught, trials: spent }, done, total) => {
-        if (!io.terminal && done % 25 !== 0) return;
         const outcome = caught === null ? `${spent} trials` : `caught in ${caught.trials}`;
-        io.err(`  ${done}/${total}  ${search}  ${variant ?? "unmodified"}: ${outcome}\n`);
+        log(`  ${done}/${total}  ${search}  ${variant ?? "unmodified"}: ${outcome}`);
       },
     });
   } finally {
