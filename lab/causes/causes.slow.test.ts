@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { findingsOf } from "../../src/trial/failure/findings.ts";
 import { formatSummary, summarize } from "../../src/trial/summary/summary.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { withFresh } from "../../src/util/testing/samples.ts";
@@ -79,7 +80,7 @@ faults: [{ ${fault}, at: 2s }]`,
 });
 
 test.each(["kill: b2", "partition: p1", "disk-hang: b1"])(
-  "under %s, failed sends have a state of their outage",
+  "under %s, failed sends and a failed condition have a state of their outage",
   (fault) => {
     const { result } = run(`${SHORT}
 topics: [{ name: orders, replicas: [[1, 2]], config: { min.insync.replicas: 2 } }]
@@ -92,7 +93,8 @@ faults: [{ ${fault}, at: 2s, for: 9s }]`);
       /refused|indeterminate/.test(figure),
     );
     expect(failed.length).toBeGreaterThan(0);
-    for (const { cause } of failed) expect(states).toContain(cause.reason);
+    for (const { cause } of [...failed, findingsOf(result, { failOn: ["unavailable"] })[0]])
+      expect(states).toContain(cause.reason);
   },
 );
 

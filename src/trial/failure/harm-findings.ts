@@ -10,7 +10,7 @@ import {
   RECORD_FIGURES,
   type RecordFigure,
 } from "../outcome/harm-names.ts";
-import { ZOOKEEPER } from "../outcome/outages.ts";
+import { mainState, spansOf, ZOOKEEPER } from "../outcome/outages.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/topic-incarnations.ts";
 import { formatStuckState } from "../phrases.ts";
@@ -115,7 +115,10 @@ function ofOutages(outages: readonly Outage[]): Subject[] {
       ? {
           name: faults > 1 ? `${faults} faults` : main.root.kind,
           status: "expected",
-          reason: main.reason,
+          // Most findings are never printed, and dividing an outage into spans takes time.
+          get reason() {
+            return mainState(spansOf(main.outage), main) ?? main.reason;
+          },
         }
       : null;
     return {

@@ -12,7 +12,7 @@ interface OutageShare {
   readonly time: Micros;
   readonly from: Micros;
   /** The first wait that lasted long, or else the longest. It stands for the short ones. */
-  readonly main: Cause;
+  readonly main: Phase;
   readonly phases: readonly Phase[];
   /** The longest outage that has this cause. */
   readonly outage: Outage;

@@ -32,6 +32,8 @@ export interface Outcome {
   readonly unconfirmed?: number;
   /** Acknowledged records that are missing at the end and were not deleted on purpose. */
   readonly lost: number;
+  /** How many of those were sent with `acks=0`. Absent if none were. */
+  readonly lostUnconfirmed?: number;
   /** Acknowledged records in partitions that could not be read to the end. */
   readonly unreadable: number;
   /** Present if no final read was tried. `unreadable` then counts unchecked records, not damage. */
@@ -45,6 +47,8 @@ export interface Outcome {
    * after a later record with the same key in another partition.
    */
   readonly outOfOrder: number;
+  /** How many of those came after a later record with their own key. Absent if no record is out of order. */
+  readonly outOfOrderPerKey?: number;
   /** Records that a consumer or group moved past and never processed. */
   readonly skipped: number;
   /** How many times a group or a stream application processed a record again. */

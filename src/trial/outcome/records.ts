@@ -44,6 +44,8 @@ export class RecordOutcomes {
   readonly state: Uint8Array;
   /** Each record that is stored after a later one of its producer, with that record. */
   readonly overtaken = new Map<number, number>();
+  /** The records that came after a later one with the same key. */
+  readonly lateForKey = new Set<number>();
   /** Each record that clients saw at several offsets, with the highest one. */
   readonly lastCopies = new Map<number, number>();
   readonly #marks: Uint8Array;
@@ -189,24 +191,26 @@ export class RecordOutcomes {
     const ifStored = (value: number): number | undefined =>
       this.state[value] === State.Stored ? firstCopy(value) : undefined;
     const asWritten = (value: number): number | undefined => order?.get(values.textOf(value));
+    const ranks = order === null ? [firstCopy] : [asWritten, ifStored];
     const found =
-      order === null
-        ? seen
-        : [asWritten, ifStored].flatMap((rankOf) => this.#overtakenIn(partition, rankOf));
+      order === null ? seen : ranks.flatMap((rankOf) => this.#overtakenIn(partition, rankOf));
     for (const [value, by] of found) {
       this.outOfOrder(value);
       this.overtaken.set(value, by);
     }
+    for (const rankOf of found.length === 0 ? [] : ranks)
+      for (const [value] of this.#overtakenIn(partition, rankOf, true)) this.lateForKey.add(value);
   }
 
   /** Returns each overtaken record with the one that overtook it. Records without a rank are left out. */
   #overtakenIn(
     partition: number,
     rankOf: (value: number) => number | undefined,
+    isPerKey = false,
   ): [number, number][] {
     const found: [number, number][] = [];
-    /** For each producer, the later send with the lowest offset. */
-    const later = new Map<number, number>();
+    /** For each producer, or each of its keys, the later send with the lowest offset. */
+    const later = new Map<number | string, number>();
     const { sendRow } = this;
     const values = this.valuesOf(partition).toSorted(
       (a, b) => (sendRow[a] as number) - (sendRow[b] as number),
@@ -220,11 +224,24 @@ export class RecordOutcomes {
         state === State.Stored || (this.#logStarts.has(partition) && state !== State.Unreadable);
       const rank = rankOf(value);
       if (rank === undefined || producer < 0 || !isCertain || !this.wasKept(value)) continue;
-      const first = later.get(producer) ?? value;
-      if (rank <= (rankOf(first) as number)) later.set(producer, value);
+      const key = this.#ops.recordKeys[value];
+      if (isPerKey && key === undefined) continue;
+      const stream = isPerKey ? `${producer} ${key}` : producer;
+      const first = later.get(stream) ?? value;
+      if (rank <= (rankOf(first) as number)) later.set(stream, value);
       else found.push([value, first]);
     }
     return found;
+  }
+
+  /** The number of lost records that were sent with acks=0. */
+  get lostUnconfirmed(): number {
+    return this.where(
+      (value) =>
+        this.state[value] === State.Lost &&
+        this.isAcknowledged(value) &&
+        this.#ops.acksAt(this.acknowledgment[value] as number) === 0,
+    ).length;
   }
 
   /** The number of acknowledged records that were removed on purpose. */

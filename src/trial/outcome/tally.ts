@@ -121,7 +121,10 @@ export class Tally {
     const readWhole = (key: string) => final.hasRead(topicOfKey(key), partitionOfKey(key));
     this.records.classify({ deletions, readWhole, gone: this.#gone });
     this.keyOrder = keyOrderOf(ops, this.records, this.#readers);
-    for (const { value } of this.keyOrder.inversions) this.records.outOfOrder(value);
+    for (const { value } of this.keyOrder.inversions) {
+      this.records.outOfOrder(value);
+      this.records.lateForKey.add(value);
+    }
     this.#followProcessing();
   }
 
@@ -219,6 +222,7 @@ export class Tally {
     const reads = this.#followReads();
     const partitions = records.partitions();
     const { acknowledged, unconfirmed } = this.#counts;
+    const lostUnconfirmed = unconfirmed > 0 ? records.lostUnconfirmed : 0;
     const sum = (of: "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped") =>
       partitions.reduce((total, one) => total + one[of], 0);
     const { failovers } = this.#writes;
@@ -234,11 +238,13 @@ export class Tally {
       acknowledged,
       ...(unconfirmed > 0 && { unconfirmed }),
       lost: sum("lost"),
+      ...(lostUnconfirmed > 0 && { lostUnconfirmed }),
       unreadable: sum("unreadable"),
       ...(sum("unreadable") > 0 && !this.#parts.final.hasBegun && { isReadBackSkipped: true }),
       deleted: records.deleted,
       duplicated: sum("duplicated"),
       outOfOrder: sum("outOfOrder"),
+      ...(sum("outOfOrder") > 0 && { outOfOrderPerKey: records.lateForKey.size }),
       skipped: sum("skipped"),
       reprocessed: [...this.#processed.values()].reduce((total, { again }) => total + again, 0),
       lag: reads.lags.largest,
