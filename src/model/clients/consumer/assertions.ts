@@ -1,6 +1,6 @@
 /** What must be true of a consumer's positions. These hold whatever the brokers respond. */
 import type { ResponseBody } from "../../../protocol/apis.ts";
-import type { ProcessContext } from "../../../sim/index.ts";
+import type { Micros, ProcessContext } from "../../../sim/index.ts";
 import type { KafkaClientError } from "../api.ts";
 import { type AssignedPartition, Phase } from "./subscription.ts";
 
@@ -89,5 +89,37 @@ export function assertCommitReported(
   context.assert(
     response !== null || error?.definite === false,
     "a commit without a response may be written",
+  );
+}
+
+/** A consumer with a rack is about to fetch from `broker`. A stale follower would only return old records. */
+export function assertMayFetchFrom(
+  context: ProcessContext,
+  partitions: readonly AssignedPartition[],
+  broker: number,
+  maxAge: Micros,
+): void {
+  for (const { fetchedFrom, leaderId, preferredReplica } of partitions) {
+    if (fetchedFrom !== broker) continue;
+    context.assert(
+      broker === (preferredReplica?.broker ?? leaderId),
+      "a partition is fetched from the follower that its leader named, or else from the leader",
+    );
+    const left = (preferredReplica?.expiresAt ?? context.now()) - context.now();
+    context.assert(
+      left >= 0 && left <= maxAge,
+      "a consumer returns to the leader after metadata.max.age.ms",
+    );
+  }
+}
+
+/** A follower has responded that the position is out of range. It may only be behind. */
+export function assertLeftFollower(
+  context: ProcessContext,
+  { phase, preferredReplica }: AssignedPartition,
+): void {
+  context.assert(
+    phase === Phase.Fetching && preferredReplica === null,
+    "a consumer takes a position that a follower lacks to the leader",
   );
 }

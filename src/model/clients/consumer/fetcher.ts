@@ -27,7 +27,13 @@ import { brokerError, ClientErrorCode } from "../errors.ts";
 import type { MetadataUpdater } from "../network/metadata-updater.ts";
 import type { NetworkClient } from "../network/network-client.ts";
 import { observe } from "../observe.ts";
-import { assertDrained, assertMayBuffer, assertMayFetch } from "./assertions.ts";
+import {
+  assertDrained,
+  assertLeftFollower,
+  assertMayBuffer,
+  assertMayFetch,
+  assertMayFetchFrom,
+} from "./assertions.ts";
 import { CommittedReads } from "./committed-reads.ts";
 import type { ConsumerDecisions } from "./decisions.ts";
 import type { PositionKeeper } from "./position-keeper.ts";
@@ -201,6 +207,10 @@ export class Fetcher implements ResponseListener<"Fetch"> {
     if (request === null) return;
     const config = this.#config;
     this.#context.assert(!fetches.inFlight, "a consumer has one fetch in flight for each leader");
+    if (this.#rack !== "") {
+      const maxAge = config["metadata.max.age.ms"] * MILLISECOND;
+      assertMayFetchFrom(this.#context, this.#subscription.partitions, fetches.broker, maxAge);
+    }
     fetches.inFlight = true;
     fetches.connectingSince = null;
     const body = {
@@ -271,7 +281,10 @@ export class Fetcher implements ResponseListener<"Fetch"> {
       assigned.attend();
       return;
     }
+    const isFromFollower = assigned.preferredReplica !== null;
     this.#failed(assigned, entry);
+    if (isFromFollower && errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
+      assertLeftFollower(this.#context, assigned);
   }
 
   #prefer(assigned: AssignedPartition, broker: number): void {

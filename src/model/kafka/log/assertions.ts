@@ -126,6 +126,11 @@ export function assertStamped(log: Log, batch: RecordBatch, leaderEpoch: number)
     batch.partitionLeaderEpoch === leaderEpoch,
     "a leader stamps a batch with its epoch",
   );
+  context.assert(
+    log.config["message.timestamp.type"] !== "LogAppendTime" ||
+      (batch.timestampType === "LogAppendTime" && batch.maxTimestamp === context.wallMillis()),
+    "with LogAppendTime, a leader stamps a batch with its own time",
+  );
 }
 
 /** `openedAt` is where the producer's open transaction started before this batch, or -1. */

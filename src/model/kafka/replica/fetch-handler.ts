@@ -27,7 +27,12 @@ import { assertDivergence, assertRead } from "./assertions.ts";
 import { READ_COMMITTED, type ReplicaDecisions } from "./decisions.ts";
 import { DelayedFetch, type FetchCompletion, type FetchRespond } from "./delayed-fetch.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
-import { assertWaited, assertWithinLimits } from "./fetch-assertions.ts";
+import {
+  assertReadReplica,
+  assertThrottled,
+  assertWaited,
+  assertWithinLimits,
+} from "./fetch-assertions.ts";
 import type { FetchSession, SessionPartition } from "./fetch-session.ts";
 import { FetchSessionCache } from "./fetch-session-cache.ts";
 import { reportFetchRead } from "./fetch-steps.ts";
@@ -245,6 +250,7 @@ export class FetchHandler implements FetchCompletion {
         fetchOffset,
         this.#options.metadata,
       );
+      assertReadReplica(partition, into, this.#options.metadata);
       if (into.preferredReplica >= 0) return ErrorCode.NONE;
     }
     return this.#readLog(into, log, requested, isFollower, request);
@@ -287,7 +293,11 @@ export class FetchHandler implements FetchCompletion {
     const end = isFollower
       ? logEndOffset
       : this.visibleEnd(into.partition as Partition, isolationLevel);
-    if (fetchOffset >= end || this.withholds(into)) return ErrorCode.NONE;
+    if (fetchOffset >= end) return ErrorCode.NONE;
+    const isWithheld = this.withholds(into);
+    if (into.replica !== undefined)
+      assertThrottled(into.partition as Partition, into.replica.brokerId, this.#quota, isWithheld);
+    if (isWithheld) return ErrorCode.NONE;
     const budget = Math.min(partitionMaxBytes, maxBytes - this.#bytes);
     // Followers detect corrupt batches themselves [LOG-16]. Consumers do too, batch by batch, so
     // the model sends them only the batches that they could use.

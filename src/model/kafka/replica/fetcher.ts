@@ -313,7 +313,8 @@ export class ReplicaFetcher implements FollowerOperations {
     this.#listedCount = kept;
   }
 
-  #isThrottled({ partition }: FollowerState): boolean {
+  #isThrottled({ partition, lag }: FollowerState): boolean {
+    this.options.context.assert(lag !== 0, "a follower that has caught up is never throttled");
     const isPaused = this.#quota.isExceeded();
     this.options.context.observeStep<FetchThrottled>({
       kind: "FetchThrottled",
@@ -489,6 +490,10 @@ export class ReplicaFetcher implements FollowerOperations {
   ): void {
     if (records.length > 0 || state.lag < 0)
       state.lag = Math.max(0, highWatermark - state.fetchOffset);
+    this.options.context.assert(
+      records.length === 0 || state.lag > 0 === state.partition.log.logEndOffset < highWatermark,
+      "a follower lags exactly if the records that it got end below the leader's high watermark",
+    );
     if (this.#quota.lists(state.partition.topic, state.partition.index))
       this.#quota.record(records.reduce((bytes, batch) => bytes + batch.sizeInBytes, partialBytes));
   }
