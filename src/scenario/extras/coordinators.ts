@@ -80,6 +80,7 @@ export const COORDINATORS: Extras = {
   },
   "group-rules": {
     oneIn: 3,
+    isHarmless: true,
     description: "Another initial delay and default assignor for groups",
     applies: ({ group }) => group !== undefined,
     add(trial) {

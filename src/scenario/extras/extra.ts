@@ -12,7 +12,8 @@ import { type Dice, Schedule } from "../situations/schedule.ts";
 export interface Extra {
   /** With `extras: true`, the seed chooses it in one of this many trials to which it applies. */
   readonly oneIn: number;
-  /** What it adds, as the rest of a sentence that starts with its name. */
+  /** Set if it weakens no guarantee and injects no fault. A property's `extras: true` chooses among these. */
+  readonly isHarmless?: true;
   readonly description: string;
   applies(trial: Host): boolean;
   add(trial: Host): void;

@@ -1,4 +1,5 @@
 /** All extras, in the order in which they are added. Those that change the cluster's shape come first. */
+import { CLIENTS } from "./clients.ts";
 import { COORDINATORS } from "./coordinators.ts";
 import type { Extras } from "./extra.ts";
 import { FAULT_EXTRAS } from "./faults.ts";
@@ -10,6 +11,7 @@ import { TIMING } from "./timing.ts";
 
 export const EXTRAS: Extras = {
   ...SHAPES,
+  ...CLIENTS,
   ...REPLICATION,
   ...LOGS,
   ...COORDINATORS,

@@ -22,6 +22,7 @@ function smallSegments(trial: Host): Partial<TopicConfig> {
 export const LOGS: Extras = {
   retention: {
     oneIn: 6,
+    isHarmless: true,
     description: "Retention by time or size, which overtakes followers and consumers",
     applies: ({ isOpenEnded }) => isOpenEnded,
     add(trial) {
@@ -55,6 +56,7 @@ export const LOGS: Extras = {
   },
   flushes: {
     oneIn: 6,
+    isHarmless: true,
     description: "Flushes by time, and frequent checkpoints",
     applies: () => true,
     add(trial) {
@@ -71,10 +73,13 @@ export const LOGS: Extras = {
   },
   "log-directories": {
     oneIn: 8,
-    description: "Two log directories on each broker",
+    description: "Two log directories on each broker, one of which may fail",
     applies: ({ isOpenEnded }) => isOpenEnded,
     add(trial) {
       trial.setBrokers({ "log.dirs": "data1,data2" });
+      if (trial.config["log.dirs"] !== "data1,data2" || trial.oneIn(2)) return;
+      const failure = { directory: trial.pick("data1", "data2"), for: trial.span(300, 3_000) };
+      trial.fault(trial.sometime(), { "io-error": "any(brokers)", ...failure });
     },
   },
   timestamps: {

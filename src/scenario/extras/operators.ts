@@ -111,9 +111,10 @@ export const OPERATORS: Extras = {
   },
   "voter-changes": {
     oneIn: 3,
+    isHarmless: true,
     description: "KRaft's voters, which leave and return one after another",
     applies: (trial) =>
-      trial.scenario.nemesis?.dense === "quorum" &&
+      trial.isOpenEnded &&
       (trial.scenario.cluster.controllers ?? 0) >= 3 &&
       !trial.isWritten("cluster", "config", "kraft.version"),
     add: changeVoters,

@@ -42,18 +42,21 @@ function throttle(trial: Host): void {
 export const REPLICATION: Extras = {
   "follower-reads": {
     oneIn: 3,
+    isHarmless: true,
     description: "Racks, and consumers that fetch from the replica in theirs",
     applies: ({ hasReaders }) => hasReaders,
     add: readFromFollowers,
   },
   throttles: {
     oneIn: 6,
+    isHarmless: true,
     description: "Replication throttles, which an operator may change or remove",
     applies: ({ isOpenEnded }) => isOpenEnded,
     add: throttle,
   },
   capacity: {
     oneIn: 12,
+    isHarmless: true,
     description: "Brokers with a limited network",
     applies: ({ isOpenEnded, scenario }) => isOpenEnded && scenario.capacity === undefined,
     add(trial) {
@@ -63,6 +66,7 @@ export const REPLICATION: Extras = {
   },
   "replica-fetches": {
     oneIn: 4,
+    isHarmless: true,
     description:
       "Other sizes, waits and numbers of threads and sessions for the followers' fetches",
     applies: () => true,
@@ -82,6 +86,7 @@ export const REPLICATION: Extras = {
   },
   "consumer-fetches": {
     oneIn: 5,
+    isHarmless: true,
     description: "Other sizes and waits for the consumers' fetches",
     applies: ({ hasReaders, isOpenEnded }) => hasReaders && isOpenEnded,
     add(trial) {
@@ -107,6 +112,7 @@ export const REPLICATION: Extras = {
   },
   "leader-moves": {
     oneIn: 6,
+    isHarmless: true,
     description: "Other rules for preferred elections and controlled shutdowns",
     applies: ({ isOpenEnded }) => isOpenEnded,
     add(trial) {
@@ -124,6 +130,7 @@ export const REPLICATION: Extras = {
   },
   "older-protocols": {
     oneIn: 6,
+    isHarmless: true,
     description:
       "With ZooKeeper, leaders that write the ISR themselves, followers that truncate before they fetch, or no fetch sessions",
     applies: ({ isKRaft, isOpenEnded }) => !isKRaft && isOpenEnded,
@@ -137,8 +144,17 @@ export const REPLICATION: Extras = {
       );
     },
   },
+  "high-watermark-truncation": {
+    oneIn: 25,
+    description: "Followers that truncate to their high watermark, as before Kafka 0.11",
+    applies: ({ isKRaft, mayReshape }) => !isKRaft && mayReshape,
+    add(trial) {
+      trial.setBrokers({ "feature.truncation": "hw", "feature.truncationOnFetch": false });
+    },
+  },
   "eligible-leaders": {
     oneIn: 5,
+    isHarmless: true,
     description: "Eligible leader replicas in a release that lacks them by default, or the reverse",
     applies: ({ isKRaft, isOpenEnded, config }) =>
       isKRaft && isOpenEnded && config["feature.hwGatedByMinIsr"],

@@ -18,6 +18,7 @@ const CONNECTIONS: Choices<ConsumerConfig> = {
 export const TIMING: Extras = {
   "quorum-timing": {
     oneIn: 3,
+    isHarmless: true,
     description: "Other waits in KRaft's quorum, snapshots by time, and fetches of one batch",
     applies: ({ isKRaft, isOpenEnded }) => isKRaft && isOpenEnded,
     add(trial) {
@@ -35,6 +36,7 @@ export const TIMING: Extras = {
   },
   "zookeeper-timing": {
     oneIn: 3,
+    isHarmless: true,
     description:
       "Other limits in ZooKeeper, such as a commit log so short that followers need snapshots",
     applies: ({ isKRaft, isOpenEnded }) => !isKRaft && isOpenEnded,
@@ -61,6 +63,7 @@ export const TIMING: Extras = {
   },
   "client-timing": {
     oneIn: 5,
+    isHarmless: true,
     description:
       "Other backoffs in the clients, which also refresh their metadata and bootstrap again sooner",
     applies: ({ isOpenEnded }) => isOpenEnded,

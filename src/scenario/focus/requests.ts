@@ -25,6 +25,7 @@ export const REQUESTS: Focus = {
       "offsets.commit.timeout.ms": 3_000,
       "log.initial.task.delay.ms": 200,
       "log.cleaner.backoff.ms": 200,
+      ...(!trial.isReal && { "offset.metadata.max.bytes": trial.pick(100, 4_096) }),
       "group.max.size": GROUP_SIZES.classic,
       ...(trial.isKafka4 && {
         "group.consumer.assignment.interval.ms": 0,
