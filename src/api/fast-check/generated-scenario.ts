@@ -58,7 +58,7 @@ export function loadOf({ workload }: Pick<GeneratedTrial, "workload">): Micros |
 
 /** Fixed parts and custom generators bypass the validation of the generators' options. */
 function checkParts({ cluster, settings, workload, faults, actions, seed }: GeneratedTrial): void {
-  checkOptions("cluster option", cluster, CLUSTER_FIELDS);
+  checkOptions("cluster option", cluster, [...CLUSTER_FIELDS, "extras"]);
   checkOptions("settings", settings);
   checkOptions("workload", workload);
   if (!Array.isArray(actions)) throw new TypeError("actions: expected a list");
@@ -127,7 +127,7 @@ function fieldsOf(
 ): unknown {
   checkParts(trial);
   const { cluster, settings, workload, faults, actions } = trial;
-  const { kafka, mode, brokers, quorum, partitions, replicationFactor } = cluster;
+  const { kafka, mode, brokers, quorum, partitions, replicationFactor, extras = [] } = cluster;
   const withZooKeeper = {
     name: SCENARIO_NAME,
     description: PROPERTY_DESCRIPTION,
@@ -138,6 +138,7 @@ function fieldsOf(
     ...(scaleReconnects && mode !== "kraft" && { scaleReconnects }),
     cluster: { brokers, zookeeper: quorum },
     topics: brokers === 0 ? [] : [{ name: "orders", partitions, replicationFactor }],
+    ...(extras.length > 0 && { extras }),
     ...workload,
     ...(faults.length > 0 && { faults: inTimeOrder(faults) }),
     ...(actions.length > 0 && { admin: inTimeOrder(actions) }),

@@ -6,6 +6,7 @@ import { releaseNamed } from "../../scenario/cluster/kafka-release.ts";
 import { MODES, type Mode } from "../../scenario/cluster/mode.ts";
 import { TIMEOUT_NAMES, type TimeoutName } from "../../scenario/cluster/timeouts.ts";
 import { type Choice, choose } from "./choices.ts";
+import { extrasOf } from "./extras.ts";
 import { checkNames, checkOptions, isArbitrary } from "./options.ts";
 import { variations } from "./origins.ts";
 import { clientSettingsOf, type Workload } from "./workloads.ts";
@@ -31,14 +32,24 @@ export interface ClusterShape {
   readonly timeouts?: TimeoutName;
   /** Puts the brokers and the consumers into racks, so that consumers read from followers (KIP-392). */
   readonly fetchFromFollowers?: boolean;
+  /** The names of further features of Kafka, as in a scenario's `extras`. The trial's seed chooses their details. */
+  readonly extras?: readonly string[];
 }
 
 /** The options of `clusters`: a choice for any field of the cluster. */
 export type ClusterChoices = {
-  readonly [Field in keyof ClusterShape]?: Choice<NonNullable<ClusterShape[Field]>>;
+  readonly [Field in Exclude<keyof ClusterShape, "extras">]?: Choice<
+    NonNullable<ClusterShape[Field]>
+  >;
+} & {
+  /**
+   * With `true`, each cluster gets a few of the extras that weaken no guarantee, such as fetching from followers
+   * and throttles. With a list of names, it gets each of those in half of the runs.
+   */
+  readonly extras?: boolean | readonly string[];
 };
 
-const CLUSTERS: Required<Omit<ClusterChoices, "timeouts" | "fetchFromFollowers">> = {
+const CLUSTERS: Required<Omit<ClusterChoices, "timeouts" | "fetchFromFollowers" | "extras">> = {
   kafka: ["4.4", "3.9"],
   mode: ["zookeeper", "kraft"],
   brokers: [3, 4],
@@ -61,8 +72,9 @@ export function clusters(choices: ClusterChoices = {}): fc.Arbitrary<ClusterShap
     ...Object.keys(CLUSTERS),
     "timeouts",
     "fetchFromFollowers",
+    "extras",
   ]);
-  const { timeouts, fetchFromFollowers } = choices;
+  const { timeouts, fetchFromFollowers, extras = false } = choices;
   const presets = [timeouts ?? []].flat().filter((preset) => !isArbitrary(preset));
   checkNames("timeout preset", presets.map(String), TIMEOUT_NAMES);
   if ([choices.brokers].flat().includes(0)) return ensembles(choices);
@@ -92,6 +104,7 @@ export function clusters(choices: ClusterChoices = {}): fc.Arbitrary<ClusterShap
       // The faults are timed for the preset, so a counterexample keeps it.
       ...(timeouts !== undefined && { timeouts: fc.noShrink(choose(timeouts)) }),
       ...(fetchFromFollowers !== undefined && { fetchFromFollowers: choose(fetchFromFollowers) }),
+      ...(extras !== false && { extras: extrasOf(extras, fetchFromFollowers !== undefined) }),
     })
     .map((cluster) => {
       const { brokers, replicationFactor } = cluster;

@@ -2,7 +2,8 @@
  * Determines which losses of data Kafka promises to survive in a scenario. Mixed plans destroy no other
  * data.
  */
-import { scaleOf } from "../../scenario/cluster/timeouts.ts";
+import { zooKeeperConfig } from "../../model/zookeeper/config.ts";
+import { scaleOf, TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { brokerConfigs, clusterFacts } from "../../scenario/facts.ts";
 import { coordinatorsOf } from "../../scenario/random/dense.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -21,7 +22,9 @@ export type SurvivableLoss = "quorum" | "flushed" | "alone" | "eligible";
 export function survivableLosses(scenario: Scenario): ReadonlySet<SurvivableLoss> {
   const { topics, features } = clusterFacts(scenario);
   const { isCombined, isKRaft, servers, config } = shapeOf(scenario, false);
-  const session = config[isKRaft ? "broker.session.timeout.ms" : "zookeeper.session.timeout.ms"];
+  const session = isKRaft
+    ? config["broker.session.timeout.ms"]
+    : Math.max(config["zookeeper.session.timeout.ms"], shortestSession(scenario));
   const flushes =
     topics.every(({ flushMessages }) => flushMessages === 1) &&
     (coordinatorsOf(scenario).length === 0 ||
@@ -47,4 +50,10 @@ export function survivableLosses(scenario: Scenario): ReadonlySet<SurvivableLoss
       topics.every(({ minInsyncReplicas }) => minInsyncReplicas > 1),
   };
   return new Set((Object.keys(premises) as SurvivableLoss[]).filter((loss) => premises[loss]));
+}
+
+/** ZooKeeper raises a shorter timeout to this many milliseconds. */
+function shortestSession({ timeouts, cluster }: Scenario): number {
+  const config = zooKeeperConfig({ ...TIMEOUTS[timeouts].zookeeper, ...cluster.zookeeperConfig });
+  return config.minSessionTimeoutTicks * config.tickTime;
 }

@@ -7,6 +7,7 @@ import { FOLLOWED } from "../../scenario/settings/names/spelling.ts";
 import { MILLISECOND, parseDuration } from "../../sim/index.ts";
 import { UNUSED_BY_PRODUCERS } from "../../trial/judge/warnings.ts";
 import { modeNeededBy } from "../../trial/observation-kinds.ts";
+import { FOLLOWER_READS_EXTRA } from "./extras.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import { kafkaNameOf, writtenValue } from "./implied-settings.ts";
 
@@ -73,10 +74,13 @@ const cleanupPolicyOf = ({ settings }: Parts) =>
 const hasAny = ({ settings }: Parts, ...names: string[]) =>
   names.some((name) => writtenValue(settings, name) !== undefined);
 
+const readsFromFollowers = ({ cluster }: Parts) =>
+  cluster.fetchFromFollowers === true || cluster.extras?.includes(FOLLOWER_READS_EXTRA) === true;
+
 const FOLLOWER_READS: Requirement = {
   needs: "consumers, and clusters({ fetchFromFollowers: true })",
   covers: matching(/^(client\.rack|replica\.selector\.class)$/),
-  isMet: (trial) => trial.cluster.fetchFromFollowers === true && consumersOf(trial).length > 0,
+  isMet: (trial) => readsFromFollowers(trial) && consumersOf(trial).length > 0,
 };
 
 const REQUIREMENTS: readonly Requirement[] = [
