@@ -140,9 +140,10 @@ test.each(DIMENSIONS)(
         expectTableAgrees(result);
       }
       const added = [...large.news.keys()].filter((name) => !small.news.has(name));
-      expect(large.height - small.height, `${small.screen}\n\n${large.screen}`).toBeLessThanOrEqual(
-        5 + 3 * added.length,
-      );
+      expect(
+        large.height - small.height,
+        `${added}\n${small.screen}\n\n${large.screen}`,
+      ).toBeLessThanOrEqual(5 + 3 * added.length);
     });
     const index = DIMENSIONS.indexOf(dimension);
     await fc.assert(property, { numRuns: sized(3, 40), endOnFailure: true, path: `${3 * index}` });

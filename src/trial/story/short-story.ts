@@ -17,9 +17,22 @@ export function shortStory(narrative: readonly NarratedEvent[], budget: number):
     ...(faults.length <= FEW_FAULTS ? faults.filter(({ isWritten }) => isWritten) : []),
     ...mostImportant(essential, Math.max(budget, MOST_ESSENTIAL)),
   ]);
-  const others = events.filter((event) => !kept.has(event));
+  const isRelevant = faults.length <= FEW_FAULTS ? () => true : isOfHarm(essential, events);
+  const others = events.filter((event) => !kept.has(event) && isRelevant(event));
   for (const event of mostImportant(others, Math.max(0, budget - kept.size))) kept.add(event);
   return events.filter((event) => kept.has(event));
+}
+
+/** Once the faults behind a harm are known, other faults and other times add nothing to its story. */
+function isOfHarm(
+  essential: readonly NarratedEvent[],
+  events: readonly NarratedEvent[],
+): (event: NarratedEvent) => boolean {
+  const [first] = essential;
+  if (first === undefined || !essential.some(({ kind }) => kind === "fault")) return () => true;
+  const ends = [...essential, ...events.filter(({ kind }) => kind === "harm")];
+  const end = Math.max(...ends.map(({ at }) => at));
+  return ({ kind, at }) => kind !== "fault" && first.at <= at && at <= end;
 }
 
 export function inBrief(event: NarratedEvent): NarratedEvent {

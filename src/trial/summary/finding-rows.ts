@@ -206,7 +206,7 @@ export function delayRows(printing: Printing): SummaryRow[] {
       : {
           ...outage,
           lines: outageLines(outcome.outages, false),
-          ...(!hasOnlyDelays(printing) && { brief: outageLines(outcome.outages, true) }),
+          brief: outageLines(outcome.outages, true),
         },
   ];
 }

@@ -17,12 +17,20 @@ export function formatLoad(load: Load | undefined): string {
   return `${formatRates(load)}; ${formatAcknowledgments(load)}${open}`;
 }
 
-function formatRates({ due, offered, achieved }: Load): string {
+/** True if the cluster kept up with the load, and no send is left open. */
+export function isLoadMet(load: Load | undefined): boolean {
+  return load === undefined || (load.open === 0 && !isRateLower(load));
+}
+
+function isRateLower({ offered, achieved }: Load): boolean {
+  return achieved < LOWER_RATE * offered;
+}
+
+function formatRates(load: Load): string {
+  const { due, offered, achieved } = load;
   if (due < FEWEST_FOR_A_RATE) return plural(due, "record");
   const rate = `${formatRate(offered)} records/s`;
-  return achieved < LOWER_RATE * offered
-    ? `${rate} offered, ${formatRate(achieved)} achieved`
-    : rate;
+  return isRateLower(load) ? `${rate} offered, ${formatRate(achieved)} achieved` : rate;
 }
 
 export function formatRate(perSecond: number): string {

@@ -64,6 +64,10 @@ export function harmTableRows(outcome: Outcome, verbose: boolean): SummaryRow[] 
   ];
 }
 
+export function hasLatencies(rows: readonly SummaryRow[]): boolean {
+  return rows.some(({ table }) => table?.columns.some(([name]) => name === COLUMNS.p99.heading));
+}
+
 function topicEntries({ topics = [], partitions, isReadBackSkipped }: Outcome): Entry[] {
   const damaged = groupBy(partitions, ({ partition }) => topicOfKey(partition));
   return topics.map(({ topic, p99, ...figures }) => {

@@ -19,7 +19,7 @@ import { failsRun } from "../failure/trial-finding.ts";
 import { changeCoverageOf, otherTrialOf } from "../judge/change-coverage.ts";
 import { possibleBugsOf } from "../judge/possible-bugs.ts";
 import { unsentByUser } from "../outcome/load.ts";
-import type { Backlog } from "../outcome/outcome.ts";
+import type { Backlog, Outcome } from "../outcome/outcome.ts";
 import { whyNotCounted } from "../outside-clients.ts";
 import type { NarratedEvent } from "../result.ts";
 import { type LabeledStatus, statusLabel } from "../status.ts";
@@ -36,7 +36,7 @@ import {
 } from "./finding-rows.ts";
 import { actionLines } from "./format-actions.ts";
 import { formatCoverage, formatExemptions } from "./format-coverage.ts";
-import { formatLoad, formatSaturation } from "./format-load.ts";
+import { formatLoad, formatSaturation, isLoadMet } from "./format-load.ts";
 import {
   formatBacklog,
   formatLateMember,
@@ -50,7 +50,7 @@ import { stepLines } from "./format-steps.ts";
 import { formatStreamAccount } from "./format-streams.ts";
 import { formatTransferAccount, transferCauses } from "./format-transfers.ts";
 import { formatGuarantees } from "./guarantees.ts";
-import { harmTableRows } from "./harm-table.ts";
+import { harmTableRows, hasLatencies } from "./harm-table.ts";
 import { headlineOf, type SummaryInput } from "./headline.ts";
 import { type SummaryRow, warningRow } from "./row.ts";
 
@@ -91,6 +91,7 @@ export function summarize(
     isDemanded ? retold(narrative, about) : narrative,
   );
   const { outcome } = result;
+  const table = harmTableRows(outcome, verbose).filter(({ lines }) => lines.length > 0);
   // Next to worse harm, a full screen leaves out the rows that only give context.
   const context = { isContext: true, ...(!hasOnlyDelays(printing) && { brief: [] }) };
   const untested = [
@@ -112,16 +113,15 @@ export function summarize(
     },
     ...serverLogRows(result, verbose),
     warningRow([...notCountedLines(result), ...unmet, ...result.warnings, ...untested]),
-    ...harmTableRows(outcome, verbose),
+    ...table,
     ...damageRows(printing),
     { label: "Your variant", lines: variantLines(result.variantReport, verbose) },
     ...guaranteeRows(result, verbose, required.property?.unevaluated),
     { label: "No effect", lines: idleFaultLines(result) },
-    {
-      label: "Load",
-      lines: [formatLoad(outcome.load), formatUnsent(outcome)].filter(Boolean),
-      ...(unsentByUser(outcome) === 0 && context),
-    },
+    loadRow(
+      outcome,
+      hasLatencies(table) && isLoadMet(outcome.load) ? { ...context, brief: [] } : context,
+    ),
     { label: "Saturated", lines: [formatSaturation(outcome.saturated)] },
     ...clientRows(printing),
     ...delayRows(printing),
@@ -171,6 +171,13 @@ export function storyRow(
     lines: [...eventLines(budget === Infinity ? shown : shown.map(inBrief), load), ...omission],
     ...(narrative !== result.narrative && { narrative }),
   };
+}
+
+/** Records that were never sent are more than context. */
+function loadRow(outcome: Outcome, context: Pick<SummaryRow, "isContext" | "brief">): SummaryRow {
+  const unsent = formatUnsent(outcome);
+  const lines = [formatLoad(outcome.load), unsent].filter((line) => line !== "");
+  return { label: "Load", lines, ...(unsent === "" && context) };
 }
 
 function guaranteeRows(

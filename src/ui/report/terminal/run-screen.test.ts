@@ -152,7 +152,7 @@ describe("each status", () => {
     `);
   });
 
-  test("an expected loss shows its cause and the evidence", () => {
+  test("an expected loss shows its cause and its settings", () => {
     expect(screen({ outside: [LOSS], ...lostTo(LOSS) })).toMatchInlineSnapshot(`
       "EXPECTED  4 of 100 acknowledged records were lost (acks=all,
                 min.insync.replicas=1)
@@ -217,11 +217,11 @@ describe("a headline says one thing", () => {
   const headline = (changes: Partial<TrialResult>) =>
     screen(changes).split("\n\n")[0].replace(/\s+/g, " ");
 
-  test("a violation counts its own losses, and not those that were waived", () => {
+  test("a violation is not blamed for a loss that was waived", () => {
     const violated = { verdict: "violated" as const, outside: [LOSS], ...lostTo(LOSS) };
     const other = { ...VIOLATION, check: "LogMatching" };
     expect(headline({ ...violated, violations: [other] })).toBe(
-      "VIOLATED LogMatching failed at 12.482s",
+      "VIOLATED LogMatching failed at 12.482s; 4 of 100 acknowledged records were lost as expected (unclean-election)",
     );
     expect(headline({ ...violated, ...lostTo(VIOLATION), violations: [VIOLATION] })).toContain(
       "4 of 100",
@@ -281,8 +281,8 @@ describe("qualifications", () => {
   const times = (text: string) => text.match(/\d+(?=\.000s {2}pause)/g)?.map(Number);
 
   test("a long story keeps its best events, and --verbose has all", () => {
-    expect(times(screen({ narrative }))).toEqual([20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31]);
-    expect(screen({ narrative })).toContain("(18 events not shown, including 18 faults)");
+    expect(times(screen({ narrative }))).toEqual([24, 25, 26, 27, 28, 29, 30, 31]);
+    expect(screen({ narrative })).toContain("(22 events not shown, including 22 faults)");
     expect(times(screen({ narrative }, VERBOSE))).toHaveLength(30);
   });
 

@@ -57,10 +57,11 @@ export function shrinkLines(screen: ShrinkScreen, verbose: boolean, colors: Pain
   const headline = joined([summary.headline, formatReduction(result, original)]);
   const { harm, failOn } = result.target;
   // The headline is enough for outages that merely accompany a worse failure.
-  const mayBeOfOutage = harm === "outage" || failOn !== undefined || screen.isOfProperty;
-  const isShown = ({ isContext, role, brief }: SummaryRow): boolean => {
+  const mayBeOfOutage =
+    summary.status === "passed" || harm === "outage" || failOn !== undefined || screen.isOfProperty;
+  const isShown = ({ isContext, role }: SummaryRow): boolean => {
     if (verbose) return role !== "story";
-    return !isContext && (role !== "outage" || brief === undefined || mayBeOfOutage);
+    return !isContext && (role !== "outage" || mayBeOfOutage);
   };
   const { tried, failed } = result.otherSeeds;
   const changes = formatChanges(original, result.scenario, result.differences);
