@@ -7,6 +7,7 @@
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { isRemoved, lastOffset, type RecordBatch } from "../../../protocol/records.ts";
 import type { ProcessContext } from "../../../sim/index.ts";
+import type { TopicConfig } from "../config.ts";
 import type { LeaderEpochCache } from "./leader-epoch-cache.ts";
 import type { ProducerStates } from "./producer-state.ts";
 import type { LogSegment } from "./segment.ts";
@@ -15,6 +16,7 @@ import { REMEMBERED_BATCHES, type SequenceDecision } from "./sequence-check.ts";
 /** The parts of a `Log` that the assertions read. */
 interface Log {
   readonly identity: { readonly context: ProcessContext };
+  readonly config: TopicConfig;
   readonly segments: readonly LogSegment[];
   readonly epochs: LeaderEpochCache;
   readonly producers: ProducerStates;
