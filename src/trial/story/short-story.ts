@@ -5,6 +5,9 @@ import { mostImportant } from "./budget.ts";
 /** A trial with at most this many faults has all those told that its scenario lists. Of more, only those that matter are. */
 const FEW_FAULTS = 3;
 
+/** Further events would be an arbitrary sample of a trial with more faults. */
+const AMONG_MANY_FAULTS = 5;
+
 /** The steps that explain a harm may exceed a smaller budget, up to this number. */
 const MOST_ESSENTIAL = 6;
 
@@ -18,8 +21,9 @@ export function shortStory(narrative: readonly NarratedEvent[], budget: number):
     ...mostImportant(essential, Math.max(budget, MOST_ESSENTIAL)),
   ]);
   const isRelevant = faults.length <= FEW_FAULTS ? () => true : isOfHarm(essential, events);
+  const room = faults.length <= FEW_FAULTS ? budget : Math.min(budget, AMONG_MANY_FAULTS);
   const others = events.filter((event) => !kept.has(event) && isRelevant(event));
-  for (const event of mostImportant(others, Math.max(0, budget - kept.size))) kept.add(event);
+  for (const event of mostImportant(others, Math.max(0, room - kept.size))) kept.add(event);
   return events.filter((event) => kept.has(event));
 }
 

@@ -154,12 +154,11 @@ describe("each status", () => {
 
   test("an expected loss shows its cause and its settings", () => {
     expect(screen({ outside: [LOSS], ...lostTo(LOSS) })).toMatchInlineSnapshot(`
-      "EXPECTED  4 of 100 acknowledged records were lost (acks=all,
-                min.insync.replicas=1)
+      "EXPECTED  4 of 100 acknowledged records were lost
 
-        Lost         4 in orders-0 (offsets 5 to 8): unclean-election: unclean leader
-                     election is enabled
-        Evidence     b2 was elected outside of the ISR at 15.2s
+        Lost         4 in orders-0 (offsets 5 to 8): unclean leader election is
+                       enabled (unclean-election)
+                     They were written with acks=all and min.insync.replicas=1.
         Not held     no acknowledged write lost
         Held         offsets immutable
         Unproven     order per key
@@ -178,11 +177,11 @@ describe("each status", () => {
       { ...LOSS, kind: "known-bug" as const, reason: "b2 was empty", bug: BUG },
     ];
     expect(screen({ outside, ...lostTo(outside[1]) })).toMatchInlineSnapshot(`
-      "KNOWN KAFKA BUG  4 of 100 acknowledged records were lost (acks=all,
-                       min.insync.replicas=1)
+      "KNOWN KAFKA BUG  4 of 100 acknowledged records were lost
 
         Lost         4 in orders-0 (offsets 5 to 8): former-replica-eligible (Kafka
-                     4.1 to 4.4): b2 was empty
+                       4.1 to 4.4): b2 was empty
+                     They were written with acks=all and min.insync.replicas=1.
         Evidence     b2 was elected outside of the ISR at 15.2s
         Bug report   docs/finds/former-replica-eligible.md
         Not held     no acknowledged write lost
