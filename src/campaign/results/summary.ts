@@ -12,6 +12,7 @@ import { addFollowed, type Followed } from "../../trial/applications/followed.ts
 import { type ApplicationWork, sumWork } from "../../trial/applications/work.ts";
 import type { Loss } from "../../trial/judge/losses.ts";
 import { knownBugsOf } from "../../trial/judge/status-rules.ts";
+import type { Outage } from "../../trial/outcome/outcome.ts";
 import type { OutsideFinding } from "../../trial/result.ts";
 import { noStatuses, type Status, type StatusCounts, worstStatus } from "../../trial/status.ts";
 import { NEVER_DIFFERED } from "../../trial/variant/report.ts";
@@ -134,6 +135,8 @@ export class CampaignSummary {
   readonly #outsideByCause = new Map<string, OutsideCount>();
   readonly knownBugs = new Map<string, Occurrences & KnownBug>();
   readonly warnings = new Map<string, Occurrences & { readonly warning: string }>();
+  /** The longest outage of any trial. Absent if none had one. */
+  worstOutage: (Omit<Occurrences, "trials"> & { readonly outage: Outage }) | undefined;
   /** Absent if no trial followed an input to its effects. */
   followed: Followed | undefined;
   znodes: ZnodeCounts | undefined;
@@ -229,6 +232,7 @@ export class CampaignSummary {
     for (const goal of trial.goals) this.goals.set(goal, (this.goals.get(goal) ?? 0) + 1);
     this.#addOutside(trial, scenario);
     if (isFailure(trial)) this.#addFailure(trial, file);
+    for (const outage of trial.outcome?.outages ?? []) this.#addOutage(trial, outage);
     this.coverage.add(trial.coverage);
     if (trial.compared) {
       this.comparison ??= new ComparisonSum(this.variantDigest);
@@ -252,6 +256,16 @@ export class CampaignSummary {
     const isOtherCode = this.change?.add(trial.executed) === false;
     for (const warning of new Set([...trial.warnings, ...(isOtherCode ? [OTHER_CODE] : [])]))
       this.#count(this.warnings, warning, { warning }, trial);
+  }
+
+  #addOutage(trial: TrialSummary, outage: Outage): void {
+    const worst = this.worstOutage;
+    if (worst !== undefined) {
+      const longer = outage.to - outage.from - (worst.outage.to - worst.outage.from);
+      if (longer < 0 || (longer === 0 && this.#compare(trial, worst) >= 0)) return;
+    }
+    this.worstOutage = { scenario: trial.scenario, seed: trial.seed, outage };
+    this.#keepFingerprint(trial);
   }
 
   /** Counts a trial under `key`, and makes it the example if it is the first by scenario and seed. */

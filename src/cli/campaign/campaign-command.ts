@@ -272,12 +272,14 @@ async function print(session: Session, journal: string | null, output: Output): 
     title: titleOf(session),
     notes: plan.notes,
     unenforced: requirements.warnings(),
-    journal,
+    // A shard's journal goes to `merge`, and an interrupted campaign resumes from its own.
+    journal:
+      verbose || plan.shard !== null || summary.end?.reason === "interrupted" ? journal : null,
+    failures: requirements.summed(),
+    failedCommands: requirements.commands(),
     verbose,
   };
-  const failedCommand = requirements.cases.find((trial) => trial.failures.length > 0)?.command;
-  say(campaignLines({ ...screen, failures, failedCommand }, colors));
-  say(commandLines(requirements.replayCommands()));
+  say(campaignLines(screen, colors));
   const added = {};
   for (const part of parts) Object.assign(added, await part.report?.(plan, summary, output));
   const cases = withExitCode(requirements.cases, exitCodeOf(summary, requirements), failures);

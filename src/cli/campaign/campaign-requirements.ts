@@ -14,6 +14,7 @@ import {
   expectedOfEach,
   lighterLoadWarnings,
   notEnforced,
+  type Unmet,
   unenforcedWarnings,
   unmetDemands,
 } from "../../trial/failure/requirements.ts";
@@ -21,7 +22,8 @@ import { unsentByUser } from "../../trial/outcome/load.ts";
 import type { Verdict } from "../../trial/result.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { type Commands, replayCommand, runCommand } from "../../ui/report/terminal/commands.ts";
-import { plural } from "../../util/numbers.ts";
+import { getOrCreate } from "../../util/maps.ts";
+import { grouped, plural } from "../../util/numbers.ts";
 import type { Case } from "./ci-output.ts";
 
 interface ScenarioRequirements {
@@ -60,6 +62,8 @@ export class CampaignRequirements {
   /** The failure files of trials that only failed a demand. */
   readonly #files: { readonly scenario: string; readonly seed: string; readonly file: string }[] =
     [];
+  /** By requirement, the trials that did not meet it, and what was observed in each. */
+  readonly #missed = new Map<string, Map<Case, string>>();
   #unmet = 0;
   /** The records that the user's `maxOpen` skipped. */
   #unsent = 0;
@@ -92,20 +96,20 @@ export class CampaignRequirements {
     return this.#files.filter(({ scenario }) => scenario === name).length < STORED;
   }
 
-  /** For each scenario, the command that replays the first stored trial that only failed a demand. */
-  replayCommands(): Commands {
+  /** The commands that repeat the first trials that failed a demand, from their files if they have any. */
+  commands(): Commands {
     const files = [...this.#files].sort((a, b) => compareSeeds(a.seed, b.seed));
-    return this.#scenarios
+    const first = this.cases.find(({ failures }) => failures.length > 0);
+    const replays = this.#scenarios
       .flatMap(({ name }) => files.find(({ scenario }) => scenario === name) ?? [])
-      .slice(0, NAMED)
-      .map(({ file }) => ["Replay", replayCommand(file)]);
+      .map(({ file }) => ["Replay", replayCommand(file)] as const);
+    return first === undefined ? [] : [["Reproduce", first.command], ...replays];
   }
 
-  /** Describes each demand that the trial does not meet. */
-  unmetBy(trial: TrialSummary): string[] {
+  unmetBy(trial: TrialSummary): Unmet[] {
     const scenario = this.#scenarios.find(({ name }) => name === trial.scenario);
     const demands = { failOn: this.failOn, expected: expectedOfEach(scenario?.expected) };
-    return unmetDemands(demands, trial).map(({ observed }) => observed);
+    return unmetDemands(demands, trial);
   }
 
   /** `file` is the path of the trial's failure file. */
@@ -128,7 +132,8 @@ export class CampaignRequirements {
     if (expected.verdict === verdict) {
       this.#asExpected.set(verdict, (this.#asExpected.get(verdict) ?? 0) + 1);
     }
-    const failures = this.unmetBy(trial);
+    const unmet = this.unmetBy(trial);
+    const failures = unmet.map(({ observed }) => observed);
     if (failures.length > 0 && !isFailure(trial)) {
       this.#unmet++;
       if (file !== null) this.#files.push({ scenario, seed, file });
@@ -145,26 +150,25 @@ export class CampaignRequirements {
       failOn: failures.length > 0 ? this.failOn : [],
     };
     const stored = trial.rerun?.isExtra ? trial.rerun.file : null;
-    this.#cases.push({
-      scenario: position,
-      seed,
-      case: {
-        name: stored ?? `${scenario} seed ${seed}`,
-        file: source.file,
-        wallMs,
-        failures,
-        result: {
-          status: trial.status,
-          why: trial.why,
-          violations: trial.violations,
-          // Only known bugs are reported, and a campaign keeps a case for every trial.
-          outside: trial.outside.filter(({ bug }) => bug !== undefined),
-        },
-        summary: describeBriefly(trial),
-        isExpected,
-        command: stored === null ? runCommand(named) : replayCommand(file ?? stored),
+    const own: Case = {
+      name: stored ?? `${scenario} seed ${seed}`,
+      file: source.file,
+      wallMs,
+      failures,
+      result: {
+        status: trial.status,
+        why: trial.why,
+        violations: trial.violations,
+        // Only known bugs are reported, and a campaign keeps a case for every trial.
+        outside: trial.outside.filter(({ bug }) => bug !== undefined),
       },
-    });
+      summary: describeBriefly(trial),
+      isExpected,
+      command: stored === null ? runCommand(named) : replayCommand(file ?? stored),
+    };
+    this.#cases.push({ scenario: position, seed, case: own });
+    for (const { check, observed } of unmet)
+      getOrCreate(this.#missed, check, () => new Map()).set(own, observed);
   }
 
   /** Number of trials that had this verdict and were expected to. */
@@ -182,6 +186,19 @@ export class CampaignRequirements {
       ...(more > 0 ? [`and ${plural(more, "more trial")}`] : []),
       ...this.#missing("expected"),
     ];
+  }
+
+  /** Describes each unmet requirement once, with its number of trials and the first of them. */
+  summed(): string[] {
+    const { cases } = this;
+    const missed = [...this.#missed].sort(([a], [b]) => (a < b ? -1 : 1));
+    const sums = missed.map(([check, trials]) => {
+      const first = cases.find((one) => trials.has(one)) as Case;
+      const example = `${first.name}: ${trials.get(first)}`;
+      if (trials.size === 1) return example;
+      return `${grouped(trials.size)} of ${plural(cases.length, "trial")} failed because of ${check}, such as ${example}`;
+    });
+    return [...sums, ...this.#missing("expected")];
   }
 
   /** Describes the unmet expectations that do not fail the campaign, and the conditions that lacked load. */

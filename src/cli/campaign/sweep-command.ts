@@ -20,14 +20,15 @@ import type { Override } from "../../scenario/overrides.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { isWarning } from "../../scenario/settings/names/relevance.ts";
-import { formatCoverage } from "../../trial/summary/format-coverage.ts";
+import { formatCoverage, formatExemptions } from "../../trial/summary/format-coverage.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
 import { campaignJson } from "../../ui/report/files/json.ts";
 import { sweepTables } from "../../ui/report/sweep-table.ts";
+import { distinctFailures } from "../../ui/report/terminal/campaign-findings.ts";
 import { commandLines, overrideArguments } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
 import { settingLines } from "../../ui/report/terminal/setting-lines.ts";
-import { sweepFailureLines, sweepLines } from "../../ui/report/terminal/sweep-lines.ts";
+import { sweepLines } from "../../ui/report/terminal/sweep-lines.ts";
 import { paint } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -102,14 +103,17 @@ export async function sweepCommandLine(
   const failures = requirements.broken();
   const outcome = campaignOutcome(summary);
   const warnings = [...outcome.warnings.map(({ warning }) => warning), ...requirements.warnings()];
-  say([
-    ...sweepLines({ outcome, tables, failures, warnings }, colors),
-    ...sweepFailureLines(summary, colors),
-    "",
+  const verbose = options.verbose === true;
+  const coverage = summary.coverage.coverage();
+  const checked = verbose ? formatCoverage(coverage) : formatExemptions(coverage, summary.status);
+  const setup = [
     ...settingLines(plan.notes.filter((note) => !isWarning(note))),
     field("Campaign", title),
-    field("Checked", formatCoverage(summary.coverage.coverage())),
-  ]);
+    ...(checked === "" ? [] : [field("Checked", checked)]),
+  ];
+  const failed = distinctFailures(summary, verbose);
+  const screen = { outcome, tables, failed, warnings, setup, verbose };
+  say(sweepLines({ ...screen, failures: requirements.summed() }, colors));
   const cases = withExitCode(requirements.cases, exitCodeOf(summary, requirements), failures);
   reportFailures(cases, options.junit, say, io);
   let report: string | null = null;

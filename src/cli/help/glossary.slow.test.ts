@@ -25,6 +25,7 @@ const SCREENS = [
   "trial/summary/row.ts",
   "trial/summary/summary.ts",
   "ui/report/campaign-outcome.ts",
+  "ui/report/terminal/campaign-findings.ts",
   "ui/report/terminal/campaign-screen.ts",
   "ui/report/terminal/detail-lines.ts",
   "ui/report/terminal/generated-lines.ts",

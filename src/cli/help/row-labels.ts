@@ -29,7 +29,14 @@ const OF_TRIALS: Labels = {
   cause: "The waiver or known bug that explains the first line, if that is not about records.",
   evidence: "The event in this trial that made the waiver apply.",
   "by design": "The documented Kafka behavior behind a waiver.",
-  "known bugs": "The known Kafka bugs that a campaign hit, each with an example trial.",
+  "known bugs": "The known Kafka bugs that a campaign hit, each with its number of trials.",
+  failure: "A way in which a campaign's trials failed, with their number and the first of them.",
+  file: "The failure file of the first trial that failed in this way.",
+  "other causes":
+    "The causes for which a campaign's table has no room, each with its number of trials. `trial explain` defines each name.",
+  "still fails": "A stored failure that failed again, although its seed now gives another trial.",
+  "not rerun": "A stored failure that the campaign could not repeat.",
+  unchanged: "With --with, the figures that were the same under all settings.",
   "possible bug":
     "A known bug of the real Kafka or ZooKeeper release that ran, which violates the same check. The trial does not prove that it was the cause.",
   "bug report": "Where a known Kafka bug is described.",
@@ -102,7 +109,8 @@ const OF_TRIALS: Labels = {
     "The operator's actions that took two seconds or more, or never ended, with what they waited for. A reassignment lasts until its partitions have moved.",
   group: "What a consumer group processed, reprocessed and skipped.",
   "read as": "The settings that you gave under another name, with the name that was used.",
-  compared: "The trials that ran with and without your variant. The rows below it compare them.",
+  compared:
+    "The trials that ran with and without your variant. The table below it has the figures that differ.",
 };
 
 const OF_REPLAYS: Labels = {

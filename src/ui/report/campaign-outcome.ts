@@ -8,13 +8,15 @@ import { isCustomCheck } from "../../checks/catalogue.ts";
 import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
 import { formatFollowed } from "../../trial/applications/followed.ts";
 import { formatWork } from "../../trial/applications/work.ts";
-import { FATES, successOf } from "../../trial/failure/harms.ts";
+import { FATES, failedSends, successOf } from "../../trial/failure/harms.ts";
 import { formatHealth } from "../../trial/failure/health.ts";
 import { formatLatencyAmount, latencyAmount } from "../../trial/failure/latency.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
+import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
+import { unsentByUser } from "../../trial/outcome/load.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
-import { formatCoverage } from "../../trial/summary/format-coverage.ts";
+import { formatCoverage, formatExemptions } from "../../trial/summary/format-coverage.ts";
 import {
   damagePhrases,
   formatAvailability,
@@ -46,7 +48,7 @@ export function campaignOutcome(summary: CampaignSummary, verbose = false): Camp
     ...(areOfZooKeeper([...summary.knownBugs.values()]) && { isOfZooKeeper: true }),
     ...(summary.isTour && { isTour: true }),
     ...(summary.missingShards.length > 0 && { isIncomplete: true }),
-    headline: joined([missingPhrase(summary), statusPhrase(summary), damagePhrase(summary)]),
+    headline: joined([missingPhrase(summary), statusPhrase(summary), ...harmPhrases(summary)]),
     rows: rowsOf(summary, verbose).filter(({ lines }) => lines.some((line) => line !== "")),
     losses,
     knownBugs: byFrequency(summary.knownBugs),
@@ -107,37 +109,50 @@ function violationPhrase(summary: CampaignSummary): string | undefined {
   return `${first.check} failed in ${where}: ${shortened(first.observed)}`;
 }
 
-/** A headline counts only the losses that its status explains. The table has the others. */
-function damagePhrase({
-  outcomes,
-  status,
-  losses,
-  isTour,
-  followed,
-  znodes,
-}: CampaignSummary): string {
+/** Each kind of harm that clients had, the worst first. The harm of a tour is on purpose. */
+function harmPhrases(summary: CampaignSummary): string[] {
+  const { outcomes, status, isTour, followed, znodes } = summary;
   const sum = outcomes.summary();
-  if (sum.lost > 0) {
-    if (isTour && status !== "violated") return "";
-    const own = [...losses.values()].filter((loss) => loss.status === status);
-    const records =
-      status === "expected" ? sum.lost : own.reduce((all, loss) => all + loss.records, 0);
-    if (records === 0) return "";
-    const lost = `${plural(records, `${successOf(sum)} record`)} lost`;
-    if (records < sum.lost)
-      return `${lost} to ${formatNames(own.map(({ cause }) => cause).sort(), 2)}`;
-    const where = `in ${plural(sum.trialsWithLoss, "trial")}`;
-    return status === "expected"
-      ? `${lost} ${where}, as these settings and faults allow`
-      : `${lost} ${where}`;
-  }
-  if (status === "violated" || status === "inconclusive") return "";
-  if (followed !== undefined) return joined([formatFollowed(followed), ...damagePhrases(sum)]);
-  if (sum.acknowledged === 0) return znodes ? formatZnodeWrites(znodes) : "no records were written";
-  const { trialsWithSilentReader: silent, trialsWithStuckClient: stuck } = sum;
-  const unread = silent === 0 ? [] : [`a consumer could not read in ${plural(silent, "trial")}`];
-  if (stuck > silent) unread.unshift(`a client never recovered in ${plural(stuck, "trial")}`);
-  return [...unread, ...damagePhrases(sum)].join(", ") || "no records were lost";
+  if (isTour && sum.lost > 0 && status !== "violated") return [];
+  const { trialsWithSilentReader: silent, trialsWithStuckClient: stuck, longestOutage } = sum;
+  const damage = damagePhrases(sum, briefFate);
+  const failed = failedSends(sum);
+  const harms = [
+    sum.lost > 0 && lossPhrase(summary),
+    damage.length > 2 &&
+      `${sum.lost > 0 ? "others" : "records"} ${damage.slice(0, -1).join(", ")} and ${damage.at(-1)}`,
+    damage.length > 0 && damage.length <= 2 && damagePhrases(sum).join(", "),
+    stuck > silent && `a client never recovered in ${plural(stuck, "trial")}`,
+    silent > 0 && `a consumer could not read in ${plural(silent, "trial")}`,
+  ].filter((phrase) => phrase !== false);
+  const delays = [
+    failed > 0 ? `${plural(failed, "send")} failed` : "",
+    longestOutage > 0 ? `outages of up to ${briefly(longestOutage)}` : "",
+  ];
+  if (sum.lost > 0 || status === "violated" || status === "inconclusive")
+    return [...harms, ...delays];
+  if (followed !== undefined) return [formatFollowed(followed), ...harms, ...delays];
+  if (sum.acknowledged === 0)
+    return [znodes ? formatZnodeWrites(znodes) : "no records were written", ...harms, ...delays];
+  return [...(harms.length > 0 ? harms : ["no records were lost"]), ...delays];
+}
+
+/** A loss must not seem to be the work of a violation or a bug that did not cause it. */
+function lossPhrase({ outcomes, status, losses }: CampaignSummary): string {
+  const sum = outcomes.summary();
+  const lost = `${plural(sum.lost, `${successOf(sum)} record`)} lost`;
+  const where = `in ${plural(sum.trialsWithLoss, "trial")}`;
+  const records = [...losses.values()]
+    .filter((loss) => loss.status === status)
+    .reduce((all, loss) => all + loss.records, 0);
+  if (status === "expected") return `${lost} ${where}, as these settings and faults allow`;
+  if (records === sum.lost || status === "inconclusive") return `${lost} ${where}`;
+  const cause = status === "violated" ? "a violation" : "a bug";
+  return `${lost}, ${records === 0 ? "none" : grouped(records)} to ${cause}`;
+}
+
+function briefFate(figure: RecordFigure): string {
+  return figure === "unreadable" || figure === "skipped" ? figure : FATES[figure];
 }
 
 const COUNT_LABELS: { readonly [S in Status]: string } = {
@@ -159,12 +174,13 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
   const internal = errors === 0 ? "" : ` (${plural(errors, "internal error")})`;
   const damage = [
     `${grouped(sum.lost)} lost`,
-    ...damagePhrases(sum, (figure) => `${grouped(sum[figure])} ${FATES[figure]}`),
+    ...damagePhrases(
+      sum,
+      (figure) => `${grouped(sum[figure])} ${verbose ? FATES[figure] : briefFate(figure)}`,
+    ),
   ];
-  const checked =
-    coverage.trials === 0
-      ? "not recorded"
-      : formatCoverage(coverage.coverage(), verbose ? undefined : summary.status);
+  const counted = coverage.trials === 0 ? "not recorded" : formatCoverage(coverage.coverage());
+  const checked = verbose ? counted : formatExemptions(coverage.coverage(), summary.status);
   const health = formatHealth(sum, verbose);
   const hasRecords = sum.acknowledged > 0;
   const uncounted = summary.trials - sum.trials;
@@ -179,18 +195,13 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
     },
     { label: "Seen", lines: (summary.applications ?? []).map(formatWork) },
     { label: "Failed sends", lines: [formatFailedSends(sum)] },
-    { label: "Load", lines: [formatUnsent(sum)] },
-    {
-      label: "Available",
-      lines:
-        hasRecords || summary.znodes
-          ? [joined([formatAvailability(sum), outagePhrase(summary)])]
-          : [],
-    },
+    { label: "Load", lines: [verbose ? formatUnsent(sum) : unsentPhrase(sum)] },
+    { label: "Outage", lines: [outagePhrase(summary)] },
+    { label: "Available", lines: hasRecords || summary.znodes ? [availabilityPhrase(sum)] : [] },
     { label: "Health", lines: [health && `at worst in one trial: ${health}`] },
     { label: "Latency", lines: latencyLines(sum, verbose) },
     { label: "Checked", lines: summary.trials === 0 ? [] : [checked] },
-    ...variantRows(summary.comparison?.summary()),
+    ...variantRows(summary.comparison?.summary(), verbose),
   ];
 }
 
@@ -208,10 +219,24 @@ function latencyLines(sum: OutcomeSummary, verbose: boolean): string[] {
   ];
 }
 
-function outagePhrase({ outcomes }: CampaignSummary): string {
-  const { longestOutage, largestLag } = outcomes.summary();
-  if (longestOutage === 0) return "no outage";
-  const lag =
-    largestLag === 0 ? "" : `, largest lag ${plural(largestLag, "record")} in one partition`;
-  return `longest outage ${briefly(longestOutage)}${lag}`;
+function unsentPhrase(sum: OutcomeSummary): string {
+  const unsent = unsentByUser(sum);
+  return unsent === 0
+    ? ""
+    : `${plural(unsent, "record")} due but never sent (the scenario's maxOpen)`;
+}
+
+function outagePhrase({ outcomes, worstOutage }: CampaignSummary): string {
+  const { longestOutage } = outcomes.summary();
+  if (longestOutage === 0) return "";
+  const longest = `at worst ${briefly(longestOutage)}`;
+  if (worstOutage === undefined) return longest;
+  const { scenario, seed, outage } = worstOutage;
+  return `${longest}: no ${outage.of} for ${outage.partition} (${scenario} seed ${seed})`;
+}
+
+function availabilityPhrase(sum: OutcomeSummary): string {
+  const { longestOutage, largestLag } = sum;
+  const lag = largestLag === 0 ? "" : `lag of up to ${plural(largestLag, "record")}`;
+  return joined([formatAvailability(sum), longestOutage === 0 ? "no outage" : lag]);
 }

@@ -6,33 +6,34 @@ import type {
   Measure,
   Spread,
 } from "../../campaign/variants/comparison.ts";
-import { HEALTH_MEASURES } from "../../trial/failure/health.ts";
 import { briefly } from "../../trial/phrases.ts";
 import type { SummaryRow } from "../../trial/summary/summary.ts";
+import { tableRow } from "../../trial/summary/table.ts";
 import { decisionLines } from "../../trial/variant/report.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 
 const SHOWN: {
-  readonly [M in Measure]: readonly [
-    label: string,
-    format: (value: number) => string,
-    prefix?: string,
-  ];
+  readonly [M in Measure]: readonly [name: string, format: (value: number) => string];
 } = {
-  lost: ["Lost", grouped],
-  acknowledged: ["Acknowledged", grouped],
-  longestOutage: ["Worst outage", briefly],
-  latencyP50: ["Latency p50", briefly],
-  latencyP99: ["Latency p99", briefly],
-  noQuorum: ["No quorum", briefly],
-  noController: ["Controller", briefly, "none active: "],
-  offline: ["Offline", briefly],
-  underMinIsr: ["Min ISR", briefly, "under it: "],
-  underReplicated: ["Replicas", briefly, "under-replicated: "],
+  lost: ["lost", grouped],
+  acknowledged: ["acknowledged", grouped],
+  longestOutage: ["longest outage", duration],
+  latencyP50: ["latency p50", duration],
+  latencyP99: ["latency p99", duration],
+  noQuorum: ["no quorum", duration],
+  noController: ["no controller", duration],
+  offline: ["offline", duration],
+  underMinIsr: ["under min ISR", duration],
+  underReplicated: ["under-replicated", duration],
   isrShrinks: ["ISR shrinks", grouped],
 };
 
-export function variantRows(comparison: Comparison | undefined): SummaryRow[] {
+function duration(time: number): string {
+  return time === 0 ? "0" : briefly(time);
+}
+
+/** Without `verbose`, the table has only the figures that look different from Kafka's. */
+export function variantRows(comparison: Comparison | undefined, verbose: boolean): SummaryRow[] {
   if (comparison === undefined) return [];
   const { trials, trialsThatDiffered, trialsCompared, violationsOfKafka, measures } = comparison;
   const lines = [
@@ -43,20 +44,37 @@ export function variantRows(comparison: Comparison | undefined): SummaryRow[] {
     lines.push(`In ${plural(violationsOfKafka, "trial")}, Kafka has the same violation without it`);
   const decisions = { label: "Your variant", lines };
   if (trialsThatDiffered === 0 || trialsCompared === 0) return [decisions];
-  const scope = `${plural(trialsCompared, "trial")} with and without it: median (lowest to highest)`;
-  const shown = measures.filter(
-    ({ measure, kafka, variant }) =>
-      kafka.max + variant.max > 0 || !HEALTH_MEASURES.some(({ field }) => field === measure),
-  );
-  return [decisions, { label: "Compared", lines: [scope] }, ...shown.map(measureRow)];
+  const shown = measures
+    .map((measure) => cellsOf(measure, verbose))
+    .filter(([, kafka, yours]) => verbose || kafka !== yours);
+  const same = shown.length === 0 ? "every figure is" : "the other figures are";
+  const scope = `${plural(trialsCompared, "trial")} with and without it`;
+  const columns = [
+    [verbose ? "Median (range)" : "Median (highest)", "left"],
+    ["Kafka", "right"],
+    ["Yours", "right"],
+    ["Yours is\nhigher in", "right"],
+    ["\nlower in", "right"],
+  ] as const;
+  return [
+    decisions,
+    {
+      label: "Compared",
+      lines: [shown.length < measures.length ? `${scope}; ${same} as with Kafka` : scope],
+    },
+    tableRow({ columns, cells: shown }),
+  ];
 }
 
-function measureRow({ measure, kafka, variant, higher, lower }: ComparedMeasure): SummaryRow {
-  const [label, format, prefix = ""] = SHOWN[measure];
-  const spread = ({ min, median, max }: Spread): string =>
-    min === max ? format(median) : `${format(median)} (${format(min)} to ${format(max)})`;
-  const lines = [`${prefix}Kafka ${spread(kafka)}, yours ${spread(variant)}`];
-  if (higher + lower > 0)
-    lines.push(`yours is higher in ${plural(higher, "trial")}, and lower in ${grouped(lower)}`);
-  return { label, lines };
+function cellsOf(
+  { measure, kafka, variant, higher, lower }: ComparedMeasure,
+  verbose: boolean,
+): string[] {
+  const [name, format] = SHOWN[measure];
+  const spread = ({ min, median, max }: Spread): string => {
+    const [lowest, middle, highest] = [format(min), format(median), format(max)];
+    if (verbose && lowest !== highest) return `${middle}\n(${lowest} to ${highest})`;
+    return middle === highest ? middle : `${middle} (${highest})`;
+  };
+  return [name, spread(kafka), spread(variant), plural(higher, "trial"), plural(lower, "trial")];
 }

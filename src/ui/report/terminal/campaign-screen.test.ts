@@ -92,7 +92,7 @@ function screen(summary: CampaignSummary, verbose = false): string {
     argumentOf: (name: string) => (name === "swarm" ? "./swarm.yaml" : name),
     title: "seeds 1..",
     notes: [],
-    journal: "store/campaigns/x.ndjson",
+    journal: verbose ? "store/campaigns/x.ndjson" : null,
     verbose,
   };
   const text = campaignLines(options, paint(false)).join("\n");
@@ -104,54 +104,51 @@ function screen(summary: CampaignSummary, verbose = false): string {
 
 const sum = (numbers: readonly number[]) => numbers.reduce((a, b) => a + b, 0);
 
-/** Returns the first column of the loss table. */
+/** Returns the lost records of each cause, in the table and after it. */
 function lossColumn(text: string): number[] {
-  const table = /^ +Lost {2}Status.*?(?=\n\n)/ms.exec(text)?.[0] ?? "";
-  return [...table.matchAll(/^ +([\d,]+) /gm)].map(([, count = ""]) =>
-    Number(count.replace(",", "")),
-  );
+  const table = /^ +Lost {2}Trials.*?(?=\n\n)/ms.exec(text)?.[0] ?? "";
+  const counts = [...table.matchAll(/^ +([\d,]+) +\d/gm), ...text.matchAll(/([\d,]+)\s+lost\)/g)];
+  return counts.map(([, count = ""]) => Number(count.replace(",", "")));
 }
 
 test("failures come first, then known bugs, losses, totals and commands", () => {
   expect(screen(mixedSummary())).toMatchInlineSnapshot(`
-    "VIOLATED  2 of 11 trials violated a guarantee
+    "VIOLATED  2 of 11 trials violated a guarantee; 87 acknowledged records lost,
+              none to a violation; outages of up to 2.5s
 
-      Warning      not finished: swarm seed 11
-
-      LogMatching: 2 trials of swarm, first with seed 8
+      Failure      LogMatching: 2 trials of swarm, first with seed 8
         Guarantee  Logs match.
         Observed   b1 and b2 differ at 4
-        Replay     npx trial replay store/swarm/8/failure.json
-      internal error: 1 trial of swarm, first with seed 10
+        File       store/swarm/8/failure.json
+      Failure      internal error: 1 trial of swarm, first with seed 10
         Reason     internal error: no
-        Replay     npx trial run ./swarm.yaml --seed 10
+      Known bugs   former-replica-eligible (Kafka 4.1 to 4.4): a removed replica
+                   stayed eligible for leadership; 1 trial, such as swarm seed 7
 
-      Known bugs   former-replica-eligible (Kafka 4.1 to 4.4): 1 trial, such as
-                     swarm seed 7
-
-      Lost  Status     Cause                    Example
-         7  known-bug  former-replica-eligible  swarm seed 7
-        80  expected   unclean-election         jepsen-2013 seed 3
+      Lost  Trials  Cause
+         7       1  known bug: unclean leader election is enabled
+                      (former-replica-eligible)
+        80       2  expected: unclean leader election is enabled
+                      (unclean-election)
 
       Scenario     Status    Trials  Lost  Outage    p99
       healthy      passed         5     -       -  2.0ms
       jepsen-2013  expected       2    80    2.5s  2.0ms
       swarm        violated       4     7    2.5s  2.0ms
 
+      Warning      not finished: swarm seed 11
       Campaign     seeds 1..
       Trials       2 violated, 1 inconclusive, 1 with a known bug, 2 with expected
                    damage, 5 passed (1 internal error)
       Records      800 acknowledged: 87 lost; not counted for 3 trials
-      Available    writes 100%, reads 100% of the time; longest outage 2.5s
+      Outage       at worst 2.5s
+      Available    writes 100%, reads 100% of the time
       Latency      p50 2.0ms, p99 2.0ms, max 2.0ms, from send to acknowledgment
-      Checked      not recorded
-      Time         11 trials simulated 22.000s in 1.00 s
-      Self-test    1 trial repeated identically
       Reran        1 stored failure, of which 1 failed again
 
-      Reproduce    npx trial run ./swarm.yaml --seed 8
+      Replay       npx trial replay store/swarm/8/failure.json
       Shrink       npx trial shrink store/swarm/8/failure.json
-      Journal      store/campaigns/x.ndjson"
+      Reproduce    npx trial run ./swarm.yaml --seed 8"
   `);
 });
 
@@ -159,6 +156,7 @@ test("--verbose adds the waivers, the expected clauses that never occurred, and 
   const text = screen(mixedSummary(), true).replace(/\s+/g, " ");
   const goals = Object.keys(GOALS);
   expect(text).toContain("Waived unclean-election (C-8): 2 trials of jepsen-2013. Seed 3: b2 was");
+  expect(text).toContain("Self-test 1 trial repeated identically");
   expect(text).toContain("Not seen C-46 in jepsen-2013");
   expect(text).toContain(
     `Goals ${goals.length - 2} of ${goals.length} reached never: ${goals[0]}, ${goals[1]} `,
@@ -188,31 +186,28 @@ test("a large campaign fits on one screen, and its losses still add up", () => {
   const text = screen(summary);
   expect(text).toMatchInlineSnapshot(`
     "EXPECTED  no guarantee was violated in 60 trials; 1,020 acknowledged records
-              lost in 30 trials, as these settings and faults allow
+              lost in 30 trials, as these settings and faults allow; outages of up
+              to 2.5s
 
+      Lost  Trials  Cause
+       136       4  expected: unclean leader election is enabled (cause-0)
+       136       4  expected: unclean leader election is enabled (cause-2)
+
+      Other causes expected: cause-4 (4 trials, 136 lost), cause-10 (3 trials, 102
+                   lost), cause-12 (3 trials, 102 lost), cause-14 (3 trials, 102
+                   lost), cause-16 (3 trials, 102 lost), cause-6 (3 trials, 102
+                   lost), cause-8 (3 trials, 102 lost)
       Warning      1 scenario did not run
-
-      Lost  Status    Cause           Example
-       136  expected  cause-0         scenario-1 seed 1234567890
-       136  expected  cause-2         scenario-3 seed 1234567890
-       136  expected  cause-4         scenario-5 seed 1234567890
-       102  expected  cause-10        scenario-11 seed 1234567890
-       102  expected  cause-12        scenario-13 seed 1234567890
-       408            4 other causes
-
       Campaign     seeds 1..
       Trials       30 with expected damage, 30 passed
       Records      6,000 acknowledged: 1,020 lost
-      Available    writes 100%, reads 100% of the time; longest outage 2.5s
+      Outage       at worst 2.5s
+      Available    writes 100%, reads 100% of the time
       Latency      p50 2.0ms, p99 2.0ms, max 2.0ms, from send to acknowledgment
-      Checked      not recorded
-      Time         60 trials simulated 2m 0s in 0.0 ms
 
       Reproduce    npx trial run scenario-1 --seed 1234567890 --fingerprint 0123456789abcdef
       Explain      npx trial explain scenario-1 --seed 1234567890 --why
-      Shrink       npx trial shrink scenario-1 --seed 1234567890
-      View         npx trial view scenario-1 --seed 1234567890
-      Journal      store/campaigns/x.ndjson"
+      Shrink       npx trial shrink scenario-1 --seed 1234567890"
   `);
   expect(text.split("\n").length).toBeLessThan(28);
   expect(sum(lossColumn(text))).toBe(30 * 34);
@@ -225,8 +220,8 @@ test("the loss table fits in 80 columns with the longest names", () => {
   const summary = emptySummary(["coordinator-failover"]);
   const trial = fakeTrial("coordinator-failover", { seed: "1234567890" }, losing(40, { waiver }));
   summary.add(trial, null);
-  expect(screen(summary).replace(/\s+/g, " ")).toContain(
-    `40 expected ${waiver} coordinator-failover seed 1234567890`,
+  expect(screen(summary, true).replace(/\s+/g, " ")).toContain(
+    `(${waiver}), as in coordinator-failover seed 1234567890`,
   );
 });
 
@@ -237,16 +232,15 @@ test("warnings are counted by trial, most frequent first, and name the lowest se
   add("10", "kill never fired", "kill never fired", "x");
   add("9", "kill never fired", "y", "z");
   summary.end = { reason: "interrupted", unfinished: [{ scenario: "a", seed: "11" }], wallMs: 1 };
-  expect(screen(summary).split("\n\n")[1]).toMatchInlineSnapshot(`
+  expect(/ {2}Warning.*(?=\n {2}Campaign)/s.exec(screen(summary))?.[0]).toMatchInlineSnapshot(`
     "  Warning      the campaign was interrupted
                    1 scenario did not run
                    not finished: a seed 11
                    kill never fired (2 trials, such as a seed 9)
                    x (1 trial, such as a seed 10)
                    y (1 trial, such as a seed 9)
-                   and 1 other warning (see --verbose)"
+                   z (1 trial, such as a seed 9)"
   `);
-  expect(screen(summary, true)).toContain("z (1 trial, such as a seed 9)");
 });
 
 test("a campaign is inconclusive without trials, or if a repeated trial differed", () => {

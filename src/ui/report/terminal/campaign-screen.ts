@@ -1,21 +1,29 @@
 /** The final screen of a campaign: the status, then failures, known bugs and losses, then totals. */
 
-import type {
-  CampaignSummary,
-  FailureEntry,
-  Occurrences,
-} from "../../../campaign/results/summary.ts";
+import type { CampaignSummary, Occurrences } from "../../../campaign/results/summary.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import { settingWarnings } from "../../../scenario/settings/names/relevance.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
+import { briefly } from "../../../trial/phrases.ts";
+import { worstStatus } from "../../../trial/status.ts";
 import { withFailures } from "../../../trial/summary/failed-summary.ts";
-import { formatBug, formatPossibleBug } from "../../../trial/summary/finding-rows.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
 import { changeLines } from "../../../trial/summary/format-real.ts";
-import type { SummaryRow } from "../../../trial/summary/summary.ts";
+import { warningRow } from "../../../trial/summary/row.ts";
+import { formatNames, type SummaryRow } from "../../../trial/summary/summary.ts";
+import { tableRow } from "../../../trial/summary/table.ts";
+import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
-import { lossTable, scenarioTable } from "./campaign-table.ts";
+import {
+  causeRows,
+  type DistinctFailure,
+  distinctFailures,
+  failureRows,
+  formatOccurrences,
+  knownBugRow,
+  shapeOf,
+} from "./campaign-findings.ts";
 import {
   type Commands,
   commandLines,
@@ -25,13 +33,12 @@ import {
   runCommand,
   type TrialName,
 } from "./commands.ts";
-import { field, items } from "./fields.ts";
 import { gridLines } from "./grid-lines.ts";
-import { rerunLines } from "./rerun-lines.ts";
+import { filesToReplay, rerunRows } from "./rerun-rows.ts";
 import { settingLines } from "./setting-lines.ts";
 import { stepLines } from "./step-lines.ts";
-import { headlineLine, rowLines } from "./summary-lines.ts";
-import { compact, elapsed, type Paint, plural, wall } from "./text.ts";
+import { headlineLine, paragraphs, rowLines } from "./summary-lines.ts";
+import { compact, elapsed, grouped, type Paint, plural, wall } from "./text.ts";
 
 export interface CampaignScreen {
   readonly summary: CampaignSummary;
@@ -51,49 +58,48 @@ export interface CampaignScreen {
   readonly notes: readonly SettingNote[];
   /** The expectations that trials did not meet, but that are not enforced. */
   readonly unenforced?: readonly string[];
+  /** Null if there is none, or if the user has no use for its path. */
   readonly journal: string | null;
   /** The requirements that trials did not meet. Without a violation, the status is then FAILED. */
   readonly failures?: readonly string[];
-  /** Reproduces the first trial that did not meet a requirement. */
-  readonly failedCommand?: string | undefined;
+  /** These repeat trials that did not meet a requirement. */
+  readonly failedCommands?: Commands;
   readonly verbose: boolean;
 }
 
-/** How many entries each list gets without `--verbose`. */
-const BRIEF = { failures: 3, bugs: 3, warnings: 3, losses: 5, scenarios: 6, methods: 5 };
+/** The most commands, scenarios in the table, and gaps in a patch's coverage without `--verbose`. */
+const BRIEF = { commands: 3, scenarios: 6, methods: 5 };
 
 export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
-  const { summary, verbose } = screen;
+  const { summary, verbose, journal } = screen;
+  const limit = (list: keyof typeof BRIEF): number => (verbose ? Infinity : BRIEF[list]);
   const outcome = campaignOutcome(summary, verbose);
+  const failures = distinctFailures(summary, verbose);
   const opening = withFailures({ ...outcome, rows: [] }, screen.failures ?? []);
-  const limit = (list: keyof typeof BRIEF) => (verbose ? Infinity : BRIEF[list]);
-  const showsScenarios = summary.scenarios.size > 1 && summary.scenarios.size <= limit("scenarios");
   const change = summary.trials > 0 ? summary.change?.coverage() : null;
-  const blocks = [
-    [headlineLine(opening, colors)],
-    rowLines(opening.rows),
-    tourLines(screen),
-    items("Your change", changeLines(change ?? null, limit("methods"))),
-    [...settingLines(screen.notes), ...warningLines(screen, outcome, limit("warnings"))],
-    stepLines(summary.crashes),
-    failureLines(screen, limit("failures"), colors),
-    knownBugLines(outcome, limit("bugs")),
-    lossTable(outcome.losses, limit("losses"), colors),
-    summary.grid === null ? [] : gridLines(summary.grid, verbose),
-    showsScenarios ? scenarioTable(summary, colors) : [],
-    [
-      field("Campaign", screen.title),
-      ...rowLines(opening.hasFailed ? outcome.rows.map(withoutRequirements) : outcome.rows),
-      ...runLines(summary),
-      ...rerunLines(summary, limit("failures")),
-    ],
-    verbose ? detailLines(summary) : [],
-    commandLines(nextCommands(screen, outcome)),
-    summary.isTour ? [colors.bold("Try next"), ...commandLines(FIRST_STEPS)] : [],
+  const rows: SummaryRow[] = [
+    ...opening.rows,
+    ...tourRows(screen),
+    { label: "Your change", lines: changeLines(change ?? null, limit("methods")) },
+    ...failureRows(failures, verbose),
+    knownBugRow(outcome, verbose),
+    ...causeRows(summary, outcome, verbose),
+    ...(summary.scenarios.size <= limit("scenarios") ? scenarioRows(summary) : []),
+    warningRow(warningsOf(screen, outcome)),
+    { label: "Campaign", lines: [screen.title] },
+    ...(opening.hasFailed ? outcome.rows.map(withoutRequirements) : outcome.rows),
+    ...rerunRows(summary, verbose),
+    ...(verbose ? detailRows(summary) : []),
+    { label: "Journal", lines: journal === null ? [] : [journal] },
   ];
-  return blocks
-    .filter((block) => block.length > 0)
-    .flatMap((block, i) => (i === 0 ? block : ["", ...block]));
+  const commands = distinctBy(nextCommands(screen, outcome, failures), ([, command]) => command);
+  return paragraphs([
+    [headlineLine(opening, colors)],
+    stepLines(summary.crashes),
+    summary.grid === null ? [] : gridLines(summary.grid, verbose),
+    [...rowLines(rows), ...settingLines(screen.notes)],
+    commandLines(commands.slice(0, limit("commands"))),
+  ]);
 }
 
 /** A trial's status comes from the checks, so one that misses a requirement may count as passed. */
@@ -113,23 +119,23 @@ function nameOf(
 }
 
 /** Tells a new user why a campaign over all shipped scenarios loses records. */
-function tourLines({ summary, historical = [] }: CampaignScreen): string[] {
+function tourRows({ summary, historical = [], verbose }: CampaignScreen): SummaryRow[] {
   if (!summary.isTour) return [];
-  const byRelease = new Map<string, string[]>();
-  for (const { name, release } of historical) {
-    if (summary.scenarios.get(name)?.trials === 0) continue;
-    const version = release.replace(/ \(.*/, "");
-    byRelease.set(version, [...(byRelease.get(version) ?? []), name]);
-  }
-  const releases = [...byRelease].map(
-    ([version, names]) => `${names.join(", ")} ran as ${version}`,
+  const ran = historical.filter(({ name }) => summary.scenarios.get(name)?.trials !== 0);
+  const releases = [...groupBy(ran, ({ release }) => release.replace(/ \(.*/, ""))].map(
+    ([version, own]) => `${own.map(({ name }) => name).join(", ")} ran as ${version}`,
   );
+  const older = verbose
+    ? releases.join("; ")
+    : `${plural(ran.length, "scenario")} ran as an older Kafka`;
   return [
-    field(
-      "On purpose",
-      "Some scenarios lose records on purpose, to show what a setting such as acks=1 or an old Kafka bug costs. That is not a failure.",
-    ),
-    ...(releases.length === 0 ? [] : [field("Historical", releases.join("; "))]),
+    {
+      label: "On purpose",
+      lines: [
+        "Some scenarios lose records on purpose, to show what a setting such as acks=1 or an old Kafka bug costs. That is not a failure.",
+      ],
+    },
+    { label: "Historical", lines: ran.length === 0 ? [] : [older] },
   ];
 }
 
@@ -139,18 +145,28 @@ const FIRST_STEPS: Commands = [
   ["Your cluster", "npx trial audit compose.yaml"],
 ];
 
-function limited(entries: readonly string[], limit: number, noun: string): string[] {
-  const more = entries.length - limit;
-  return [
-    ...entries.slice(0, limit),
-    ...(more > 0 ? [`and ${plural(more, noun)} (see --verbose)`] : []),
-  ];
+function scenarioRows({ scenarios }: CampaignSummary): SummaryRow[] {
+  if (scenarios.size < 2) return [];
+  const duration = (time: number): string => (time === 0 ? "-" : briefly(time));
+  const cells = [...scenarios.values()].map(({ name, trials, statuses, outcomes }) => {
+    const { lost, longestOutage, latency } = outcomes.summary();
+    return [
+      name,
+      trials === 0 ? "not run" : worstStatus(statuses),
+      grouped(trials),
+      lost === 0 ? "-" : grouped(lost),
+      duration(longestOutage),
+      duration(latency.p99),
+    ];
+  });
+  const figures = ["Trials", "Lost", "Outage", "p99"].map((name) => [name, "right"] as const);
+  return [tableRow({ columns: [["Scenario", "left"], ["Status", "left"], ...figures], cells })];
 }
 
-function warningLines(
-  { summary, notes, unenforced = [] }: CampaignScreen,
+/** Without `--verbose`, one warning stands for those that say the same. */
+function warningsOf(
+  { summary, notes, unenforced = [], verbose }: CampaignScreen,
   outcome: CampaignOutcome,
-  limit: number,
 ): string[] {
   const { end, scenarios } = summary;
   const idle = [...scenarios.values()].filter(({ trials }) => trials === 0).length;
@@ -160,86 +176,29 @@ function warningLines(
   const ofFiles = settingWarnings(notes);
   const ofTrials = outcome.warnings
     .filter(({ warning }) => !ofFiles.includes(warning))
-    .map(
-      ({ warning, trials, scenario, seed }) =>
-        `${warning} (${plural(trials, "trial")}, such as ${scenario} seed ${seed})`,
-    );
-  // What a pass leaves out is never cut.
-  const gaps = ofTrials.filter((warning) => /^Not (compared|covered)\b/.test(warning));
-  const others = ofTrials.filter((warning) => !gaps.includes(warning));
-  const warnings = [
-    end?.reason === "interrupted" ? ["the campaign was interrupted"] : [],
-    idle > 0 && summary.trials > 0 ? [`${plural(idle, "scenario")} did not run`] : [],
-    unfinished.length > 0 ? [`not finished: ${unfinished.join(", ")}`] : [],
-    gaps,
-    limited(unenforced, limit, "other unmet expectation"),
-    limited(others, limit, "other warning"),
-  ];
-  return items("Warning", warnings.flat());
-}
-
-/** Shows one entry per scenario and check, with its lowest seed. */
-function failureLines(screen: CampaignScreen, limit: number, colors: Paint): string[] {
-  const isViolation = ({ trials }: { trials: readonly FailureEntry[] }) =>
-    trials[0]?.kind === "violated";
-  const kinds = screen.summary
-    .failureKinds()
-    .sort((a, b) => Number(isViolation(b)) - Number(isViolation(a)));
-  const lines = kinds.slice(0, limit).flatMap(({ trials, needs }) => {
-    const first = trials[0] as FailureEntry;
-    const { scenario, seed, kind, check, description, observed, file, logged } = first;
-    const name = nameOf(screen, first);
-    const run = runCommand(
-      kind === "not deterministic" ? { ...name, fingerprint: undefined } : name,
-    );
-    const replay = file === null ? run : replayCommand(file);
-    const title = check ?? (kind === "unknown" ? "inconclusive" : kind);
-    return [
-      `  ${colors.red(title)}: ${plural(trials.length, "trial")} of ${scenario}, first with seed ${seed}`,
-      ...(description === null ? [] : [field("  Guarantee", description)]),
-      field(check === null ? "  Reason" : "  Observed", observed),
-      ...(logged === undefined ? [] : [field("  Logged", logged)]),
-      ...(needs === null ? [] : [field("  Needs", needs.faults.join(", ") || "no faults")]),
-      ...commandLines([
-        ["  Replay", kind === "not deterministic" ? `${run} --verify` : replay],
-        ...(needs === null ? [] : [["  Minimal", needs.command] as const]),
-      ]),
-      ...items("Possible bug", (first.possibleBugs ?? []).map(formatPossibleBug)),
-    ];
-  });
-  const more = kinds.length - limit;
-  return more > 0
-    ? [...lines, `  and ${plural(more, "other kind")} of failure (see --verbose)`]
-    : lines;
-}
-
-function knownBugLines({ knownBugs }: CampaignOutcome, limit: number): string[] {
-  const bugs = knownBugs.map(
-    (bug) =>
-      `${formatBug(bug)}: ${plural(bug.trials, "trial")}, such as ${bug.scenario} seed ${bug.seed}`,
+    .map((one) => ({ about: one.warning, text: `${one.warning} (${formatOccurrences(one)})` }));
+  const ofScenarios = unenforced.map((text) => ({ about: text.replace(/^.*?: /, ""), text }));
+  const alike = groupBy([...ofScenarios, ...ofTrials], ({ about, text }) =>
+    verbose ? text : shapeOf(about),
   );
-  return items("Known bugs", limited(bugs, limit, "other bug"));
-}
-
-function runLines(summary: CampaignSummary): string[] {
-  const { trials, virtualMicros, end, verified, nondeterministic, canary } = summary;
-  const selfChecks = [
-    verified > 0 && nondeterministic === 0
-      ? [`${plural(verified, "trial")} repeated identically`]
-      : [],
-    canary?.caught === true ? ["a planted bug was caught"] : [],
-  ].flat();
-  const stopped = end?.reason === "bail" ? "; stopped by --bail" : "";
   return [
-    field(
-      "Time",
-      `${plural(trials, "trial")} simulated ${elapsed(virtualMicros)} in ${wall(end?.wallMs ?? 0)}${stopped}`,
+    end?.reason === "interrupted" ? "the campaign was interrupted" : [],
+    end?.reason === "bail" ? "the campaign was stopped by --bail" : [],
+    idle > 0 && summary.trials > 0 ? `${plural(idle, "scenario")} did not run` : [],
+    unfinished.length > 0 ? `not finished: ${formatNames(unfinished, verbose ? Infinity : 2)}` : [],
+    [...alike.values()].map(([{ text }, ...others]) =>
+      others.length === 0 ? text : `${text}, and ${grouped(others.length)} more like it`,
     ),
-    ...(selfChecks.length === 0 ? [] : [field("Self-test", selfChecks.join("; "))]),
-  ];
+  ].flat();
 }
 
-function detailLines(summary: CampaignSummary): string[] {
+function detailRows(summary: CampaignSummary): SummaryRow[] {
+  const { trials, virtualMicros, events, verified, nondeterministic, canary } = summary;
+  const wallMs = summary.end?.wallMs ?? 0;
+  const selfTests = [
+    verified > 0 && nondeterministic === 0 && `${plural(verified, "trial")} repeated identically`,
+    canary?.caught === true && "a planted bug was caught",
+  ].filter((text) => text !== false);
   const waived = summary
     .sortedOutside("cause")
     .map(
@@ -252,48 +211,85 @@ function detailLines(summary: CampaignSummary): string[] {
   const reached = summary.goalsReached();
   const never = summary.goalsNeverReached();
   const rare = reached
-    .filter(({ trials }) => trials * 100 < summary.trials)
-    .map(({ name, trials }) => `${name} (${trials})`);
-  const seconds = (summary.end?.wallMs ?? 0) / 1000;
+    .filter((goal) => goal.trials * 100 < trials)
+    .map((goal) => `${goal.name} (${goal.trials})`);
+  const speed = compact(wallMs > 0 ? (1000 * events) / wallMs : 0);
   return [
-    ...items("Waived", waived),
-    ...items("Not seen", missing),
-    ...items("Skipped", formatSkipped(summary.coverage.coverage())),
-    ...items("Goals", [
-      `${reached.length} of ${reached.length + never.length} reached`,
-      ...(rare.length === 0 ? [] : [`rarely: ${rare.join(", ")}`]),
-      ...(never.length === 0 ? [] : [`never: ${never.join(", ")}`]),
-    ]),
-    field(
-      "Speed",
-      `${compact(summary.events)} events, ${compact(seconds > 0 ? summary.events / seconds : 0)} per second`,
-    ),
+    {
+      label: "Time",
+      lines: [`${plural(trials, "trial")} simulated ${elapsed(virtualMicros)} in ${wall(wallMs)}`],
+    },
+    { label: "Self-test", lines: selfTests.length === 0 ? [] : [selfTests.join("; ")] },
+    { label: "Waived", lines: waived },
+    { label: "Not seen", lines: missing },
+    { label: "Skipped", lines: formatSkipped(summary.coverage.coverage()) },
+    {
+      label: "Goals",
+      lines: [
+        `${reached.length} of ${reached.length + never.length} reached`,
+        ...(rare.length === 0 ? [] : [`rarely: ${rare.join(", ")}`]),
+        ...(never.length === 0 ? [] : [`never: ${never.join(", ")}`]),
+      ],
+    },
+    { label: "Speed", lines: [`${compact(events)} events, ${speed} per second`] },
   ];
 }
 
-function nextCommands(screen: CampaignScreen, outcome: CampaignOutcome): Commands {
-  const { summary, journal } = screen;
-  const [failure] = summary.sortedFailures();
-  const example =
-    failure ?? outcome.knownBugs[0] ?? outcome.losses[0] ?? summary.sortedOutside()[0];
-  const commands: Commands[number][] = [];
-  if (failure === undefined && screen.failedCommand !== undefined) {
-    commands.push(["Reproduce", screen.failedCommand]);
-  } else if (example !== undefined) {
-    const name = nameOf(screen, example);
-    const stored = summary.reruns.find(
-      ({ isExtra, file, fingerprint }) =>
-        isExtra && (file === failure?.file || fingerprint === name.fingerprint),
-    );
-    commands.push(["Reproduce", stored ? replayCommand(stored.file) : runCommand(name)]);
-    if (example === outcome.losses[0]) commands.push(...lossCommands(name, stored?.file ?? null));
-  }
-  if (failure?.file != null && failure.kind === "violated") {
-    commands.push(["Shrink", `npx trial shrink ${shellWord(failure.file)}`]);
-    commands.push(...commandsOnReleases(failure, failure.file));
-  }
-  if (journal === null) return commands;
-  if (summary.end?.reason === "interrupted")
-    commands.push(["Resume", "npx trial campaign --resume"]);
-  return [...commands, ["Journal", journal]];
+/** The most useful commands come first. */
+function nextCommands(
+  screen: CampaignScreen,
+  outcome: CampaignOutcome,
+  failures: readonly DistinctFailure[],
+): Commands {
+  const { summary, journal, failedCommands = [] } = screen;
+  const isResumable = journal !== null && summary.end?.reason === "interrupted";
+  const ofFindings = [
+    ...failures.flatMap((failure) => failureCommands(screen, failure)),
+    ...failedCommands,
+    ...filesToReplay(summary).map((file) => ["Replay", replayCommand(file)] as const),
+  ];
+  return [
+    ...(isResumable ? [["Resume", "npx trial campaign --resume"] as const] : []),
+    ...ofFindings,
+    ...(summary.isTour ? FIRST_STEPS : []),
+    ...(failures.length + failedCommands.length === 0 ? exampleCommands(screen, outcome) : []),
+  ];
+}
+
+function failureCommands(
+  screen: CampaignScreen,
+  { trials: [first], needs }: DistinctFailure,
+): Commands {
+  const { kind, file } = first;
+  const name = nameOf(screen, first);
+  if (kind === "not deterministic")
+    return [["Verify", `${runCommand({ ...name, fingerprint: undefined })} --verify`]];
+  const reproduce = ["Reproduce", runCommand(name)] as const;
+  if (file === null) return [reproduce];
+  const shrink = needs
+    ? (["Minimal", needs.command] as const)
+    : (["Shrink", `npx trial shrink ${shellWord(file)}`] as const);
+  // The seed of a stored failure may no longer give the trial that is in its file.
+  const isStored = screen.summary.reruns.some((rerun) => rerun.isExtra && rerun.file === file);
+  return [
+    ["Replay", replayCommand(file)],
+    ...(kind === "violated" ? [shrink, ...commandsOnReleases(first, file)] : []),
+    ...(isStored ? [] : [reproduce]),
+  ];
+}
+
+/** These are about the worst harm of a campaign that has not failed. */
+function exampleCommands(screen: CampaignScreen, outcome: CampaignOutcome): Commands {
+  const { summary } = screen;
+  const [loss] = outcome.losses;
+  const example = outcome.knownBugs[0] ?? loss ?? summary.sortedOutside()[0] ?? summary.worstOutage;
+  if (example === undefined) return [];
+  const name = nameOf(screen, example);
+  const stored = summary.reruns.find(
+    ({ isExtra, fingerprint }) => isExtra && fingerprint === name.fingerprint,
+  );
+  return [
+    ["Reproduce", stored ? replayCommand(stored.file) : runCommand(name)],
+    ...(example === loss ? lossCommands(name, stored?.file ?? null) : []),
+  ];
 }

@@ -25,6 +25,13 @@ export function headlineLine(summary: Omit<Summary, "rows">, colors: Paint): str
   return `${colors.bold(colored(status, label, colors))}  ${wrap(headline, screenWidth(), indent)}`;
 }
 
+/** Puts an empty line between the blocks that have lines. */
+export function paragraphs(blocks: readonly (readonly string[])[]): string[] {
+  return blocks
+    .filter((block) => block.length > 0)
+    .flatMap((block, i) => (i === 0 ? block : ["", ...block]));
+}
+
 /** An empty line separates a table from the rows next to it. */
 export function rowLines(rows: readonly SummaryRow[]): string[] {
   const shown = rows.filter(({ lines }) => lines.length > 0);

@@ -1,0 +1,109 @@
+/** A campaign's screen grows with its kinds of harm and its causes, and has each of them. */
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { CampaignSummary } from "../../../campaign/results/summary.ts";
+import { fakeTrial } from "../../../campaign/testing/fake-trial.ts";
+import type { TrialSummary } from "../../../campaign/workers/task.ts";
+import { classify } from "../../../checks/waivers/outside.ts";
+import { WAIVERS } from "../../../checks/waivers/table.ts";
+import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
+import { withFormerNames } from "../../../util/former-names.ts";
+import { campaignOutcome } from "../campaign-outcome.ts";
+import { campaignLines } from "./campaign-screen.ts";
+import { paint } from "./text.ts";
+
+const HARM_WORDS = {
+  lost: "lost",
+  unreadable: "unreadable",
+  duplicated: "duplicated",
+  outOfOrder: "out of order",
+  skipped: "skipped",
+  reprocessed: "reprocessed",
+  refused: "sends? failed",
+  longestOutage: "outages",
+};
+const CAVEATS = ["never fired", "had no effect", "was cut short", "was not seen", "began late"];
+
+const kindsOfTrial = fc.record({
+  waivers: fc.subarray(Object.keys(WAIVERS), { maxLength: 3 }),
+  harms: fc.subarray(Object.keys(HARM_WORDS)),
+  caveats: fc.subarray(CAVEATS, { maxLength: 2 }),
+  check: fc.option(fc.constantFrom("LogMatching", "LeaderInIsr", "EnoughCopies", "OrderPerKey"), {
+    freq: 2,
+  }),
+});
+
+/** Its sentences name another broker, topic, partition and client for each `n`. */
+function trialOf({ waivers, harms, caveats, check }, scenario, n, scale): TrialSummary {
+  const place = `p${n} on topic${n}-${n}`;
+  const finding = { at: n, description: "It holds.", observed: `${place} saw offset ${n}` };
+  const outside = waivers.map((waiver) =>
+    withFormerNames({
+      ...finding,
+      ...classify(WAIVERS[waiver]),
+      check: "lost-write",
+      waiver,
+      clause: WAIVERS[waiver].clause,
+      because: `b${n} failed`,
+    }),
+  );
+  const figures = Object.fromEntries(harms.map((harm) => [harm, 7 * scale]));
+  return fakeTrial(
+    scenario,
+    { seed: String(n) },
+    {
+      outside,
+      outcome: fakeOutcome({ acknowledged: 100 * scale, ...figures }),
+      warnings: caveats.map((caveat) => `the fault of ${place} at ${n}.5s ${caveat}`),
+      ...(check && { verdict: "violated", violations: [withFormerNames({ ...finding, check })] }),
+    },
+  );
+}
+
+function campaignOf(kinds, scale: number): CampaignSummary {
+  const names = Array.from({ length: 2 * scale }, (_, i) => `scenario-${i + 1}`);
+  const summary = new CampaignSummary(names.map((name) => ({ name, expectedOutside: [] })));
+  let n = 0;
+  for (const name of names) {
+    for (const kind of kinds)
+      summary.add(trialOf(kind, name, ++n, scale), kind.check && `store/${name}/${n}/failure.json`);
+  }
+  return summary;
+}
+
+function screenOf(summary: CampaignSummary): string {
+  const screen = { summary, variant: null, overrides: [], argumentOf: String, notes: [] };
+  return campaignLines({ ...screen, title: "seeds 1..", journal: null }, paint(false)).join("\n");
+}
+
+const campaigns = fc.array(kindsOfTrial, { minLength: 1, maxLength: 8 });
+
+test("ten times the trials, scenarios, topics and clients add at most five lines", () => {
+  const property = fc.property(campaigns, (kinds) => {
+    const [small, large] = [1, 10].map((scale) => screenOf(campaignOf(kinds, scale)));
+    expect(large.split("\n").length, large).toBeLessThanOrEqual(small.split("\n").length + 5);
+    expect(large.match(/npx trial/g)?.length ?? 0).toBeLessThanOrEqual(3);
+    expect(large.split("\n").filter((line) => line.length > 80 && !/npx/.test(line))).toEqual([]);
+  });
+  fc.assert(property, { seed: 1, numRuns: 60 });
+});
+
+test("each kind of harm is in the first line, and each cause and caveat is on the screen", () => {
+  const property = fc.property(campaigns, (kinds) => {
+    const summary = campaignOf(kinds, 10);
+    const screen = screenOf(summary).replace(/\s+/g, " ");
+    const { headline, losses, knownBugs } = campaignOutcome(summary);
+    for (const harm of kinds.flatMap(({ harms }) => harms))
+      expect(headline).toMatch(new RegExp(HARM_WORDS[harm]));
+    const names = [
+      ...[...losses, ...summary.sortedOutside("cause")].map(({ cause }) => cause),
+      ...knownBugs.map(({ name }) => name),
+      ...summary.failures.map(({ check }) => check),
+      ...kinds.flatMap(({ caveats }) => caveats),
+    ];
+    expect(names.filter((name) => !screen.includes(name))).toEqual([]);
+    if (knownBugs.some(({ evidence }) => evidence === "model"))
+      expect(screen).toContain("seen only in the model");
+  });
+  fc.assert(property, { seed: 2, numRuns: 60 });
+});
