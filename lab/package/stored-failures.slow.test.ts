@@ -71,7 +71,7 @@ test("a violation outlives the meaning of its seed, also in a resumed campaign",
     violated: 2,
     reruns: [{ failedAgain: true, sameFingerprint: true }],
   });
-  expect(both.screen).toContain(`Reproduce npx trial replay ${FILE}`);
+  expect(both.screen).toContain(`Replay npx trial replay ${FILE}`);
   expect(read(FILE)).toBe(original);
   // The campaign was killed between the stored trial and the present one.
   folder.write(

@@ -158,7 +158,7 @@ test("among all scenarios, a historical one keeps its release and its bug is exp
   const { code, out } = await folder.trial(...line.split(" "));
   expect([code, out]).toEqual([0, expect.stringMatching(/^EXPECTED {2}no guarantee was violated/)]);
   expect(out).toMatch(/Historical +kip-101-data-loss ran as Kafka before 0\.11/);
-  expect(out).toMatch(/On purpose.*Try next/s);
+  expect(out).toMatch(/On purpose.*npx trial play/s);
   expect(out).toMatch(/Reproduce +npx trial run kip-101-data-loss --seed 1 --fingerprint/);
 });
 
@@ -179,7 +179,7 @@ test("a fault on the controller's requests still fires with KRaft", async () => 
 
 test("another build's journal resumes although a shipped scenario has changed", async () => {
   const { out } = await folder.trial(
-    ..."campaign healthy --seeds 1 --workers 0 --set duration=1s".split(" "),
+    ..."campaign healthy --seeds 1 --workers 0 --set duration=1s --verbose".split(" "),
   );
   const [first] = readFileSync(join(folder.path, /Journal +(\S+)/.exec(out)[1]), "utf8").split(
     "\n",

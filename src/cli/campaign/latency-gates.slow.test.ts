@@ -37,7 +37,7 @@ test("merged shards fail the condition, and give the highest percentiles of any 
   const { code, out, screen } = await trial(`merge ${journals.join(" ")} --json`);
   expect(code).toBe(1);
   expect(screen).toMatch(/seed 1: the p99 latency is .* seed 2: the p99 latency is/);
-  expect(screen).toMatch(/Latency at worst in one trial: \S+ \(median\), \d\.\ds \(p99\) Checked/);
+  expect(screen).toMatch(/Latency at worst in one trial: \S+ \(median\), \d\.\ds \(p99\) /);
   const loads = journals.map((journal) => JSON.parse(linesOf(journal)[1]).outcome.load);
   const highest = (percentile: string) => Math.max(...loads.map((load) => load[percentile]));
   expect(JSON.parse(out).outcome.load).toEqual({ p50: highest("p50"), p99: highest("p99") });

@@ -43,7 +43,7 @@ test("shows which setting loses records, and how to reproduce that", async () =>
   const line = "campaign ./crash.yaml --seeds 1..2 --workers 0 --with acks=1,all";
   const { code, out } = await folder.trial(...line.split(" "), "--fail-on", "loss");
   expect(code).toBe(1);
-  expect(out).toMatch(/^FAILED {2}crash acks=1 seed \d/);
+  expect(out).toMatch(/^FAILED {2}2 of 4 trials .* --fail-on loss, such as crash acks=1\s+seed \d/);
   expect(out).toMatch(/Result +\d+ acknowledged records? lost with acks=1, in \d of 2 trials/);
   expect(out).toMatch(/Effect +acks mattered: acknowledged records lost \d+ with 1, 0 with all/);
   expect(out).toMatch(/^ {2}acks +1 +all$/m);

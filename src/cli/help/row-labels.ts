@@ -29,11 +29,11 @@ const OF_TRIALS: Labels = {
   cause: "The waiver or known bug that explains the first line, if that is not about records.",
   evidence: "The event in this trial that made the waiver apply.",
   "by design": "The documented Kafka behavior behind a waiver.",
-  "known bugs": "The known Kafka bugs that a campaign hit, each with its number of trials.",
+  "known bugs": "The known Kafka bugs that a campaign hit, the most frequent first.",
   failure: "A way in which a campaign's trials failed, with their number and the first of them.",
   file: "The failure file of the first trial that failed in this way.",
   "other causes":
-    "The causes for which a campaign's table has no room, each with its number of trials. `trial explain` defines each name.",
+    "The causes for which a campaign's table has no room. --verbose describes each of them.",
   "still fails": "A stored failure that failed again, although its seed now gives another trial.",
   "not rerun": "A stored failure that the campaign could not repeat.",
   unchanged: "With --with, the figures that were the same under all settings.",

@@ -49,7 +49,7 @@ export default defineVariant({ name: "patient", leaveIsr: () => false });`,
   );
   const scenario = `${ORDERS}\nfaults: [{ partition: b2, peers: b1, at: 1s, for: 6s }]`;
   const { screen } = await trial(scenario, "campaign", "--variant", "patient.ts");
-  expect(screen).toMatch(/under-replicated: Kafka \d.* ISR shrinks Kafka 1, yours 0/);
+  expect(screen).toMatch(/Kafka Yours .* under-replicated \d.* ISR shrinks 1 0 /);
 });
 
 test.each([

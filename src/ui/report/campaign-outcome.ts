@@ -10,7 +10,7 @@ import { formatFollowed } from "../../trial/applications/followed.ts";
 import { formatWork } from "../../trial/applications/work.ts";
 import { FATES, failedSends, successOf } from "../../trial/failure/harms.ts";
 import { formatHealth } from "../../trial/failure/health.ts";
-import { formatLatencyAmount, latencyAmount } from "../../trial/failure/latency.ts";
+import { latencyAmount, NEVER } from "../../trial/failure/latency.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { unsentByUser } from "../../trial/outcome/load.ts";
@@ -210,13 +210,10 @@ function latencyLines(sum: OutcomeSummary, verbose: boolean): string[] {
   const { load, latency } = sum;
   const ofAcknowledged = latency.count === 0 ? [] : [formatLatency(sum)];
   if (load === undefined) return ofAcknowledged;
-  const [p50, p99] = [latencyAmount(load, "p50"), latencyAmount(load, "p99")].map(
-    formatLatencyAmount,
-  );
-  return [
-    `at worst in one trial: ${p50} (median), ${p99} (p99)`,
-    ...(verbose ? ofAcknowledged : []),
-  ];
+  const [p50, p99] = [latencyAmount(load, "p50"), latencyAmount(load, "p99")];
+  const tail = p99 === NEVER ? "over 1% never acknowledged" : `${briefly(p99)} (p99)`;
+  const worst = p50 === NEVER ? "half the records or more unacknowledged" : `${briefly(p50)} (median), ${tail}`;
+  return [`at worst in one trial: ${worst}`, ...(verbose ? ofAcknowledged : [])];
 }
 
 function unsentPhrase(sum: OutcomeSummary): string {

@@ -83,7 +83,7 @@ export function campaignReport(input: CampaignReportInput): CampaignReport {
       virtualMs: summary.virtualMicros / 1000,
       wallMs: summary.end?.wallMs ?? 0,
     },
-    outcome: campaignOutcome(summary, true),
+    outcome: campaignOutcome(summary),
     scenarios: [...summary.scenarios.values()].map(
       ({ name, trials: count, statuses, outcomes }) => {
         const { lost, longestOutage } = outcomes.summary();

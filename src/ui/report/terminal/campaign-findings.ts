@@ -101,9 +101,9 @@ export function knownBugRow({ knownBugs }: CampaignOutcome, verbose: boolean): S
     ),
     ...[...byEvidence]
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([evidence, bugs]) => `${evidence} ${formatCounts(bugs)}`),
+      .map(([evidence, bugs]) => `${evidence} ${formatCauses(bugs)}`),
   ];
-  return { label: "Known bugs", lines };
+  return { label: "Known bugs", lines: byEvidence.size > 0 ? [lines.join("; ")] : lines };
 }
 
 interface Cause extends Occurrences {
@@ -163,19 +163,15 @@ export function causeRows(
     {
       label: "Other causes",
       lines: [...others].map(
-        ([status, own]) => `${status.replace("-", " ")}: ${formatCounts(own)}`,
+        ([status, own]) => `${status.replace("-", " ")}: ${formatCauses(own)}`,
       ),
     },
   ];
 }
 
-/** For example `acks-1 (3 trials, 12 lost), retention (2)`. Only the first count has its unit. */
-function formatCounts(
-  entries: readonly (Pick<Cause, "name" | "trials"> & { readonly records?: number })[],
-): string {
-  const counted = entries.map(({ name, trials, records = 0 }, i) => {
-    const count = i === 0 || records > 0 ? plural(trials, "trial") : grouped(trials);
-    return `${name}\u00a0(${count}${records > 0 ? `, ${grouped(records)} lost` : ""})`;
-  });
-  return counted.join(", ");
+/** For example `acks-1 (12 lost), compacted`. */
+function formatCauses(causes: readonly { readonly name: string; readonly records?: number }[]): string {
+  return causes
+    .map(({ name, records }) => (records ? `${name} (${grouped(records)} lost)` : name))
+    .join(", ");
 }

@@ -125,7 +125,7 @@ function tourRows({ summary, historical = [], verbose }: CampaignScreen): Summar
   const releases = [...groupBy(ran, ({ release }) => release.replace(/ \(.*/, ""))].map(
     ([version, own]) => `${own.map(({ name }) => name).join(", ")} ran as ${version}`,
   );
-  const older = verbose
+  const older = verbose || ran.length <= 2
     ? releases.join("; ")
     : `${plural(ran.length, "scenario")} ran as an older Kafka`;
   return [
@@ -140,9 +140,9 @@ function tourRows({ summary, historical = [], verbose }: CampaignScreen): Summar
 }
 
 const FIRST_STEPS: Commands = [
-  ["Watch a loss", "npx trial run jepsen-2013 --seed 1 --log short"],
   ["Experiment", "npx trial play"],
   ["Your cluster", "npx trial audit compose.yaml"],
+  ["Watch a loss", "npx trial run jepsen-2013 --seed 1 --log short"],
 ];
 
 function scenarioRows({ scenarios }: CampaignSummary): SummaryRow[] {
@@ -243,16 +243,15 @@ function nextCommands(
 ): Commands {
   const { summary, journal, failedCommands = [] } = screen;
   const isResumable = journal !== null && summary.end?.reason === "interrupted";
-  const ofFindings = [
+  const examples = failures.length + failedCommands.length > 0 ? [] : exampleCommands(screen, outcome);
+  return [
+    ...(isResumable ? [["Resume", "npx trial campaign --resume"] as const] : []),
     ...failures.flatMap((failure) => failureCommands(screen, failure)),
     ...failedCommands,
     ...filesToReplay(summary).map((file) => ["Replay", replayCommand(file)] as const),
-  ];
-  return [
-    ...(isResumable ? [["Resume", "npx trial campaign --resume"] as const] : []),
-    ...ofFindings,
+    ...examples.slice(0, 1),
     ...(summary.isTour ? FIRST_STEPS : []),
-    ...(failures.length + failedCommands.length === 0 ? exampleCommands(screen, outcome) : []),
+    ...examples.slice(1),
   ];
 }
 
