@@ -13,12 +13,13 @@ import { Trial } from "../trial/trial.ts";
 import type { TrialName } from "../ui/report/terminal/commands.ts";
 import { commandLines, replayCommand } from "../ui/report/terminal/commands.ts";
 import { type NamedResult, startLines, worstOf } from "../ui/report/terminal/start-screen.ts";
+import { headlineLine } from "../ui/report/terminal/summary-lines.ts";
 import type { Paint } from "../ui/report/terminal/text.ts";
 import type { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { outputOf, warnAboutStore } from "./output.ts";
 import { exitCodeOf } from "./run/execute.ts";
-import { headlineLines } from "./validate/explore-screen.ts";
+import { openingOf } from "./validate/explore-screen.ts";
 
 const CLUSTERS = [
   { title: "ZooKeeper (3.9)", overrides: [] },
@@ -75,7 +76,7 @@ function counterexampleLines(io: Io, colors: Paint): string[] {
   warnAboutStore(store, io);
   return [
     colors.bold("Is acks=all safe with min.insync.replicas=1 and unclean elections?"),
-    ...headlineLines(answer, headlineOf(answer), colors).slice(0, 1),
+    headlineLine(openingOf(answer, headlineOf(answer)), colors),
     ...(main ? stepTable(main).map((line) => ` ${line}`) : []),
     ...(main?.file ? commandLines([["Replay", replayCommand(main.file)]]) : []),
   ];

@@ -47,11 +47,14 @@ export interface LabeledStatus {
   readonly isIncomplete?: boolean | undefined;
   /** True for a trial that meets a `--fail-on` condition, or misses its `expect:`. */
   readonly hasFailed?: boolean | undefined;
+  /** True for the answer of an exhaustive search. */
+  readonly isSearch?: boolean | undefined;
 }
 
 export function statusLabel(labeled: LabeledStatus): string {
   const { status, isSuspected, isOfZooKeeper, isTour, isIncomplete } = labeled;
   if (labeled.hasFailed) return "FAILED";
+  if (labeled.isSearch && status === "passed") return "HOLDS";
   if (isIncomplete && (status === "passed" || status === "expected")) return "INCOMPLETE";
   if (status !== "known-bug") return STATUS_LABELS[status];
   if (isTour) return "NO NEW VIOLATION";

@@ -154,7 +154,7 @@ test("a change that ends an outage at the price of records is not recommended, a
   );
   const lowered = remedies.find(({ settings }) => settings[0].setting === "min.insync.replicas");
   expect(lowered).toMatchObject({ effect: "fails", objection: "loses-records" });
-  expect(err).toMatch(/Why not +it loses more acknowledged records/);
+  expect(err).toMatch(/but\s+it\s+loses\s+more\s+acknowledged\s+records/);
 });
 
 test("a budget that runs out gives no conclusion", async () => {
@@ -265,7 +265,9 @@ test("ZooKeeper's limit is tried if it keeps a broker from getting its session t
   );
   expect(effect).toBe("reduces");
   expect(harm.after).toBeGreaterThan(0);
-  expect(err).toMatch(/Recommended +tickTime=750 \(zookeeper\)\s+Harm +[\d.]+s -> [\d.]+s/);
+  expect(err).toMatch(
+    /Recommended +\w: tickTime=750 \(zookeeper\).*outage, at worst +[\d.]+s +[\d.]+s/s,
+  );
 });
 
 test.each([

@@ -198,8 +198,9 @@ const REMEDIES: { readonly [Name in RemedyName]: ScenarioChange | readonly Scena
     (config, { cluster }) => (cluster.zookeeper > 1 ? scaled(config, LONGER, ["initLimit"]) : {}),
     "a server that has hung is noticed later",
   ),
-  throttle: THROTTLES,
+  // In the other order, a combination would add a throttle only to lift it.
   "no-throttle": NO_THROTTLE,
+  throttle: THROTTLES,
   "read-from-leader": ofClients({
     owner: "consumer",
     risk: "reads cross racks",

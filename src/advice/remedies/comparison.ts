@@ -9,11 +9,13 @@ import {
 import type { TwinResult } from "../../campaign/twins/twin-job.ts";
 import { unitOf, type Work } from "../../trial/failure/amounts.ts";
 import { healthOf } from "../../trial/failure/health.ts";
+import { formatLatencyAmount } from "../../trial/failure/latency.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { withDisturbances } from "../../trial/twins/disturbances.ts";
 import { isDuration, MEASURES } from "../measures.ts";
+import { type Escape, escapesOf } from "./escape.ts";
 
 const PRICES = {
   ...MEASURES,
@@ -69,6 +71,18 @@ export interface RemedyComparison {
   };
   readonly lostWork: readonly LostWork[];
   readonly prices: readonly Price[];
+  /** Present if the change adds servers or replicas that the faults do not name, and never hit. */
+  readonly escapes?: readonly Escape[];
+}
+
+/** True if the harm is smaller with the change, by enough to show in its printed figures. */
+export function isVisiblyLess({
+  unit,
+  before,
+  after,
+}: Omit<RemedyComparison["harm"], "least">): boolean {
+  const isTime = unit === "microseconds" || unit === "latency";
+  return after < before && !(isTime && formatLatencyAmount(before) === formatLatencyAmount(after));
 }
 
 export async function compareRemedy(
@@ -85,11 +99,13 @@ export async function compareRemedy(
   const amount = ({ amount: size = 0 }: TwinResult): number => size;
   const [before = 0, after = 0] = [old, fresh].map((results) => Math.max(...results.map(amount)));
   const isChecked = fresh.every(({ outcome }) => outcome.isReadBackSkipped !== true);
+  const isLess = isVisiblyLess({ unit, before, after });
   const isSmaller =
+    isLess &&
     isChecked &&
     fewer.timings > 0 &&
     increase(fresh, old, amount, unit === "microseconds" || unit === "latency") !== null;
-  const helps = isSmaller || (differs && (after < before || fewer.harmed > 0));
+  const helps = isSmaller || (differs && (isLess || fewer.harmed > 0));
   const lostWork = [
     ...(helps || after === 0 ? await lostWithoutFaults(runner, base, changed) : []),
     ...lostWithFaults(old, fresh),
@@ -100,7 +116,9 @@ export async function compareRemedy(
   const cost = costOf(lostWork, prices);
   const isRarer = fewer.harmed * more.timings < more.harmed * fewer.timings;
   const doubt = !isChecked || fewer.timings === 0 ? "unchecked" : differs ? "other-cause" : "luck";
-  const objection = after < before || isRarer ? (cost ?? (helps ? null : doubt)) : null;
+  const objection = isLess || isRarer ? (cost ?? (helps ? null : doubt)) : null;
+  const hit = fresh.flatMap(({ targets = [] }) => targets);
+  const escapes = escapesOf(base.twin.scenario, changed.twin.scenario, hit);
   return {
     effect: cost !== null ? "fails" : helps ? ifHelpful : otherwise,
     ...(objection && { objection }),
@@ -109,6 +127,7 @@ export async function compareRemedy(
     harm: { unit, before, after, least: Math.min(...fresh.map(amount)) },
     lostWork,
     prices,
+    ...(escapes.length > 0 && { escapes }),
   };
 }
 

@@ -21,7 +21,7 @@ export const THROTTLES: readonly ScenarioChange[] = SHARES_OF_CAPACITY.map((shar
 }));
 
 /** No network has this rate. Unlike a missing setting, it can be passed to `--set`. */
-const BEYOND_ANY_NETWORK = 1_000_000_000_000;
+export const BEYOND_ANY_NETWORK = 1_000_000_000_000;
 
 export const NO_THROTTLE: ScenarioChange = {
   risk: "this lifts the throttle, so replicas that catch up can saturate the network",

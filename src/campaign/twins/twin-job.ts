@@ -1,6 +1,7 @@
 /** Runs one twin in a worker, and reduces its result to what the experiments read. */
 
 import type { RealKafka } from "../../cluster/backend.ts";
+import { namesIn, parseTarget } from "../../faults/targets.ts";
 import { amountOf, type Work, workOf } from "../../trial/failure/amounts.ts";
 import { type Demands, unmetDemands } from "../../trial/failure/requirements.ts";
 import { findSought, type Sought } from "../../trial/failure/sought.ts";
@@ -46,6 +47,8 @@ export interface TwinResult {
   readonly work: Work;
   /** The number of faults that were injected. */
   readonly faults: number;
+  /** The nodes that they hit. Absent for a variation. */
+  readonly targets?: readonly string[];
   /** Present if a variation failed. */
   readonly failure?: { readonly headline: string; readonly file: FailureFile };
 }
@@ -58,10 +61,13 @@ export function runTwinTask(
   const options = twinOptions(twin, backend);
   const result = runTrial({ ...options, ...(property && { own: property.own }) });
   const outcome = { ...result.outcome, partitions: [], outages: [] };
-  const common = { outcome, work: workOf(result), faults: firedFaults(result).length };
+  const fired = firedFaults(result);
+  const common = { outcome, work: workOf(result), faults: fired.length };
   if ("kind" in sought) {
     const found = findSought(sought, result, property?.predicate);
-    return { ...common, isHarmed: found && true, amount: amountOf(sought, result, Boolean(found)) };
+    const amount = amountOf(sought, result, Boolean(found));
+    const targets = [...new Set(fired.flatMap(({ target }) => namesIn(parseTarget(target))))];
+    return { ...common, isHarmed: found && true, amount, targets };
   }
   return { ...common, ...judgeVariation(sought, options, result) };
 }

@@ -33,7 +33,8 @@ const SCREENS = [
   "ui/report/terminal/run-screen.ts",
   "ui/report/terminal/setting-lines.ts",
   "ui/report/terminal/setup-lines.ts",
-  "ui/report/terminal/why-lines.ts",
+  "ui/report/terminal/remedy-rows.ts",
+  "ui/report/terminal/why-rows.ts",
   "ui/report/variant-rows.ts",
 ];
 

@@ -119,8 +119,12 @@ const OF_REPLAYS: Labels = {
   variations:
     "After a failure has gone, the replay repeats it under other timings, because the bug may only have moved. After a change of settings, a shrunk file may also get a steady load.",
   harm: "What `explain --why` investigates, or how much of it remains after a change.",
-  "occurs in":
-    "How often the harm returns when the cluster starts as it did, and the same faults then have another timing.",
+  needed: "A fault without which the harm did not occur in any rerun.",
+  decided: "The time at which the harm became more likely than luck explains.",
+  advice: "Why `explain --why` recommends no change.",
+  caveat: "A limit of what the row above it shows.",
+  risk: "A cost of a recommended change that this trial may not show.",
+  "no gain": "The settings of the changes that left as much of the harm as there was.",
   enough: "A subset of the faults that does the harm without the others.",
   "also enough": "Another subset of the faults that does the harm without the others.",
   unfinished: "The budget ended before this part of the answer was complete.",
@@ -135,6 +139,11 @@ const OF_SEARCHES: Labels = {
   timeouts:
     "What the search found if a fault lasts so long that requests time out and batches expire.",
   outages: "Whether your variant can keep clients waiting where Kafka would recover.",
+  "fewest faults":
+    "For each harm, how many faults the search needed to do it, and with which cause.",
+  "Kafka's own":
+    "The harm that your variant shares with Kafka. It does not count against the variant.",
+  beyond: "The known bugs that do the harm in question, but that this search does not reach.",
   "left out": "What the answer does not cover.",
   search: "With --real, the answer of the search by itself, if real Kafka gave a worse one.",
   "real paths":

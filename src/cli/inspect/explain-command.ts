@@ -48,7 +48,7 @@ export async function explainCommandLine(
   const isWhy = options.why !== undefined;
   for (const name of isWhy
     ? (["record", "at", "group"] as const)
-    : (["budget", "workers", "report"] as const)) {
+    : (["budget", "workers", "report", "verbose"] as const)) {
     if (options[name] !== undefined)
       throw new UsageError(`--${name}: ${isWhy ? "cannot be combined with" : "needs"} --why`);
   }

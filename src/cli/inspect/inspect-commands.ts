@@ -55,6 +55,7 @@ export function registerLooking({ command, end, io }: Registrar): void {
     .option("--budget <duration>", "with --why: the time limit (default: 10m)")
     .option("--workers <count>", "with --why: worker threads (default: one per core)")
     .option("--report [file]", "with --why: write the trial's HTML report with the answers")
+    .option("--verbose", "with --why: show every figure of every experiment")
     .option("--record <record>", "trace the record at topic-partition@offset, as in orders-0@17")
     .option("--at <time>", "show the cluster at this virtual time, such as 12.3s")
     .option("--group <name>", "show the generations and assignments of this consumer group")

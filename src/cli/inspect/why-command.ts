@@ -20,10 +20,9 @@ import { disturbancesOf } from "../../trial/twins/disturbances.ts";
 import { writeReport } from "../../ui/report/files/html-report.ts";
 import { whyReport } from "../../ui/report/files/why-report.ts";
 import { commandLines } from "../../ui/report/terminal/commands.ts";
-import { field } from "../../ui/report/terminal/fields.ts";
 import { landmarksOf, watchLandmarks } from "../../ui/report/terminal/landmarks.ts";
-import { headlineLine } from "../../ui/report/terminal/summary-lines.ts";
-import { whyLines } from "../../ui/report/terminal/why-lines.ts";
+import { headlineLine, rowLines } from "../../ui/report/terminal/summary-lines.ts";
+import { whyRows } from "../../ui/report/terminal/why-rows.ts";
 import { plural } from "../../util/numbers.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
@@ -56,6 +55,7 @@ export interface WhyOptions extends TwinOptions {
   /** The path of the HTML report, or true to name it after the trial. */
   readonly report?: string | true;
   readonly json?: boolean;
+  readonly verbose?: boolean;
 }
 
 /** `finding` is the released name for a waived finding. */
@@ -99,9 +99,11 @@ export async function whyCommand(
   say([
     headlineLine(summaryOf(viewed, result), colors),
     "",
-    field("Scenario", `${scenario.name}, seed ${seed}`),
-    ...(why === true && note !== undefined ? [field("Property", note)] : []),
-    ...whyLines(explanation, colors),
+    ...rowLines([
+      { label: "Scenario", lines: [`${scenario.name}, seed ${seed}`] },
+      { label: "Property", lines: why === true && note !== undefined ? [note] : [] },
+      ...whyRows(explanation, options.verbose === true),
+    ]),
   ]);
   const report =
     options.report === true ? `${scenario.name}-${folderName(seed, variant)}.html` : options.report;

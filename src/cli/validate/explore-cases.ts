@@ -9,7 +9,7 @@ export interface SearchCase extends Pick<Case, "name" | "file" | "wallMs" | "com
   readonly headline: string;
 }
 
-const STATUSES: { readonly [Name in Verdict]: Status } = {
+export const STATUS_OF_VERDICT: { readonly [Name in Verdict]: Status } = {
   held: "passed",
   violated: "violated",
   unknown: "inconclusive",
@@ -23,7 +23,7 @@ export function reportSearches(
   const cases = searches.map(({ verdict, headline, ...search }) => ({
     ...search,
     failures: verdict === "held" ? [] : [headline],
-    result: { status: STATUSES[verdict], why: null, violations: [], outside: [] },
+    result: { status: STATUS_OF_VERDICT[verdict], why: null, violations: [], outside: [] },
     summary: headline,
     isExpected: false,
   }));

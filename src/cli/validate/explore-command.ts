@@ -36,10 +36,10 @@ import { backendFor, searchBudgetMs } from "../request/backend.ts";
 import type { RequestOptions } from "../request/request-options.ts";
 import { reportSearches, type SearchCase } from "./explore-cases.ts";
 import { exploreProtocols, PROTOCOL_NAMES, type ProtocolOptions } from "./explore-protocols.ts";
-import { quorumAnswerLines } from "./explore-quorum-screen.ts";
+import { quorumSummary } from "./explore-quorum-screen.ts";
 import { realHeadline, realLines, takeRealPaths } from "./explore-real.ts";
 import { readSearchRequest } from "./explore-request.ts";
-import { answerLines } from "./explore-screen.ts";
+import { answerLines, partitionSummary } from "./explore-screen.ts";
 
 export interface ExploreCommandOptions extends Omit<ProtocolOptions, "property">, RequestOptions {
   readonly property?: readonly string[];
@@ -177,7 +177,7 @@ async function search(
   if (real !== null && verdict !== worst.verdict) say(worseOnRealKafka(real, answers, colors));
   else {
     say(screensOf(answers, colors, options.verbose === true));
-    if (real !== null) say(realLines(real, colors));
+    if (real !== null) say(["", ...realLines(real, colors)]);
   }
   warnAboutStore(store, io);
   const shared = { file: source?.file ?? variant ?? "", wallMs: io.now() - from };
@@ -233,14 +233,13 @@ function casesOf(
 }
 
 function screensOf(answers: readonly AnyAnswer[], colors: Paint, isVerbose: boolean): string[] {
-  const questions = new Set(
-    answers.flatMap((answer) => (answer.subject === "quorum" ? [] : JSON.stringify(answer.inputs))),
-  );
-  return answers.flatMap((answer) =>
-    answer.subject === "quorum"
-      ? quorumAnswerLines(answer, colors, isVerbose)
-      : answerLines(answer, colors, { isVerbose, namesInputs: questions.size > 1 }),
-  );
+  const inputs = answers.map((answer) => (answer.subject === "quorum" ? [] : answer.inputs));
+  const summaries = answers.map((answer) => {
+    if (answer.subject === "quorum") return quorumSummary(answer, isVerbose);
+    const others = inputs.filter((own) => JSON.stringify(own) !== JSON.stringify(answer.inputs));
+    return partitionSummary(answer, others.flat(), isVerbose);
+  });
+  return answerLines(summaries, colors, isVerbose);
 }
 
 async function runWithProgress(exploration: Exploration, io: Io): Promise<void> {

@@ -1,7 +1,7 @@
-/** Lays out the answer of `trial explore` for a quorum. */
+/** Summarizes the answer of `trial explore` for a quorum. */
 
 import { isKnownBug } from "../../explore/engine/answer.ts";
-import { searchedSentence, variantSentence } from "../../explore/engine/answer-text.ts";
+import { searchedSentence } from "../../explore/engine/answer-text.ts";
 import { isAboutAvailability, outageSentences } from "../../explore/quorum/outages/outage-text.ts";
 import type { QuorumAnswer } from "../../explore/quorum/quorum-answer.ts";
 import {
@@ -13,52 +13,48 @@ import {
   quorumSentences,
 } from "../../explore/quorum/quorum-text.ts";
 import { quorumStepTable } from "../../trial/steps/quorum/quorum-step-table.ts";
-import { field, items } from "../../ui/report/terminal/fields.ts";
-import type { Paint } from "../../ui/report/terminal/text.ts";
 import { plural } from "../../util/numbers.ts";
 import {
+  type AnswerSummary,
+  causeRow,
   commandsOf,
-  headlineLines,
+  commonRows,
   leadingTrial,
-  reachLines,
-  trialLines,
-  warningLines,
+  openingOf,
+  reachRows,
 } from "./explore-screen.ts";
 
-export function quorumAnswerLines(
-  answer: QuorumAnswer,
-  colors: Paint,
-  isVerbose: boolean,
-): string[] {
-  const { mode, servers, writes, variant } = answer;
+export function quorumSummary(answer: QuorumAnswer, isVerbose: boolean): AnswerSummary {
+  const { verdict, mode, servers, writes, rows, outages, sample } = answer;
   const main = mainQuorumCounterexample(answer);
   const scope = `${plural(servers, "server")} and ${plural(writes, "write")}`;
-  const bound = reachLines(answer, {
-    faults:
-      QUORUM_FAULTS[mode] +
-      (answer.outageScope === null ? "" : ". In the search for outages, each kill is a fault too"),
-    briefly: quorumLeftOutBriefly(answer),
-    isVerbose,
-  });
+  const kills =
+    answer.outageScope === null ? "" : ". In the search for outages, each kill is a fault too";
+  const faults = QUORUM_FAULTS[mode] + kills;
+  const bound = reachRows(answer, quorumLeftOutBriefly(answer), isVerbose);
   const headline = quorumHeadline(answer);
-  const rows = [
-    ...answer.rows.concat(answer.outages ?? []),
-    { counterexamples: answer.sample?.harms ?? [] },
-  ];
-  return [
-    ...headlineLines(answer, headline, colors),
-    ...(main === undefined || main.steps.length === 0
-      ? []
-      : [...quorumStepTable(main, mode).map((line) => ` ${line}`.trimEnd()), ""]),
-    ...warningLines(answer),
-    ...(isAboutAvailability(answer) ? [] : items("Quorum", quorumSentences(answer))),
-    ...items("Outages", outageSentences(answer)),
-    ...trialLines(answer, headline),
-    ...(variant?.decisions.length ? [field("Your variant", variantSentence(variant))] : []),
-    field("Question", quorumQuestionSentence(answer)),
-    field("Searched", searchedSentence(answer, scope)),
-    ...(main === undefined || isKnownBug(main) || isVerbose ? bound : []),
-    "",
-    ...commandsOf(rows, main ?? leadingTrial(answer, headline), false),
-  ];
+  const leading = main ?? leadingTrial(answer, headline);
+  // The headline of a pass has the bound of its row.
+  const hasNews = isVerbose || verdict !== "held" || rows.some(({ ofKafka }) => ofKafka.length > 0);
+  const isAboutOutages = isAboutAvailability(answer);
+  return {
+    ...openingOf(answer, headline),
+    steps: main?.steps.length ? quorumStepTable(main, mode) : [],
+    rows: [
+      causeRow(leading),
+      { label: "Quorum", lines: hasNews && !isAboutOutages ? quorumSentences(answer) : [] },
+      { label: "Outages", lines: hasNews || !isAboutOutages ? outageSentences(answer) : [] },
+      ...commonRows(answer, headline),
+      { label: "Question", lines: [quorumQuestionSentence(answer)] },
+      { label: "Searched", lines: isVerbose ? [searchedSentence(answer, scope)] : [] },
+      // The bound in the headline means little without what counts as a fault.
+      { label: "Faults", lines: [faults] },
+      ...(main === undefined || isKnownBug(main) || isVerbose ? bound : []),
+    ],
+    commands: commandsOf(
+      [...rows.concat(outages ?? []), { counterexamples: sample?.harms ?? [] }],
+      leading,
+      false,
+    ),
+  };
 }

@@ -6,11 +6,12 @@ import { alignedRows, stepTable } from "../../trial/steps/step-table.ts";
 import { changeLines } from "../../trial/summary/format-real.ts";
 import { commandLines, replayCommand } from "../../ui/report/terminal/commands.ts";
 import { items } from "../../ui/report/terminal/fields.ts";
+import { headlineLine } from "../../ui/report/terminal/summary-lines.ts";
 import { type Paint, wall } from "../../ui/report/terminal/text.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import type { Io } from "../io.ts";
 import { ProgressLine } from "../progress-line.ts";
-import { headlineLines } from "./explore-screen.ts";
+import { openingOf } from "./explore-screen.ts";
 
 const SHOWN_GAPS = 5;
 
@@ -52,7 +53,7 @@ export function realLines(
 ): string[] {
   const { finding, reason, changeCoverage } = real;
   return [
-    ...(reason === null ? [] : headlineLines(real, realHeadline(real), colors)),
+    ...(reason === null ? [] : [headlineLine(openingOf(real, realHeadline(real)), colors), ""]),
     ...(finding === null ? [] : tableLines(finding)),
     ...items("Warning", warnings),
     ...items("Search", searches),

@@ -1,5 +1,6 @@
-/** Lays out the answer of `trial explore` for a partition, and the parts that all answers have. */
+/** Summarizes the answer of `trial explore` for a partition, and lays out the answers of any subject. */
 import { shellWord } from "../../campaign/shell-word.ts";
+import { waiversOf } from "../../checks/waivers/table.ts";
 import {
   type CommonAnswer,
   type Counterexample,
@@ -8,19 +9,18 @@ import {
   type SampledHarm,
 } from "../../explore/engine/answer.ts";
 import {
-  STATUS_WORDS,
   sampledClause,
   sampleSentences,
   searchedSentence,
   variantSentence,
 } from "../../explore/engine/answer-text.ts";
-import type { Answer } from "../../explore/partition/partition-answer.ts";
+import type { Answer, AnsweredInput } from "../../explore/partition/partition-answer.ts";
 import {
   claimResults,
   faultList,
-  guaranteeResults,
   headlineOf,
   inputsPhrase,
+  nounOf,
   outageSentences,
   questionSentence,
   ROW_LABELS,
@@ -30,67 +30,151 @@ import {
 import { assumptionsOf } from "../../explore/partition/premise-text.ts";
 import { leftOutBriefly } from "../../explore/partition/reach.ts";
 import { stepTable } from "../../trial/steps/step-table.ts";
+import { warningRow } from "../../trial/summary/row.ts";
+import type { Summary, SummaryRow } from "../../trial/summary/summary.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
-import { commandLines, replayCommand } from "../../ui/report/terminal/commands.ts";
-import { field, items } from "../../ui/report/terminal/fields.ts";
-import { type Paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
+import { type Commands, commandLines, replayCommand } from "../../ui/report/terminal/commands.ts";
+import { headlineLine, paragraphs, rowLines } from "../../ui/report/terminal/summary-lines.ts";
+import type { Paint } from "../../ui/report/terminal/text.ts";
+import { distinctBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
+import { STATUS_OF_VERDICT } from "./explore-cases.ts";
+import { faultTable } from "./explore-table.ts";
 
-interface ScreenOptions {
-  readonly isVerbose: boolean;
-  /** True if other topics or producers have other answers. */
-  readonly namesInputs: boolean;
+export interface AnswerSummary extends Summary {
+  /** The table of the steps of the counterexample in the headline. */
+  readonly steps: readonly string[];
+  /** The most useful ones come first. */
+  readonly commands: Commands;
 }
 
+/** Without `--verbose`: the most commands, and the most known bugs to name, unless they are near the search. */
+const BRIEF = { commands: 3, bugs: 3 };
+
+/** The rows that all answers share come once, after the last of them. */
 export function answerLines(
-  answer: Answer,
+  summaries: readonly AnswerSummary[],
   colors: Paint,
-  { isVerbose, namesInputs }: ScreenOptions,
+  isVerbose: boolean,
 ): string[] {
-  const { verdict, rows, timeouts, outages, variant, sample, replicas, records } = answer;
+  const keyOf = ({ label, lines }: SummaryRow): string => [label, ...lines].join("\n");
+  const isShared = (row: SummaryRow): boolean =>
+    summaries.length > 1 &&
+    row.role !== "table" &&
+    summaries.every(({ rows }) => rows.some((other) => keyOf(other) === keyOf(row)));
+  const shared = summaries[0]?.rows.filter(isShared) ?? [];
+  const commands = distinctBy(
+    [
+      ...summaries.flatMap((one) => one.commands.slice(0, 1)),
+      ...summaries.flatMap((one) => one.commands),
+    ],
+    ([, command]) => command,
+  );
+  return paragraphs([
+    ...summaries.flatMap((summary, i) => [
+      [headlineLine(summary, colors)],
+      i === 0 || isVerbose ? summary.steps.map((line) => ` ${line}`.trimEnd()) : [],
+      rowLines(summary.rows.filter((row) => !isShared(row))),
+    ]),
+    shared.some(({ lines }) => lines.length > 0)
+      ? [colors.bold("For each answer"), ...rowLines(shared)]
+      : [],
+    commandLines(commands.slice(0, isVerbose ? Infinity : BRIEF.commands)),
+  ]);
+}
+
+export function openingOf(
+  { verdict }: Pick<CommonAnswer, "verdict">,
+  headline: string,
+): Omit<Summary, "rows"> {
+  return { status: STATUS_OF_VERDICT[verdict], isSearch: true, headline };
+}
+
+/** `others` are the topics and producers that have other answers. */
+export function partitionSummary(
+  answer: Answer,
+  others: readonly AnsweredInput[],
+  isVerbose: boolean,
+): AnswerSummary {
+  const { verdict, rows, timeouts, outages, variant, sample, replicas, records, claims } = answer;
   const sizes = answer.hasBothRecordSizes ? ", both small and large" : "";
   const scope = `${plural(replicas, "replica")} and ${plural(records, "record")}${sizes}`;
   const isOutageShown = outages?.decides && !(sample?.found?.decides && !isOutage(sample.found));
   const main = violationOf(answer) ?? (isOutageShown ? outages.counterexamples[0] : undefined);
-  const subject = namesInputs ? `${inputsPhrase(answer.inputs, true)}: ` : "";
-  const reach = { faults: faultList(answer), briefly: leftOutBriefly(answer.premise), isVerbose };
+  const inputs = inputsPhrase(answer.inputs, others);
+  const question = questionSentence(answer, inputs);
   const statesBound = verdict !== "violated" || (main !== undefined && isKnownBug(main));
   const headline = headlineOf(answer);
-  return [
-    ...headlineLines(answer, subject + headline, colors),
-    ...(main?.steps.length ? tableLines(main) : []),
-    ...[...guaranteeResults(answer), ...claimResults(answer)].map(([label, result]) =>
-      field(label, result),
-    ),
-    ...(outages === null ? [] : items("Outages", outageSentences(outages, answer))),
-    ...items("Assumed", assumptionsOf(answer)),
-    ...warningLines(answer),
-    "",
-    ...(answer.claims.length === 0 ? rowLines(answer) : []),
-    ...trialLines(answer, headline),
-    ...(variant?.decisions.length ? [field("Your variant", variantSentence(variant))] : []),
-    field("Question", questionSentence(answer)),
-    field("Searched", searchedSentence(answer, scope)),
-    ...(statesBound || isVerbose ? reachLines(answer, reach) : []),
-    "",
-    ...commandsOf(
+  const leading = main ?? leadingTrial(answer, headline);
+  return {
+    ...openingOf(answer, others.length > 0 ? `${inputs}: ${headline}` : headline),
+    steps: main?.steps.length ? stepTable(main) : [],
+    rows: [
+      causeRow(leading),
+      ...(claims.length === 0 ? [faultTable(answer)] : []),
+      ...claimResults(answer).map(([label, result]) => ({ label, lines: [result] })),
+      ...(claims.length > 0 ? [] : isVerbose ? searchRows(answer) : [kafkaRow(answer)]),
+      { label: "Outages", lines: outages === null ? [] : outageSentences(outages, answer) },
+      ...commonRows(answer, headline),
+      { label: "Question", lines: [isVerbose ? question : inWords(question)] },
+      { label: "Assumed", lines: [assumptionsOf(answer)] },
+      { label: "Searched", lines: isVerbose ? [searchedSentence(answer, scope)] : [] },
+      { label: "Faults", lines: isVerbose ? [faultList(answer)] : [] },
+      ...(statesBound || isVerbose
+        ? reachRows(answer, leftOutBriefly(answer.premise), isVerbose)
+        : []),
+    ],
+    commands: commandsOf(
       [...rows, timeouts, ...(outages ? [outages] : []), { counterexamples: sample?.harms ?? [] }],
-      main ?? leadingTrial(answer, headline),
-      variant === null && !answer.claims.some(({ name }) => isVariantPath(name)),
+      leading,
+      variant === null && !claims.some(({ name }) => isVariantPath(name)),
     ),
-  ];
+  };
 }
 
-function rowLines(answer: Answer): string[] {
-  const { rows, timeouts } = answer;
+/** Kafka's defaults for two long settings take fewer words. */
+function inWords(question: string): string {
+  return question
+    .replace("unclean.leader.election.enable=false", "no unclean elections")
+    .replace("enable.idempotence=true", "idempotence");
+}
+
+/** Says in words what explains the harm in the headline. */
+export function causeRow(main: Pick<Counterexample, "cause"> | undefined): SummaryRow {
+  const [waiver] = main?.cause ? waiversOf(main.cause) : [];
+  return { label: "Cause", lines: waiver === undefined ? [] : [waiver.reason] };
+}
+
+function searchRows(answer: Answer): SummaryRow[] {
   return [
-    ...rows.flatMap((row) => items(ROW_LABELS[row.damage], rowSentences(row, answer))),
-    ...items("Timeouts", rowSentences(timeouts, answer)),
+    ...answer.rows.map((row) => ({
+      label: ROW_LABELS[row.damage],
+      lines: rowSentences(row, answer),
+    })),
+    { label: "Timeouts", lines: rowSentences(answer.timeouts, answer) },
   ];
 }
 
-export function trialLines({ sample }: CommonAnswer, headline: string): string[] {
-  return sample === null ? [] : items("Trials", sampleSentences(sample, headline));
+/** The harm that a variant shares with Kafka. */
+function kafkaRow({ rows, timeouts }: Answer): SummaryRow {
+  const found = [...rows, timeouts]
+    .flatMap(({ ofKafka }) => ofKafka)
+    .sort((a, b) => a.faults - b.faults);
+  const harms = distinctBy(found, ({ harm, cause }) => `${harm} ${cause}`).map(
+    (one) =>
+      `${nounOf(one)} with ${plural(one.faults, "fault")}${one.cause === null ? "" : ` (${one.cause})`}`,
+  );
+  return { label: "Kafka's own", lines: harms.length === 0 ? [] : [harms.join(", ")] };
+}
+
+/** The first doubt of an inconclusive answer is its headline. */
+export function commonRows(answer: CommonAnswer, headline: string): SummaryRow[] {
+  const { verdict, doubts, warnings, variant } = answer;
+  return [
+    { label: "Trials", lines: sampleSentences(answer, headline) },
+    { label: "Your variant", lines: variant?.decisions.length ? [variantSentence(variant)] : [] },
+    warningRow([...doubts.slice(verdict === "unknown" ? 1 : 0), ...warnings]),
+  ];
 }
 
 /** The harm of an ordinary trial that is in the headline, if there is one. */
@@ -98,63 +182,39 @@ export function leadingTrial({ sample }: CommonAnswer, headline: string): Sample
   return sample?.harms.find((harm) => headline.includes(sampledClause(harm)));
 }
 
-interface Reach {
-  readonly faults: string;
-  /** The main things that are left out. */
-  readonly briefly: string;
-  readonly isVerbose: boolean;
-}
-
-export function reachLines(
+/** `briefly` has the main things that are left out. */
+export function reachRows(
   { leftOut, knownBugs }: CommonAnswer,
-  { faults, briefly, isVerbose }: Reach,
-): string[] {
+  briefly: string,
+  isVerbose: boolean,
+): SummaryRow[] {
+  // A bug that is near the search says in parentheses what it needs. The others are of the whole catalog.
+  const near = knownBugs.filter((bug) => bug.endsWith(")"));
+  const named = isVerbose ? knownBugs : knownBugs.slice(0, Math.max(near.length, BRIEF.bugs));
+  const more = knownBugs.length - named.length;
+  const bugs = named.map((bug) => (isVerbose || near.length <= 1 ? bug : bug.replace(/ \(.*/, "")));
+  const others = more === 0 ? "" : `, and ${more} that need${more === 1 ? "s" : ""} what is left out`;
+  const beyond = `known bugs can do such harm outside this search: ${bugs.join(", ")}${others}`;
   return [
-    ...(isVerbose
-      ? [field("Faults", faults), ...items("Left out", leftOut)]
-      : [field("Left out", `${briefly}. --verbose has the full list`)]),
-    ...(knownBugs.length > 0
-      ? [field("Known bugs", `beyond this search: ${knownBugs.join(", ")}`)]
-      : []),
+    { label: "Left out", lines: isVerbose ? leftOut : [`${briefly} (see --verbose)`] },
+    { label: "Beyond", lines: bugs.length === 0 ? [] : [beyond] },
   ];
-}
-
-export function headlineLines(
-  { verdict }: Pick<CommonAnswer, "verdict">,
-  headline: string,
-  colors: Paint,
-): string[] {
-  const status = STATUS_WORDS[verdict];
-  const paint = { violated: colors.red, held: colors.green, unknown: colors.yellow }[verdict];
-  return [`${colors.bold(paint(status))}  ${wrap(headline, screenWidth(), status.length + 2)}`, ""];
-}
-
-/** The first doubt of an inconclusive answer is its headline. */
-export function warningLines({ verdict, doubts, warnings }: CommonAnswer): string[] {
-  return items("Warning", [...doubts.slice(verdict === "unknown" ? 1 : 0), ...warnings]);
-}
-
-function tableLines(counterexample: Counterexample): string[] {
-  return [...stepTable(counterexample).map((line) => ` ${line}`), ""];
 }
 
 /** `main` is the counterexample in the headline, if there is one. */
 export function commandsOf(
   rows: readonly { readonly counterexamples: readonly Pick<Counterexample, "file">[] }[],
-  main: Pick<Counterexample, "file"> | null | undefined,
+  main: Pick<Counterexample, "file"> | undefined,
   runsOnRealKafka: boolean,
-): string[] {
-  const files = new Set(
-    rows.flatMap((row) => row.counterexamples).flatMap(({ file }) => file ?? []),
-  );
-  const replays = (label: string): (readonly [string, string])[] =>
-    [...files].map((file, index) => [index === 0 ? label : "", replayCommand(file)]);
-  if (main?.file == null) return files.size === 0 ? [] : commandLines(replays("Replay"));
-  files.delete(main.file);
-  return commandLines([
+): Commands {
+  const replays = rows
+    .flatMap((row) => row.counterexamples)
+    .flatMap(({ file }) => (file === null ? [] : [["Replay", replayCommand(file)] as const]));
+  if (main?.file == null) return replays;
+  return [
     ["Replay", replayCommand(main.file)],
     ["View", `npx trial view ${shellWord(main.file)}`],
     ...(runsOnRealKafka ? [["Real Kafka", `${replayCommand(main.file)} --confirm`] as const] : []),
-    ...replays("The others"),
-  ]);
+    ...replays,
+  ];
 }

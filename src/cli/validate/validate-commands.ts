@@ -159,7 +159,7 @@ function registerExplore({ command, flags, end, io }: Registrar): void {
       "--down <count>",
       "for availability: the most brokers, racks or servers that stay down (default: 1)",
     )
-    .option("--verbose", "list every kind of fault, and all that the search leaves out")
+    .option("--verbose", "show each search, every kind of fault, and all that is left out")
     .addOption(
       repeated(
         "--property <name>",

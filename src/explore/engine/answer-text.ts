@@ -1,20 +1,11 @@
 /** Words the parts that all answers have. */
 
 import { grouped, plural } from "../../util/numbers.ts";
-import {
-  type CommonAnswer,
-  isKnownBug,
-  isOutage,
-  type Sample,
-  type SampledHarm,
-} from "./answer.ts";
+import { type CommonAnswer, isKnownBug, isOutage, type SampledHarm } from "./answer.ts";
 import type { Doubt, Stop } from "./doubts.ts";
 
-export const STATUS_WORDS: { readonly [Verdict in CommonAnswer["verdict"]]: string } = {
-  violated: "VIOLATED",
-  held: "HOLDS",
-  unknown: "INCONCLUSIVE",
-};
+export const UNDECIDED_OUTAGE =
+  "an ordinary trial has an outage that may last, but its timeouts are too long to wait for them";
 
 const STOPS: { readonly [Cause in Stop["cause"]]: string } = {
   interrupt: "the search was interrupted",
@@ -115,15 +106,18 @@ export function sampledClause(found: SampledHarm): string {
 }
 
 /** The row `Trials`. A harm that is in the headline is not described again. */
-export function sampleSentences({ trials, harms, reductions }: Sample, headline: string): string[] {
-  const ran = plural(trials, "ordinary trial");
-  const others = harms.map(sampledClause).filter((clause) => !headline.includes(clause));
-  const result =
-    harms.length === 0 ? `no such harm in ${ran}` : `${plural(harms.length, "harm")} in ${ran}`;
+export function sampleSentences({ sample, warnings }: CommonAnswer, headline: string): string[] {
+  if (sample === null) return [];
+  const { trials, harms, reductions } = sample;
+  if (trials === 0 && harms.length === 0) return ["no ordinary trial ran to its end"];
+  const ran =
+    trials === 0 ? "trials that did not run to their end" : plural(trials, "ordinary trial");
+  const found = harms.length === 0 ? "no counterexample" : plural(harms.length, "counterexample");
+  const doubt = warnings.includes(UNDECIDED_OUTAGE) ? ", but left an outage undecided" : "";
+  const how = [...new Set(reductions)];
   return [
-    trials === 0 && harms.length === 0 ? "no ordinary trial ran to its end" : result,
-    ...others,
-    ...(reductions.length > 0 ? [`they ran your scenario ${listPhrase(reductions)}`] : []),
+    `${ran} found ${found}${doubt}${how.length > 0 ? `; they ran your scenario ${listPhrase(how)}` : ""}`,
+    ...harms.map(sampledClause).filter((clause) => !headline.includes(clause)),
   ];
 }
 

@@ -3,6 +3,7 @@
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
 import { isFault, type StepKind } from "../../scenario/steps/steps.ts";
+import { listed } from "../../trial/summary/format-outcome.ts";
 import { plural } from "../../util/numbers.ts";
 import {
   type AnswerRow,
@@ -54,12 +55,12 @@ export function faultList({ premise: { added } }: Answer): string {
   return `${faultNames(kinds)}. With timeouts: ${faultNames(TIMEOUT_MOVE_KINDS)}`;
 }
 
-function rulesOf({ harms }: Answer): RecordHarmRule[] {
+export function rulesOf({ harms }: Answer): RecordHarmRule[] {
   return RECORD_HARMS.filter(({ name }) => harms.includes(name));
 }
 
 /** The counterexamples within the premise of an answer, including the known bugs that it tolerates. */
-function withinPremise(answer: Answer): Counterexample[] {
+export function withinPremise(answer: Answer): Counterexample[] {
   return [...decidingRows(answer), answer.timeouts].flatMap((row) => row.counterexamples);
 }
 
@@ -164,7 +165,7 @@ function faultsPhrase(found: Counterexample, proviso: string = ""): string {
   return `${plural(faults, "fault")}${proviso}${faults > 0 ? `: ${names.join(", ")}` : ""}${notes.length > 0 ? ` (${notes.join(", ")})` : ""}`;
 }
 
-function nounOf({ harm }: { readonly harm: string }): string | undefined {
+export function nounOf({ harm }: { readonly harm: string }): string | undefined {
   return [...RECORD_HARMS, ...Object.values(OUTAGES)].find(({ name }) => name === harm)?.noun;
 }
 
@@ -228,34 +229,6 @@ function bugsPhrase(found: readonly Counterexample[]): string {
   return `the known bug ${named.cause}${size === 1 ? "" : ` and ${plural(size - 1, "other")}`}`;
 }
 
-/** For each guarantee, its label and its result within the premise of the answer. */
-export function guaranteeResults(answer: Answer): [label: string, result: string][] {
-  const { variant, sample, timeouts } = answer;
-  const found = [...withinPremise(answer), ...(sample?.harms ?? [])];
-  const isUnsearched = exhaustedIn([...decidingRows(answer), timeouts]) < 0;
-  const none = isUnsearched
-    ? "not known"
-    : `none${variant === null ? "" : " from your variant"} with ${overallBound(answer)}`;
-  return rulesOf(answer).map(({ name, label }) => {
-    const own = found.filter(({ harm }) => harm === name).sort((a, b) => a.faults - b.faults);
-    const [shortest] = own;
-    if (shortest !== undefined) {
-      const possible = `possible with ${plural(shortest.faults, "fault")}`;
-      if (!isKnownBug(shortest)) return [label, possible];
-      const other = own.find((one) => !isKnownBug(one));
-      const without = other === undefined ? "" : `, and with ${other.faults} without a bug`;
-      return [label, `${possible}, through the known bug ${shortest.cause}${without}`];
-    }
-    // A sequence ends at its first harm, and a search at its worst.
-    return [
-      label,
-      violationOf(answer) || (sample?.found?.decides && !isOutage(sample.found))
-        ? `not found. To search for it alone, use --fail-on ${name}`
-        : none,
-    ];
-  });
-}
-
 /** One sentence for each harm that a row has, and one for its bound unless the search has ended at one. */
 export function rowSentences(row: AnswerRow, answer: Answer): string[] {
   const { rows, timeouts, variant } = answer;
@@ -289,14 +262,9 @@ export function rowSentences(row: AnswerRow, answer: Answer): string[] {
   return [...sentences, ...row.ofKafka.map((found) => `Kafka's own: ${describe(found)}`)];
 }
 
-export function questionSentence({
-  kafka,
-  mode,
-  inputs,
-  replicas,
-  racks,
-  settings,
-}: Answer): string {
+/** `subject` names the topics. By default, it has the form that the names of JUnit cases keep. */
+export function questionSentence(answer: Answer, subject = inputsName(answer.inputs)): string {
+  const { kafka, mode, replicas, racks, settings } = answer;
   const { replicationFactor: _, ...others } = settings;
   const isDefault = (key: string, value: unknown): boolean =>
     key in HIDDEN_DEFAULTS && HIDDEN_DEFAULTS[key] === value;
@@ -304,21 +272,47 @@ export function questionSentence({
   const cluster = `Kafka ${kafka} with ${mode === "kraft" ? "KRaft" : "ZooKeeper"}`;
   const placement = racks.includes(null) ? "" : ` in the racks ${racks.join(", ")}`;
   const values = shown.map(([key, value]) => `${key}=${value}`).join(", ");
-  return `${cluster}, ${inputsPhrase(inputs)} with ${plural(replicas, "replica")}${placement}, ${values}`;
+  return `${cluster}, ${subject} with ${plural(replicas, "replica")}${placement}, ${values}`;
 }
 
 const MOST_NAMED_TOPICS = 6;
 
-/** A scenario's only producer needs no name. */
-export function inputsPhrase(inputs: readonly AnsweredInput[], hasOthers: boolean = false): string {
-  const namesProducers =
-    hasOthers || inputs.some(({ producers }) => producers.some((name) => name !== "p1"));
-  const phrases = inputs.map(({ topic, partitions, producers }) => {
-    const names = partitions?.map((partition) => `${topic}-${partition}`).join(", ") ?? topic;
-    return namesProducers && producers.length > 0
-      ? `${names} (from ${producers.join(", ")})`
-      : names;
-  });
+function inputsName(inputs: readonly AnsweredInput[]): string {
+  const namesProducers = inputs.some(({ producers }) => producers.some((name) => name !== "p1"));
+  return topicList(
+    inputs.map(({ topic, partitions, producers }) => {
+      const names = partitions?.map((partition) => `${topic}-${partition}`).join(", ") ?? topic;
+      return namesProducers && producers.length > 0
+        ? `${names} (from ${producers.join(", ")})`
+        : names;
+    }),
+  );
+}
+
+/** Producers are named only if another answer, whose inputs are in `others`, has the same topic. */
+export function inputsPhrase(
+  inputs: readonly AnsweredInput[],
+  others: readonly AnsweredInput[],
+): string {
+  return topicList(
+    inputs.map(({ topic, partitions, producers }) => {
+      const names = partitions
+        ? listed(
+            partitions.map((partition) => `${topic}-${partition}`),
+            "partitions",
+          )
+        : topic;
+      const isShared = others.some(
+        (other) => other.topic === topic && other.producers.join() !== producers.join(),
+      );
+      return isShared && producers.length > 0
+        ? `${names} as written by ${listed(producers, "producers")}`
+        : names;
+    }),
+  );
+}
+
+function topicList(phrases: readonly string[]): string {
   if (phrases.length <= MOST_NAMED_TOPICS) return listPhrase(phrases);
   const named = phrases.slice(0, MOST_NAMED_TOPICS - 2);
   return listPhrase([...named, plural(phrases.length - named.length, "other topic")]);

@@ -111,11 +111,12 @@ export function healingPhrase(answer: Answer, faults: number): string {
 }
 
 /** Both settings that a search may assume have the default 1. */
-export function assumptionsOf({ assumed, settings, mode, provisos }: Answer): string[] {
+export function assumptionsOf({ assumed, settings, mode, provisos }: Answer): string {
   const values = listPhrase(assumed.map((key) => `${key}=${settings[key]}`));
-  return [
+  const assumptions = [
     ...(assumed.length > 0 ? [`${values}, where Kafka's default is 1`] : []),
     `the ${mode === "kraft" ? "KRaft" : "ZooKeeper"} quorum survives`,
     ...(provisos.length > 0 ? [`in the search, ${listPhrase(provisos)}`] : []),
   ];
+  return assumptions.join("; ");
 }

@@ -2,12 +2,14 @@
  * Attacks the answers of a search with ordinary trials of the user's whole scenario. All answers share the
  * trials, and each gets the harm that it asks about.
  */
+
 import type { Fault } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { distinctBy } from "../../util/group-by.ts";
 import { isOutage } from "../engine/answer.ts";
+import { UNDECIDED_OUTAGE } from "../engine/answer-text.ts";
 import type { Demand } from "../engine/inquiry.ts";
 import { unsavedFailure } from "../engine/report.ts";
 import type { SampleReport, Sought, UnsavedHarm } from "../engine/sought.ts";
@@ -52,9 +54,6 @@ const OWN_SEEDS = 6;
 /** The size of a trial with the scenario's own load, and of the load in the other trials. */
 const LARGEST_TRIAL = 70_000;
 const LIGHT_LOAD = 3_000;
-
-const UNDECIDED_OUTAGE =
-  "an ordinary trial has an outage that may last, but its timeouts are too long to wait for them";
 
 /** Returns a report for each inquiry. The result depends only on the request. */
 export function sampleFile(request: FileSampleRequest): Running<SampleReport[]> {

@@ -22,7 +22,7 @@ import { isOutage } from "../engine/answer.ts";
 import { listPhrase } from "../engine/answer-text.ts";
 import type { Sought } from "../engine/sought.ts";
 import { neverHeals } from "./allowed-faults.ts";
-import { injectedFaults } from "./injected-faults.ts";
+import { injectedFaults, nodesOf } from "./injected-faults.ts";
 import { timeOf } from "./trial-size.ts";
 
 export interface TrialHarm {
@@ -226,12 +226,18 @@ function isOpenAt({ from, to }: Outage, end: Micros): boolean {
 }
 
 function untilPhrase(lasting: readonly Fault[]): string {
-  const states = lasting.map((fault) => {
+  const byState = groupBy(lasting, (fault) => {
     const { disk, link } = effectsOf(fault);
-    if (disk?.hangs) return `the disk of ${fault.target} hung`;
-    return `${fault.target} was ${link === undefined ? "down" : "cut off"}`;
+    return disk?.hangs ? "hung" : link === undefined ? "down" : "cut off";
+  });
+  const states = [...byState].map(([state, faults]) => {
+    const nodes = [...new Set(faults.flatMap(({ target }) => nodesOf(target)))];
+    const [disks, were] = nodes.length === 1 ? ["disk", "was"] : ["disks", "were"];
+    return state === "hung"
+      ? `the ${disks} of ${listPhrase(nodes)} hung`
+      : `${listPhrase(nodes)} ${were} ${state}`;
   });
   return states.length === 0
     ? "for good, although every broker was up"
-    : `for as long as ${listPhrase([...new Set(states)])}`;
+    : `for as long as ${listPhrase(states)}`;
 }

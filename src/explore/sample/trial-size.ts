@@ -54,10 +54,15 @@ export function reduced(whole: Scenario, events: number): Reduced {
   const reductions = [
     brokers < whole.cluster.brokers && `on ${plural(brokers, "broker")}`,
     partitions < sizeOf(whole).partitions && `with ${plural(partitions, "partition")}`,
-    short !== narrow && `in ${short.duration} instead of ${whole.duration}`,
+    short !== narrow && `in ${roughly(durationOf(short))} instead of ${whole.duration}`,
     share < 100 && `at ${share}% of the load`,
   ];
   return { scenario, reductions: reductions.filter((text) => text !== false) };
+}
+
+function roughly(duration: Micros): string {
+  const seconds = Math.round(duration / SECOND);
+  return seconds < 300 ? `${seconds}s` : `about ${Math.round(seconds / 60)}m`;
 }
 
 function hasTimeline({ faults, admin }: Scenario): boolean {

@@ -128,6 +128,7 @@ function harmPhrases(summary: CampaignSummary): string[] {
   const delays = [
     failed > 0 ? `${plural(failed, "send")} failed` : "",
     longestOutage > 0 ? `outages of up to ${briefly(longestOutage)}` : "",
+    lagPhrase(sum),
   ];
   if (sum.lost > 0 || status === "violated" || status === "inconclusive")
     return [...harms, ...delays];
@@ -212,7 +213,8 @@ function latencyLines(sum: OutcomeSummary, verbose: boolean): string[] {
   if (load === undefined) return ofAcknowledged;
   const [p50, p99] = [latencyAmount(load, "p50"), latencyAmount(load, "p99")];
   const tail = p99 === NEVER ? "over 1% never acknowledged" : `${briefly(p99)} (p99)`;
-  const worst = p50 === NEVER ? "half the records or more unacknowledged" : `${briefly(p50)} (median), ${tail}`;
+  const worst =
+    p50 === NEVER ? "half the records or more unacknowledged" : `${briefly(p50)} (median), ${tail}`;
   return [`at worst in one trial: ${worst}`, ...(verbose ? ofAcknowledged : [])];
 }
 
@@ -232,8 +234,11 @@ function outagePhrase({ outcomes, worstOutage }: CampaignSummary): string {
   return `${longest}: no ${outage.of} for ${outage.partition} (${scenario} seed ${seed})`;
 }
 
+/** Without an outage, a lag is only that of the records in flight. */
+function lagPhrase({ longestOutage, largestLag }: OutcomeSummary): string {
+  return longestOutage > 0 && largestLag > 0 ? `lag of up to ${plural(largestLag, "record")}` : "";
+}
+
 function availabilityPhrase(sum: OutcomeSummary): string {
-  const { longestOutage, largestLag } = sum;
-  const lag = largestLag === 0 ? "" : `lag of up to ${plural(largestLag, "record")}`;
-  return joined([formatAvailability(sum), longestOutage === 0 ? "no outage" : lag]);
+  return joined([formatAvailability(sum), sum.longestOutage === 0 ? "no outage" : lagPhrase(sum)]);
 }

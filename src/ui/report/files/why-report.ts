@@ -7,13 +7,12 @@ import type { TimelineEvent } from "../../../trial/result.ts";
 import {
   bestFirst,
   formatCount,
-  formatNoFault,
   formatSettings,
   labelOf,
   NOT_TRIED,
-  ROLES,
   remedyDetails,
-} from "../terminal/why-lines.ts";
+} from "../terminal/remedy-rows.ts";
+import { formatNoFault, ROLES } from "../terminal/why-rows.ts";
 
 export interface WhyAnswer {
   /** For example `Needed` or `Recommended`. */

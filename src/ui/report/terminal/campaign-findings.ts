@@ -170,7 +170,9 @@ export function causeRows(
 }
 
 /** For example `acks-1 (12 lost), compacted`. */
-function formatCauses(causes: readonly { readonly name: string; readonly records?: number }[]): string {
+function formatCauses(
+  causes: readonly { readonly name: string; readonly records?: number }[],
+): string {
   return causes
     .map(({ name, records }) => (records ? `${name} (${grouped(records)} lost)` : name))
     .join(", ");

@@ -77,6 +77,8 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
   const failures = distinctFailures(summary, verbose);
   const opening = withFailures({ ...outcome, rows: [] }, screen.failures ?? []);
   const change = summary.trials > 0 ? summary.change?.coverage() : null;
+  // The first line has the outages and the lag already.
+  const totals = outcome.rows.filter(({ label }) => verbose || label !== "Available");
   const rows: SummaryRow[] = [
     ...opening.rows,
     ...tourRows(screen),
@@ -87,7 +89,7 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
     ...(summary.scenarios.size <= limit("scenarios") ? scenarioRows(summary) : []),
     warningRow(warningsOf(screen, outcome)),
     { label: "Campaign", lines: [screen.title] },
-    ...(opening.hasFailed ? outcome.rows.map(withoutRequirements) : outcome.rows),
+    ...(opening.hasFailed ? totals.map(withoutRequirements) : totals),
     ...rerunRows(summary, verbose),
     ...(verbose ? detailRows(summary) : []),
     { label: "Journal", lines: journal === null ? [] : [journal] },
@@ -125,9 +127,10 @@ function tourRows({ summary, historical = [], verbose }: CampaignScreen): Summar
   const releases = [...groupBy(ran, ({ release }) => release.replace(/ \(.*/, ""))].map(
     ([version, own]) => `${own.map(({ name }) => name).join(", ")} ran as ${version}`,
   );
-  const older = verbose || ran.length <= 2
-    ? releases.join("; ")
-    : `${plural(ran.length, "scenario")} ran as an older Kafka`;
+  const older =
+    verbose || ran.length <= 2
+      ? releases.join("; ")
+      : `${plural(ran.length, "scenario")} ran as an older Kafka`;
   return [
     {
       label: "On purpose",
@@ -243,7 +246,8 @@ function nextCommands(
 ): Commands {
   const { summary, journal, failedCommands = [] } = screen;
   const isResumable = journal !== null && summary.end?.reason === "interrupted";
-  const examples = failures.length + failedCommands.length > 0 ? [] : exampleCommands(screen, outcome);
+  const examples =
+    failures.length + failedCommands.length > 0 ? [] : exampleCommands(screen, outcome);
   return [
     ...(isResumable ? [["Resume", "npx trial campaign --resume"] as const] : []),
     ...failures.flatMap((failure) => failureCommands(screen, failure)),

@@ -1,0 +1,255 @@
+/** The changes that `trial explain --why` has tried: which of them helped, by how much, and at what price. */
+
+import {
+  isVisiblyLess,
+  type LostWork,
+  type Objection,
+  type Price,
+} from "../../../advice/remedies/comparison.ts";
+import type { Escape } from "../../../advice/remedies/escape.ts";
+import { isHelpful, type Remedies, type Remedy } from "../../../advice/remedies/prevention.ts";
+import { BEYOND_ANY_NETWORK } from "../../../advice/remedies/throttles.ts";
+import type { Count } from "../../../campaign/twins/counts.ts";
+import { formatLatencyAmount } from "../../../trial/failure/latency.ts";
+import { briefly } from "../../../trial/phrases.ts";
+import { formatNames, type SummaryRow } from "../../../trial/summary/summary.ts";
+import { tableRow } from "../../../trial/summary/table.ts";
+import { groupBy } from "../../../util/group-by.ts";
+import { grouped, plural } from "./text.ts";
+
+const WORK: { readonly [Measure in LostWork["measure"]]: string } = {
+  written: "records written and kept",
+  unread: "records left unread",
+  failures: "failed sends and stuck clients",
+};
+const OBJECTIONS: { readonly [Name in Objection]: string } = {
+  "stops-work": "it keeps the clients from working even without faults",
+  "less-work": "the clients get less of their work done",
+  "loses-records": "it loses more acknowledged records",
+  unchecked: "the reruns with it could not be checked for this finding",
+  "other-cause": "it removes this finding, but leaves as much of the harm for another cause",
+  luck: "the timings differ enough among themselves to explain the gain",
+};
+export const NOT_TRIED = "Not tried";
+const PRICES: {
+  readonly [Measure in Price["measure"]]: readonly [string, (amount: number) => string];
+} = {
+  lost: ["lost records", grouped],
+  unreadable: ["unreadable records", grouped],
+  skipped: ["skipped records", grouped],
+  duplicated: ["duplicates", grouped],
+  outOfOrder: ["records out of order", grouped],
+  failedSends: ["failed sends", grouped],
+  reprocessed: ["reprocessed records", grouped],
+  noWrites: ["time without writes", duration],
+  noReads: ["time without reads", duration],
+  latency: ["median send latency", duration],
+  underReplicated: ["time under-replicated", duration],
+};
+/** The most changes that fit beside each other in a table, and the most names in a list. */
+const BRIEF = { columns: 4, names: 3 };
+
+function duration(time: number): string {
+  return time === 0 ? "0" : briefly(time);
+}
+
+export function formatCount({ harmed, timings, inconclusive }: Count): string {
+  return `${harmed} of ${timings}${inconclusive === 0 ? "" : ` (${inconclusive} more inconclusive)`}`;
+}
+
+const LABELS = ["Recommended", "Trade-off", "Also tried"] as const;
+
+/** Within each label, the least harm comes first, and a change that stops the work comes last. */
+export function bestFirst(remedies: readonly Remedy[]): Remedy[] {
+  const rank = (remedy: Remedy): number =>
+    stopsWork(remedy) ? LABELS.length : LABELS.indexOf(labelOf(remedy));
+  return remedies.toSorted((a, b) => rank(a) - rank(b) || a.harm.after - b.harm.after);
+}
+
+function stopsWork({ lostWork }: Remedy): boolean {
+  return lostWork.some(({ hasFaults }) => !hasFaults);
+}
+
+export function labelOf(remedy: Remedy): (typeof LABELS)[number] {
+  if (isHelpful(remedy)) return "Recommended";
+  const { objection, harm } = remedy;
+  const hasCost = objection === "less-work" || objection === "loses-records";
+  return hasCost && isVisiblyLess(harm) ? "Trade-off" : "Also tried";
+}
+
+/** A setting that several topics or clients get names up to `names` of them. */
+export function formatSettings({ settings }: Pick<Remedy, "settings">, names = Infinity): string {
+  const alike = groupBy(settings, ({ setting, value, default: known, owner, only }) => {
+    const shown = known ?? value;
+    const isUnset = shown === "" || shown === BEYOND_ANY_NETWORK;
+    return `${isUnset ? `no ${setting}` : `${setting}=${shown}`}\n${only ? "" : owner}`;
+  });
+  return [...alike]
+    .map(([key, own]) => {
+      const owners = own.flatMap(({ only, owner }) => only ?? owner);
+      return `${key.split("\n")[0]} (${formatNames(owners, names)})`;
+    })
+    .join(", ");
+}
+
+function formatEscape({ added, named }: Escape): string {
+  const spared = added === "replicas" ? "some of the replicas" : `the new ${added}`;
+  return `it may only escape these faults: they name ${formatNames(named, BRIEF.names)}, and never hit ${spared}`;
+}
+
+/** Returns the labeled figures of a change: the harm before and after it, and what it costs. */
+export function remedyDetails(remedy: Remedy): (readonly [label: string, text: string])[] {
+  const { prices, lostWork, risks, objection } = remedy;
+  const costs = prices.map(({ measure, before, after }) => {
+    const [name, format] = PRICES[measure];
+    return `${name} ${format(before)} -> ${format(after)}`;
+  });
+  const work = lostWork.map(
+    ({ measure, before, after, hasFaults }) =>
+      `${WORK[measure]} ${grouped(before)} -> ${grouped(after)}${hasFaults ? "" : " without faults"}`,
+  );
+  return [
+    ["Harm", formatHarm(remedy)],
+    ...(objection ? [["Why not", OBJECTIONS[objection]] as const] : []),
+    ...(hasGain(remedy) ? (remedy.escapes ?? []) : []).map(
+      (one) => ["Caveat", formatEscape(one)] as const,
+    ),
+    ...(work.length > 0 ? [["Less work", work.join("; ")] as const] : []),
+    ["Price", costs.join("; ") || "none measured in this trial"],
+    ...(isHelpful(remedy) ? risks.map((risk) => ["Risk", risk] as const) : []),
+  ];
+}
+
+/** True if the printed figures show less of the harm with the change. */
+function hasGain(remedy: Remedy): boolean {
+  return isHelpful(remedy) || remedy.objection !== undefined;
+}
+
+function formatAmount(unit: Remedy["harm"]["unit"], amount: number): string {
+  if (unit === "latency") return amount === 0 ? "within the limit" : formatLatencyAmount(amount);
+  return unit === "microseconds" ? duration(amount) : grouped(amount);
+}
+
+function formatHarm({ harm: { unit, before, after }, ...counts }: Remedy): string {
+  const timings = `in ${formatCount(counts.without)} -> ${formatCount(counts.with)} timings`;
+  if (unit === "occurrences") return timings;
+  if (unit === "records")
+    return `${grouped(before)} -> ${plural(after, "record")}; this finding ${timings}`;
+  const amounts = `${formatAmount(unit, before)} -> ${formatAmount(unit, after)}`;
+  return `${amounts}; ${unit === "latency" ? "too slow" : "this outage"} ${timings}`;
+}
+
+export function remedyRows({ remedies, untried }: Remedies, verbose: boolean): SummaryRow[] {
+  const sorted = bestFirst(remedies);
+  const names = verbose ? Infinity : BRIEF.names;
+  const notTried = [...groupBy(untried, ({ reason }) => reason)].map(
+    ([reason, own]) => `${own.map((one) => formatSettings(one, names)).join("; ")}: ${reason}`,
+  );
+  return [
+    ...(verbose ? sorted.flatMap(detailRows) : summedRows(sorted)),
+    { label: NOT_TRIED, lines: notTried },
+  ];
+}
+
+function detailRows(remedy: Remedy): SummaryRow[] {
+  return [
+    { label: labelOf(remedy), lines: [formatSettings(remedy)] },
+    ...remedyDetails(remedy).map(([label, text]) => ({ label: `  ${label}`, lines: [text] })),
+  ];
+}
+
+/** The best changes get a letter, and a column in the table. */
+function summedRows(remedies: readonly Remedy[]): SummaryRow[] {
+  const gains = remedies.filter(hasGain);
+  const isWorthAColumn = (remedy: Remedy): boolean => labelOf(remedy) !== "Also tried";
+  const compared = gains.filter(isWorthAColumn).slice(0, BRIEF.columns);
+  const rowsOf = (remedy: Remedy): SummaryRow[] => {
+    const column = compared.indexOf(remedy);
+    const settings = formatSettings(remedy, BRIEF.names);
+    const title =
+      column < 0 ? `${settings}: ${formatHarm(remedy)}` : `${letterOf(column)}: ${settings}`;
+    const objection = remedy.objection ? `, but ${OBJECTIONS[remedy.objection]}` : "";
+    return [
+      { label: labelOf(remedy), lines: [title + objection] },
+      { label: "  Caveat", lines: (remedy.escapes ?? []).map(formatEscape) },
+      {
+        label: "  Risk",
+        lines: isHelpful(remedy) && remedy.risks.length > 0 ? [remedy.risks.join("; ")] : [],
+      },
+    ];
+  };
+  const doubtful = groupBy(gains.filter((remedy) => !isWorthAColumn(remedy)), ({ objection }) => objection);
+  const useless = remedies.filter((remedy) => !hasGain(remedy));
+  const isAdviceless = remedies.length > 0 && !remedies.some(isHelpful);
+  return [
+    { label: "Advice", lines: isAdviceless ? ["no change that was tried can be recommended"] : [] },
+    ...gains.filter(isWorthAColumn).flatMap(rowsOf),
+    ...(compared.length === 0 ? [] : [comparisonRow(compared)]),
+    { label: "Also tried", lines: [...doubtful.values()].map(formatDoubtful) },
+    { label: "No gain", lines: useless.length === 0 ? [] : [formatChanges(useless)] },
+  ];
+}
+
+function letterOf(column: number): string {
+  return String.fromCharCode("A".charCodeAt(0) + column);
+}
+
+function formatChanges(remedies: readonly Remedy[]): string {
+  const [only] = remedies;
+  if (only !== undefined && remedies.length === 1) return formatSettings(only, BRIEF.names);
+  const names = new Set(remedies.flatMap(({ settings }) => settings.map(({ setting }) => setting)));
+  return `${plural(remedies.length, "change")} of ${[...names].join(", ")}`;
+}
+
+/** Takes the changes that have the same objection, the best first. */
+function formatDoubtful(remedies: readonly [Remedy, ...Remedy[]]): string {
+  const [best] = remedies;
+  const harm = `${remedies.length > 1 ? "at best " : ""}${formatHarm(best)}`;
+  return `${formatChanges(remedies)}: ${harm}, but ${OBJECTIONS[best.objection as Objection]}`;
+}
+
+const AMOUNTS = { records: "records harmed", microseconds: "outage", latency: "latency" };
+
+/** A change's own figure from before is in its cell if it differs from that in the first column. */
+function comparisonRow(remedies: readonly Remedy[]): SummaryRow {
+  const figures = remedies.flatMap((remedy, column) =>
+    figuresOf(remedy).map(([name, before, after]) => ({ name, before, after, column })),
+  );
+  const cells = [...groupBy(figures, ({ name }) => name)].map(([name, own]) => [
+    name,
+    own[0].before,
+    ...remedies.map((_, i) => {
+      const figure = own.find(({ column }) => column === i);
+      if (figure === undefined) return "-";
+      return figure.before === own[0].before
+        ? figure.after
+        : `${figure.before}\n-> ${figure.after}`;
+    }),
+  ]);
+  const hasGaps = cells.some((row) => row.includes("-"));
+  const headings = ["Before", ...remedies.map((_, i) => letterOf(i))];
+  const columns = [
+    [hasGaps ? "(-: not clearly worse)" : "", "left"] as const,
+    ...headings.map((heading) => [heading, "right"] as const),
+  ];
+  return tableRow({ columns, cells });
+}
+
+function figuresOf(remedy: Remedy): (readonly [name: string, before: string, after: string])[] {
+  const { unit, before, after } = remedy.harm;
+  const amount = (value: number): string => formatAmount(unit, value).replace("within the", "in");
+  const count = (own: Count): string => formatCount(own).replace(/ \((\d+).*/, "\n$1 unknown");
+  return [
+    ...(unit === "occurrences"
+      ? []
+      : [[`${AMOUNTS[unit]}, at worst`, amount(before), amount(after)] as const]),
+    ["timings with this harm", count(remedy.without), count(remedy.with)],
+    ...remedy.lostWork.map(
+      (work) => [WORK[work.measure], grouped(work.before), grouped(work.after)] as const,
+    ),
+    ...remedy.prices.map((price) => {
+      const [name, format] = PRICES[price.measure];
+      return [name, format(price.before), format(price.after)] as const;
+    }),
+  ];
+}
