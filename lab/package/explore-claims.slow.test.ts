@@ -12,7 +12,7 @@ afterAll(() => folder.remove());
 
 const explore = (line) => exploreIn(folder, line);
 const replay = async ({ file }) => (await folder.trial("replay", file)).code;
-const headlineOf = (screen) => screen.split(/ (?:Loss|Writes|Property) /)[0];
+const headlineOf = (screen) => screen.split(/ (?:Cause|Fewest faults|Writes|Property) /)[0];
 const foundIn = ([{ rows }]) => rows.at(-1).counterexamples;
 
 describe("a known bug that needs a timeout", () => {
@@ -37,7 +37,7 @@ describe("a known bug that needs a timeout", () => {
       expect(headlineOf(screen)).toMatch(
         /^HOLDS no loss .*; (the known bug [a-z-]+|2 known bugs) can .* records$/,
       );
-      expect(screen).toContain("through the known bug producer-state-lost");
+      expect(screen).toContain("1: bug producer-state-lost");
       for (const found of answers[0].timeouts.counterexamples) expect(await replay(found)).toBe(1);
     },
   );

@@ -124,6 +124,7 @@ const OF_REPLAYS: Labels = {
   advice: "Why `explain --why` recommends no change.",
   caveat: "A limit of what the row above it shows.",
   risk: "A cost of a recommended change that this trial may not show.",
+  "also tried": "A change that left less of the harm, but cannot be recommended.",
   "no gain": "The settings of the changes that left as much of the harm as there was.",
   enough: "A subset of the faults that does the harm without the others.",
   "also enough": "Another subset of the faults that does the harm without the others.",

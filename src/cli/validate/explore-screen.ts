@@ -193,7 +193,8 @@ export function reachRows(
   const named = isVerbose ? knownBugs : knownBugs.slice(0, Math.max(near.length, BRIEF.bugs));
   const more = knownBugs.length - named.length;
   const bugs = named.map((bug) => (isVerbose || near.length <= 1 ? bug : bug.replace(/ \(.*/, "")));
-  const others = more === 0 ? "" : `, and ${more} that need${more === 1 ? "s" : ""} what is left out`;
+  const others =
+    more === 0 ? "" : `, and ${more} that need${more === 1 ? "s" : ""} what is left out`;
   const beyond = `known bugs can do such harm outside this search: ${bugs.join(", ")}${others}`;
   return [
     { label: "Left out", lines: isVerbose ? leftOut : [`${briefly} (see --verbose)`] },

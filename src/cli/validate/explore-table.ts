@@ -23,10 +23,6 @@ type Found = Pick<Counterexample, "faults" | "cause"> & Partial<Omit<Counterexam
 
 const FIRST_HEADING = "Fewest faults";
 
-function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
-}
-
 /** The second column has the kinds of damage that do not decide the verdict, if they have news. */
 export function faultTable(answer: Answer): SummaryRow {
   const rules = rulesOf(answer);
@@ -38,7 +34,9 @@ export function faultTable(answer: Answer): SummaryRow {
     rows.map(({ damage }) => ROW_LABELS[damage].toLowerCase()).join(" or ");
   const headings = [
     deciding.length === 0 ? ROW_LABELS.none : `Also with ${namesOf(deciding)}`,
-    ...(others.length > 0 && hasNews ? [`${capitalized(namesOf(others))} (not\u00a0in\u00a0the\u00a0verdict)`] : []),
+    ...(others.length > 0 && hasNews
+      ? [`With ${namesOf(others)} (not\u00a0in\u00a0the\u00a0verdict)`]
+      : []),
   ];
   const room = screenWidth() - FIRST_HEADING.length - 3 * (headings.length + 1);
   const widths = headings.length === 1 ? [room] : [Math.ceil(0.55 * room), Math.floor(0.45 * room)];
@@ -46,7 +44,9 @@ export function faultTable(answer: Answer): SummaryRow {
     texts.map((text) => wrap(text, width, 0).replaceAll("\n", "\n ")).join("\n");
   const cells = rules.map(({ name, label }) => [
     label,
-    ...widths.map((width, i) => cellOf((i === 0 ? withinQuestion : outsideQuestion)(answer, name), width)),
+    ...widths.map((width, i) =>
+      cellOf((i === 0 ? withinQuestion : outsideQuestion)(answer, name), width),
+    ),
   ]);
   const columns = [FIRST_HEADING, ...headings.map((text, i) => wrap(text, widths[i] ?? room, 0))];
   return tableRow({ columns: columns.map((heading) => [heading, "left"]), cells });

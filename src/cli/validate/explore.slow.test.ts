@@ -20,7 +20,7 @@ describe("settings", { timeout: 300_000 }, () => {
   it("are judged by the first row, unless --also names another", async () => {
     const { code, screen, answers } = await explore("--faults 2");
     expect([code, faultsOf(answers[0])]).toEqual([0, [null, 2, 2]]);
-    expect(screen).toMatch(/^HOLDS .* up to 2 faults.* 3 replicas and 3 records.* Left out /);
+    expect(screen).toMatch(/^HOLDS .* up to 2 faults.* 3 records.* 3 replicas.* Left out /);
     expect(screen).toContain("missed-deposition");
     expect(screen).not.toMatch(/safe|prove/i);
     expect((await explore("--faults 2 --also wipe-disk")).code).toBe(1);
@@ -29,7 +29,8 @@ describe("settings", { timeout: 300_000 }, () => {
   it.each(["power-off", ...soakOnly("wipe-disk")])(
     "say that a loss with %s takes two faults only without timeouts, since it takes one with them",
     async (fault) => {
-      const { screen } = await explore("--faults 2 --fail-on loss");
+      const { screen } = await explore("--faults 2 --fail-on loss --verbose");
+      expect(screen).toContain("2 without timeouts");
       expect(screen).toContain(`takes 2 faults without timeouts: stall, ${fault} b1`);
       const timed = await explore(`--faults 1 --fail-on loss --also ${fault} --verbose`);
       expect(timed.screen).toContain(`Timeouts a loss takes 1 fault: ${fault}-unnoticed b1`);
@@ -69,7 +70,7 @@ describe("settings", { timeout: 300_000 }, () => {
     [" --also wipe-disk --also power-off", "(including either power losses or lost disks)"],
   ])("hold with a headline that names the faults that count%s", async (flags, scope) => {
     const { screen, answers } = await explore(`--set replicationFactor=1 --faults 0${flags}`);
-    expect(screen.split("Loss none")[0]).toBe(
+    expect(screen.split("Fewest faults")[0]).toBe(
       `HOLDS no loss, reordering or duplicate with up to 0 faults ${scope}, in one partition with 3 records `,
     );
     expect(answers[0].warnings).toEqual([]);
@@ -99,7 +100,7 @@ describe("settings", { timeout: 300_000 }, () => {
     const { code, answers, screen } = await explore("three.yaml --faults 1");
     const verdicts = answers.map(({ topic, verdict, replicas }) => [topic, verdict, replicas]);
     expect([code, ...verdicts]).toEqual([1, ["a", "violated", 2], ["b", "held", 3]]);
-    expect(screen).toContain("b (from p2) and c (from p2) with 3 replicas");
+    expect(screen).toContain("b and c with 3 replicas");
   });
 
   it("that acknowledge nothing are inconclusive", async () => {
@@ -261,13 +262,13 @@ describe("a search that stops early reports the bound that it has finished", () 
     const { code, out } = await folder.interrupted("explore", "--faults", "9");
     expect([code, out]).toEqual([
       2,
-      expect.stringMatching(/interrupted[\s\S]*(up to \d fault|no bound)/),
+      expect.stringMatching(/interrupted[\s\S]*(up to\s+\d|not known)/),
     ]);
   });
 
   it("after its budget", async () => {
     const { code, screen } = await explore("--faults 9 --budget 1s");
-    expect([code, screen]).toEqual([2, expect.stringMatching(/budget.* no harm with up to \d/)]);
+    expect([code, screen]).toEqual([2, expect.stringMatching(/budget.* none with up to \d/)]);
   });
 });
 

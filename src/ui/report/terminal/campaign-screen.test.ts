@@ -142,7 +142,6 @@ test("failures come first, then known bugs, losses, totals and commands", () => 
                    damage, 5 passed (1 internal error)
       Records      800 acknowledged: 87 lost; not counted for 3 trials
       Outage       at worst 2.5s
-      Available    writes 100%, reads 100% of the time
       Latency      p50 2.0ms, p99 2.0ms, max 2.0ms, from send to acknowledgment
       Reran        1 stored failure, of which 1 failed again
 
@@ -193,16 +192,14 @@ test("a large campaign fits on one screen, and its losses still add up", () => {
        136       4  expected: unclean leader election is enabled (cause-0)
        136       4  expected: unclean leader election is enabled (cause-2)
 
-      Other causes expected: cause-4 (4 trials, 136 lost), cause-10 (3 trials, 102
-                   lost), cause-12 (3 trials, 102 lost), cause-14 (3 trials, 102
-                   lost), cause-16 (3 trials, 102 lost), cause-6 (3 trials, 102
-                   lost), cause-8 (3 trials, 102 lost)
+      Other causes expected: cause-4 (136 lost), cause-10 (102 lost), cause-12 (102
+                   lost), cause-14 (102 lost), cause-16 (102 lost), cause-6 (102
+                   lost), cause-8 (102 lost)
       Warning      1 scenario did not run
       Campaign     seeds 1..
       Trials       30 with expected damage, 30 passed
       Records      6,000 acknowledged: 1,020 lost
       Outage       at worst 2.5s
-      Available    writes 100%, reads 100% of the time
       Latency      p50 2.0ms, p99 2.0ms, max 2.0ms, from send to acknowledgment
 
       Reproduce    npx trial run scenario-1 --seed 1234567890 --fingerprint 0123456789abcdef

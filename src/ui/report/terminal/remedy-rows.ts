@@ -178,7 +178,10 @@ function summedRows(remedies: readonly Remedy[]): SummaryRow[] {
       },
     ];
   };
-  const doubtful = groupBy(gains.filter((remedy) => !isWorthAColumn(remedy)), ({ objection }) => objection);
+  const doubtful = groupBy(
+    gains.filter((remedy) => !isWorthAColumn(remedy)),
+    ({ objection }) => objection,
+  );
   const useless = remedies.filter((remedy) => !hasGain(remedy));
   const isAdviceless = remedies.length > 0 && !remedies.some(isHelpful);
   return [

@@ -29,8 +29,8 @@ const FAULTS_NAMED = 3;
 export function whyRows(found: Explanation, verbose: boolean): SummaryRow[] {
   const { harm, baseline, curves, remedies, untried, unfinished } = found;
   const often = baseline && `it recurs in ${formatCount(baseline)} reruns with other timings`;
-  const [cause] = harm.kind === "outage" ? [] : (harm.causes ?? []);
-  const reason = cause === undefined ? undefined : waiversOf(cause)[0]?.reason;
+  const [cause] = harm.causes ?? [];
+  const reason = cause ? waiversOf(cause)[0]?.reason : undefined;
   const isExhausted = remedies.length + untried.length === 0 && !unfinished.includes("remedies");
   const lacking = unfinished.map((name) => EXPERIMENTS[name]).join(" and ");
   return [

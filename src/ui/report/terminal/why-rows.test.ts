@@ -1,0 +1,72 @@
+/** Tests the screen of `explain --why`, with hand-built explanations. */
+import { expect, test } from "vitest";
+import { isVisiblyLess } from "../../../advice/remedies/comparison.ts";
+import { BEYOND_ANY_NETWORK } from "../../../advice/remedies/throttles.ts";
+import { rowLines } from "./summary-lines.ts";
+import { whyRows } from "./why-rows.ts";
+
+const count = (harmed: number) => ({ harmed, timings: 4, inconclusive: 0 });
+
+function remedyOf(settings, after: number, changes = {}) {
+  return {
+    settings,
+    effect: after === 0 ? "prevents" : "fails",
+    harm: { unit: "records", before: 50, after, least: after },
+    with: count(after === 0 ? 0 : 4),
+    without: count(4),
+    ...{ lostWork: [], prices: [], risks: [] },
+    ...changes,
+  };
+}
+
+function screenOf(scale: number, verbose = false): string {
+  const numbers = Array.from({ length: 2 * scale }, (_, i) => i);
+  const ofEach = (setting, value) =>
+    numbers.map((i) => ({ owner: "producer", setting, value, only: [`producers[${i}]`] }));
+  const found = {
+    harm: { kind: "loss", description: "a record is lost", causes: ["acks-1"] },
+    baseline: count(4),
+    faults: numbers.map((i) => ({ at: i * 1e6, description: `kill b${i + 1}` })),
+    leftOut: numbers.map((fault) => ({ fault, role: "needed", with: count(4), without: count(0) })),
+    enough: [{ faults: numbers, count: count(4) }],
+    curves: [],
+    remedies: [
+      remedyOf(ofEach("acks", "all"), 0, {
+        risks: ["each send waits"],
+        prices: [{ measure: "noWrites", before: 0, after: 2e6 }],
+      }),
+      remedyOf([{ owner: "cluster", setting: "zookeeper", value: 5 }], 0, {
+        escapes: [{ added: "voters", named: ["zk1", "zk2"] }],
+      }),
+      remedyOf([{ owner: "cluster", setting: "throttle", value: BEYOND_ANY_NETWORK }], 0),
+      ...numbers.map((i) => remedyOf(ofEach("retries", i), 50)),
+    ],
+    untried: [{ settings: ofEach("linger.ms", 0), reason: "it has steps" }],
+    unfinished: ["curves"],
+  };
+  return rowLines(whyRows(found, verbose)).join("\n");
+}
+
+test("ten times the faults, clients and useless changes add at most five lines", () => {
+  expect(screenOf(10).split("\n").length).toBeLessThanOrEqual(screenOf(1).split("\n").length + 5);
+});
+
+test.each([
+  "acks=1 does not wait for replication",
+  "acks=all",
+  "each send waits",
+  "time without writes 0 ",
+  "they name zk1, zk2, and never hit the new voters",
+  "no throttle (cluster)",
+  "it has steps",
+  "Raise --budget",
+])("the screen has the cause, change or caveat: %s", (words) => {
+  for (const verbose of [false, true])
+    expect(screenOf(10, verbose).replace(/\s+/g, " ")).toContain(words);
+});
+
+test("a gain counts only if the printed figures differ", () => {
+  const outage = { unit: "microseconds", before: 19_900_400 } as const;
+  expect(isVisiblyLess({ ...outage, after: 19_900_000 })).toBe(false);
+  expect(isVisiblyLess({ ...outage, after: 19_800_000 })).toBe(true);
+});
