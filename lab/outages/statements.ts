@@ -93,7 +93,7 @@ export class Statements {
       [/\S+ does not exist/, () => this.#partition === undefined],
       [/\S+ has no leader(?:, and waits for .*)?/, () => this.#partition?.leader === -1],
       [
-        /the ISR(?: of \S+)? (?:lacks (.*), and|is complete, but) needs (\d) replicas/,
+        /the ISR(?: of \S+)? (?:lacks (.*), and )?needs (\d) replicas(?:, but the partition has \d)?/,
         (missing, required) =>
           isr.length < Number(required) &&
           (missing.match(/b\d/g) ?? []).filter((broker) => !isr.includes(idOf(broker))).length ===

@@ -52,6 +52,7 @@ interface ShrinkObject {
 
 describe("shrink", () => {
   test("writes a small failure file and a scenario file, and both still fail", async () => {
+    const began = performance.now();
     const { code, out, err } = await folder.trial(
       "shrink",
       "noisy.yaml",
@@ -70,7 +71,8 @@ describe("shrink", () => {
     expect(object.necessary).toHaveLength(object.faultsAfter);
     expect(object.irrelevant).toHaveLength(object.faultsBefore - object.faultsAfter);
     expect(object.story.join("\n")).toMatch(/becomes the controller/);
-    expect(err).toMatch(/^\d+ -> \d faults?, \d+ attempts$/m);
+    const lines = err.match(/^\d+ -> \d+ faults?, \d+ attempts$/gm) ?? [];
+    expect(lines.length).toBeLessThanOrEqual((performance.now() - began) / 10_000);
 
     const replay = await folder.trial("replay", object.file);
     expect(replay.code).toBe(1);

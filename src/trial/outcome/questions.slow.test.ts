@@ -48,7 +48,7 @@ topics: [{ name: audit, replicationFactor: 1 }]
 producers: [{ rate: 10 }]`);
   expect(result.status).toBe("expected");
   expect(answer).toMatch(/^EXPECTED {2}.*min\.insync\.replicas/s);
-  expect(answer).toContain("min.insync.replicas 2 exceeds the 1 replica");
+  expect(answer).toContain("needs 2 replicas, but the partition has 1 (min.insync.replicas)");
 });
 
 test("a current release caps min.insync.replicas at the replication factor", () => {

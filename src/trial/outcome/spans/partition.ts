@@ -134,13 +134,13 @@ export class PartitionAt {
     );
     if (isr.length >= required) return null;
     const missing = replicas.filter((id) => !isr.includes(id)).map(brokerName);
-    const lack = missing.length === 0 ? "is complete, but" : `lacks ${formatNodes(missing)}, and`;
+    const need =
+      missing.length === 0
+        ? `needs ${required} replicas, but the partition has ${replicas.length}`
+        : `lacks ${formatNodes(missing)}, and needs ${required} replicas`;
     const setting =
       topic === TRANSACTIONS_TOPIC ? "transaction.state.log.min.isr" : "min.insync.replicas";
-    const blockage = this.blocked(
-      "under-min-isr",
-      `the ISR${this.#of} ${lack} needs ${required} replicas (${setting})`,
-    );
+    const blockage = this.blocked("under-min-isr", `the ISR${this.#of} ${need} (${setting})`);
     const { leader } = this;
     const able = missing.filter(
       (broker) => (stopOf(now, broker) ?? cutOf(now, broker, leader)) === null,
