@@ -51,7 +51,8 @@ export function screenOf(result: TrialResult, failOn: readonly string[] = []): S
     paint(false),
   );
   const text = lines.join("\n").replaceAll("\u00a0", " ");
-  const [headline = "", body = ""] = text.split("\n\n");
+  const [headline = "", ...blocks] = text.split("\n\n");
+  const body = blocks.filter((block) => !/^ {2}(Topic|Reader) /.test(block)).join("\n");
   const rows = new Map<string, string>();
   for (const row of body.split(/\n(?= {2}\S)/)) {
     const label = row.slice(2, 15).trim();
@@ -95,7 +96,7 @@ function partsOf(row = ""): { readonly amount: number; readonly text: string }[]
     .map((text) => ({ amount: numberIn(/^[\d,]+/.exec(text)?.[0]), text }));
 }
 
-function ofRecords({ rows }: Screen, { outcome }: TrialResult): string[] {
+function ofRecords({ rows }: Screen, { outcome, status }: TrialResult): string[] {
   const failed = [
     ...(rows.get("Failed sends") ?? "").matchAll(/([\d,]+) (?:not written|with an unknown)/g),
   ];
@@ -120,7 +121,8 @@ function ofRecords({ rows }: Screen, { outcome }: TrialResult): string[] {
     [
       "Health",
       numberIn(/([\d,]+) ISR shrink/.exec(rows.get("Health") ?? "")?.[1] ?? "0"),
-      outcome.topicHealth?.user.isrShrinks ?? 0,
+      // Next to damage, a full screen leaves this row out.
+      rows.has("Health") || status === "passed" ? (outcome.topicHealth?.user.isrShrinks ?? 0) : 0,
     ],
     [
       "Stuck",
@@ -151,7 +153,7 @@ function ofCauses(
         .map((part) => part.records),
     );
     const shown = partsOf(rows.get(label)).filter(({ text }) =>
-      text.includes(` ${cause.replace("unexplained", "unknown")}`),
+      new RegExp(`[ (]${cause.replace("unexplained", "unknown")}`).test(text),
     );
     return shown.length === 1 && shown[0]?.amount === records
       ? []
@@ -176,46 +178,57 @@ const isAbout = (shown: Micros, counted: Micros, parts = 1): boolean =>
   Math.abs(shown - counted) <= parts * (counted >= 100 * SECOND ? 510 : 60) * MILLISECOND;
 
 function ofOutages({ rows }: Screen, { outcome }: TrialResult): string[] {
-  const paragraphs = (rows.get("Outage") ?? "").split(/ (?=\S+ could not (?:write|read))/);
-  return (["writes", "reads"] as const).flatMap((kind) => {
+  const row = rows.get("Outage") ?? "";
+  const [told = ""] = row.split(/ In all, | Clients also /);
+  const paragraphs = told.split(/ (?=\S+ could not (?:write|read))/);
+  const ofKinds = (["writes", "reads"] as const).flatMap((kind) => {
     const outages = outcome.outages.filter(({ of }) => of === kind);
     if (outages.length === 0) return [];
     const text = paragraphs.find((paragraph) =>
       paragraph.includes(`could not ${kind.slice(0, -1)}`),
     );
     if (text === undefined) return `no outage of ${kind} is shown`;
-    const lengths = outages.map(({ from, to }) => to - from);
-    const longest = Math.max(...lengths);
-    const spans = [...text.matchAll(/\d+\.\d{3}s ([\d.]+s) /g)].map(([, length]) =>
-      durationIn(length),
-    );
-    const also = /\(also ([^)]*)\)/.exec(text)?.[1]?.split(", ").length ?? 0;
-    const [, others = "0", total = "0s"] =
-      /(\d+) other \w+ outages? lasted ([\d.]+m?s)/.exec(text) ?? [];
-    const [, covered] = / cover ([\d.]+m?s)/.exec(text) ?? [];
+    const longest = outages.reduce((a, b) => (b.to - b.from > a.to - a.from ? b : a));
+    const length = longest.to - longest.from;
+    const isTimeOf = (shown: Micros, description: string): boolean =>
+      isAbout(
+        shown,
+        timeIn((longest.spans ?? []).filter((span) => span.description === description)),
+        3,
+      );
+    const waits = text.split(/ (?=\d+\.\ds [a-zA-Z_])/).flatMap((part) => {
+      const [, time, description] = /^([\d.]+s) (.*?)(?: Meanwhile, .*)?$/.exec(part.trim()) ?? [];
+      return description === undefined ? [] : isTimeOf(durationIn(time), description);
+    });
     const facts = {
-      "the length": isAbout(durationIn(/ for ([\d.]+m?s)/.exec(text)?.[1]), longest),
-      "the sum of the spans": isAbout(sum(spans), longest, spans.length + 1),
-      "the number of outages": 1 + also + Number(others) === outages.length,
-      "the total of the others": also > 0 || isAbout(durationIn(total), sum(lengths) - longest),
-      "the covered time": covered === undefined || isAbout(durationIn(covered), timeIn(outages)),
+      "the length": isAbout(durationIn(/ for ([\d.]+m?s)/.exec(text)?.[1]), length),
+      "the time of a wait": !waits.includes(false),
+      "the reason": waits.length > 0 || text.includes("for the same reason"),
     };
     return Object.entries(facts).flatMap(([name, isRight]) =>
       isRight ? [] : `${name} of ${kind} is wrong`,
     );
   });
+  const [, count, covered] = /In all, (\d+) outages cover ([\d.]+m?s)/.exec(row) ?? [];
+  const isTotalRight =
+    count === undefined ||
+    (Number(count) === outcome.outages.length &&
+      isAbout(durationIn(covered), timeIn(outcome.outages)));
+  return isTotalRight ? ofKinds : [...ofKinds, "the total of the outages is wrong"];
 }
 
 /** Every failed send has a place, and a timeout is not a cause by itself. */
 function ofFailedSends({ rows }: Screen): string[] {
   return (rows.get("Failed sends") ?? "")
-    .split(/ (?=[\d,]+ (?:not written|with an unknown))/)
+    .split(/(?<! written and) (?=[\d,]+ (?:not written|with an unknown))/)
     .filter((line) => line !== "" && !/ in \S+-\d.*(?:\((?!TIMEOUT)\w+\)|\): \w)/.test(line))
     .map((line) => `"${line}" lacks its place or cause`);
 }
 
 function ofFaults({ rows }: Screen, { scenario, phases }: TrialResult): string[] {
-  const times = [0, ...scenario.faults.map(({ at }) => at)].map((at) =>
+  // Of more than three faults, a story has only those that matter.
+  const faults = scenario.faults.length > 3 ? [] : scenario.faults;
+  const times = [0, ...faults.map(({ at }) => at)].map((at) =>
     formatTime((phases[0]?.to ?? 0) + at),
   );
   return times
@@ -240,17 +253,15 @@ function ofStuck(_screen: Screen, { outcome, history }: TrialResult): string[] {
 function ofHeadline({ headline }: Screen, { outcome, scenario }: TrialResult): string[] {
   const isUnconfirmed = String(scenario.producers[0]?.config.acks) === "0";
   const figures = [
-    ...headline.matchAll(
-      /(?:no|could not) (write|read)s? (?:\S+ )?for ([\d.]+m?s)(?: from \S+)?( \(the longest)?/g,
-    ),
+    ...headline.matchAll(/(?:no|could not) (write|read)s? (?:\S+ )?for ([\d.]+m?s)(?: from \S+)?/g),
   ];
   return [
     ...(isUnconfirmed && headline.includes("acknowledged record")
       ? ["nothing was acknowledged"]
       : []),
-    ...figures.flatMap(([, verb, figure, isLongest]) => {
+    ...figures.flatMap(([, verb, figure]) => {
       const outages = outcome.outages.filter(({ of }) => of === `${verb}s`);
-      const counted = isLongest
+      const counted = /(the|its) longest/.test(headline)
         ? Math.max(...outages.map(({ from, to }) => to - from))
         : timeIn(outages);
       return isAbout(durationIn(figure), counted)

@@ -285,8 +285,9 @@ test("clients that a fenced leader goes on serving count as available", () => {
   expect(Math.min(actuallyAvailable.writes, actuallyAvailable.reads)).toBeGreaterThan(0.8);
 });
 
-test("the story shows every fault that the user wrote, even among those of a nemesis", () => {
+test("the story of many faults keeps those behind the outage, and counts the others", () => {
   const faults = Array.from({ length: 14 }, (_, i) => `latency: b1, by: ${i + 1}ms`);
   const story = screenOf(run(3.9, faults, { more: "nemesis: {}" })).rows.get("Story");
-  for (const [i] of faults.entries()) expect(story).toContain(`by ${i + 1}ms`);
+  expect(story).toMatch(/ kill .*events not shown, including \d\d faults/);
+  expect(story).not.toContain("latency b1");
 });

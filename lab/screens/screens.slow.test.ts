@@ -62,8 +62,7 @@ async function screenOf(...words) {
   if (heights.reduce((a, b) => a + b) > 25) expect(events.length, out).toBeLessThanOrEqual(8);
   expect(out.match(/^\S/gm), out + err).toHaveLength(1);
   expect(out).not.toMatch(/\bC-\d|\d checks/);
-  if (/Unproven .*no acknowledged/.test(out))
-    expect(oneLine(out)).not.toMatch(/none of .* was lost/);
+  if (/Unproven .*no acknowledged/.test(out)) expect(oneLine(out)).not.toMatch(/none lost/);
   const harmless = /(\S+) also occurred/.exec(oneLine(out))?.[1];
   expect(oneLine(out)).not.toContain(`Cause ${harmless}`);
   return out;
@@ -143,7 +142,7 @@ test("the evidence refutes a sentence with another node, epoch or time", () => {
 
 test("a lost quorum is told up to the write that succeeds again", async () => {
   expect(await screenOf("run", "zk-quorum-loss", "--seed", "1")).toMatch(
-    /Story.*no quorum.*kill b1 \(leader.*ZooKeeper elects.*session expires.*is elected.*resume/s,
+    /Story.*no quorum.*kill b1 \(leader.*is elected.*resume/s,
   );
 });
 

@@ -160,7 +160,6 @@ export type {
   ActionWait,
   MoveCounts,
 } from "../trial/outcome/actions/action-result.ts";
-export type { ReaderOutcome, TopicOutcome } from "../trial/outcome/breakdown.ts";
 export type { Load, SaturatedNetwork } from "../trial/outcome/load.ts";
 export type {
   BlockingState,
@@ -170,6 +169,8 @@ export type {
   OutageSpan,
   Outcome,
   PartitionOutcome,
+  ReaderOutcome,
+  TopicOutcome,
 } from "../trial/outcome/outcome.ts";
 export type {
   CheckFail,

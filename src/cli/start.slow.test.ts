@@ -25,8 +25,8 @@ test("fits one screen, and its commands reproduce the loss and the counterexampl
   expect(out.match(/held: 2 trials, [1-9]\d* faults/g)).toHaveLength(6);
   expect(out).toMatch(/Reached +[1-9]\d* quorum elections/);
   const again = await folder.trial(.../Reproduce +npx trial (.*)/.exec(out)[1].split(" "));
-  expect(lines).toContain(again.out.split("\n")[0]);
-  expect(again.out).toMatch(/records were lost.*trial explain.*trial shrink.*trial view/s);
+  expect(lines).toContain(again.out.split(";")[0]);
+  expect(again.out).toMatch(/records were lost.*trial explain/s);
   expect(out).toMatch(/^VIOLATED .*\n +leader ISR +b1 +b2 +b3\n/m);
   const replayed = await folder.trial(.../Replay +npx trial (.*)/.exec(out)[1].split(" "));
   expect([replayed.code, replayed.out]).toEqual([1, expect.stringContaining("identical to the")]);

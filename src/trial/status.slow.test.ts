@@ -33,9 +33,8 @@ describe("status", () => {
     const result = run("scenarios/claims/K-31-rebuilt.yaml");
     expect(result).toMatchObject({ status: "known-bug", verdict: "held" });
     const [headline, ...rows] = text(result).split("\n");
-    expect(headline).toBe(
-      "KNOWN KAFKA BUG  54 of 240 acknowledged records were lost (acks=all, min.insync.replicas=2)",
-    );
+    expect(headline).toBe("KNOWN KAFKA BUG  54 of 240 acknowledged records were lost");
+    expect(rows.join("\n")).toContain("with acks=all and min.insync.replicas=2");
     expect(rows.join("\n")).toMatch(
       /former-replica-eligible \(Kafka 4\.1 to 4\.4\)[\s\S]*docs\/finds\/former-replica-eligible/,
     );

@@ -30,7 +30,7 @@ function propertyOf(claim, plan, parts = {}, [predicate, options] = CLAIMS[claim
   return trialProperty({ ...all, ...parts }, predicate, { cwd, ...options });
 }
 
-const fingerprintOf = (details) => /Fingerprint +(\w+)/.exec(fc.defaultReportMessage(details))[1];
+const fingerprintOf = (details) => /fingerprint +(\w+)/i.exec(fc.defaultReportMessage(details))[1];
 
 test.each(Object.keys(CLAIMS))("a path repeats a counterexample with %s", (claim) => {
   const repeats = (plan, seed, cutOff) => {

@@ -42,7 +42,7 @@ describe("a failing property", () => {
 
   test("prints a minimal scenario whose commands all repeat the same trial", async () => {
     const message = messageOf(property);
-    const [, fingerprint] = /Fingerprint +(\w+)/.exec(message);
+    const [, fingerprint] = /--fingerprint (\w+)/.exec(message);
     const [, run] = /npx trial (run .*)/.exec(message);
     const [, file] = /npx trial replay (.*)/.exec(message);
     const yaml = readFileSync(join(folder.path, run.split(" ")[1]), "utf8");

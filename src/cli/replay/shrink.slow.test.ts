@@ -91,18 +91,15 @@ describe("shrink", () => {
   });
 
   test("shrinks a waived finding by its clause, and prints a narrative [C-8]", async () => {
-    const { code, out } = await folder.trial(
-      "shrink",
-      "jepsen-2013",
-      "--seed",
-      "1",
-      "--clause",
-      "C-8",
-    );
+    const command = "shrink jepsen-2013 --seed 1 --clause C-8".split(" ");
+    const { code, out: short } = await folder.trial(...command);
     expect(code).toBe(0);
-    expect(out).toMatch(/^The failure needs 2 faults: partition b\d for .*; kill b\d for /);
-    expect(out).toMatch(/^SHRUNK .*\(waived, C-8\)$/m);
-    expect(out).toMatch(/necessary .*partition/);
+    expect(short).toMatch(
+      /^SHRUNK {2}1 of 1 acknowledged record was lost.*faults:\n +- \{ partition: b\d.*- \{ kill: b\d.*unclean.*Story .*is elected/s,
+    );
+    expect(short.trimEnd().split("\n").length).toBeLessThanOrEqual(25);
+    const { out } = await folder.trial("shrink", "store/latest/failure.json", "--verbose");
+    expect(out).toMatch(/^ {2}Kept .*\(waived, C-8\)/m);
     expect(out).toMatch(/FAULT: kill b\d/);
     expect(out).toMatch(/waived {2}C-8: broker \d was not in the ISR/);
   });

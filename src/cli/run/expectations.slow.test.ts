@@ -103,7 +103,7 @@ ${SMALL.replace("3 }", "3, config: { min.insync.replicas: 1, unclean.leader.elec
   const { code, out } = await folder.trial("run", "lossy.yaml", "--seed", "1");
   expect(code).toBe(1);
   expect(out).toMatch(/^ {2}Result +\d{3} of [\d,]+ acknowledged records were lost/m);
-  expect(out).toMatch(/^ {2}Lost +\d{3} in .*: unclean-election: /m);
+  expect(out).toMatch(/^ {2}Lost +\d{3} in .*: unclean leader election/m);
   expect(out).toMatch(/^FAILED {2}expected no waived findings, got C-8/);
 });
 

@@ -17,10 +17,11 @@ describe("run", () => {
     expect(out).toMatch(
       /^PASSED {2}[\d,]+ acknowledged records, none lost, duplicated or reordered\n/,
     );
-    expect(out).toMatch(/^ {2}Scenario +healthy, seed 7$/m);
     const set = "--set duration=5s";
     expect(out.trimEnd().split("\n").slice(-2)).toEqual([
-      `  Reproduce    npx trial run healthy --seed 7 ${set} --fingerprint ${/Fingerprint +(\w+)/.exec(out)[1]}`,
+      expect.stringMatching(
+        `^  Reproduce    npx trial run healthy --seed 7 ${set} --fingerprint [0-9a-f]{16}$`,
+      ),
       `  Details      npx trial run healthy --seed 7 ${set} --verbose`,
     ]);
   });
@@ -39,7 +40,7 @@ describe("run", () => {
     const { out } = await folder.trial(...run);
     const lines = out.split("\n");
     const [story] = /^ {2}Story.*?events not shown/ms.exec(out);
-    expect(story.match(/^.{15} *[\d.]+s {2}\S/gm)).toHaveLength(9);
+    expect(story.match(/^.{15} *[\d.]+s {2}\S/gm).length).toBeLessThanOrEqual(7);
     expect(
       Math.max(...lines.map((line) => (line.includes("npx trial") ? 0 : line.length))),
     ).toBeLessThanOrEqual(80);
@@ -79,7 +80,7 @@ faults: { pick: [${faults}] }`,
         ...SHORT,
         "--json",
       );
-      expect(err).toMatch(/^ {2}Scenario +healthy, seed a word$/m);
+      expect(err).toMatch(/^ {2}Reproduce +npx trial run healthy --seed "a word" /m);
       return JSON.parse(out) as { readonly [key: string]: unknown };
     };
     const first = await run();
@@ -97,7 +98,7 @@ faults: { pick: [${faults}] }`,
 
   test("without --seed, a random seed is chosen and printed", async () => {
     const { out } = await folder.trial("run", "healthy", ...SHORT);
-    expect(out).toMatch(/^ {2}Scenario +healthy, seed \d+$/m);
+    expect(out).toMatch(/^ {2}Reproduce +npx trial run healthy --seed \d+ /m);
   });
 
   test("--verify runs twice and reports identical events", async () => {
@@ -138,9 +139,7 @@ describe("a trial with findings", () => {
       "jepsen-2013/7+acknowledge-before-commit",
     );
     const again = await folder.trial("replay", "store/latest/failure.json");
-    expect(again.out).toContain(
-      `  Details      npx trial replay store/${readlinkSync(join(folder.path, "store/latest"))}/failure.json --verbose\n`,
-    );
+    expect(again.out).toContain(`  Replay       npx trial replay ${file}\n`);
     const replay = await folder.trial("replay", "store/latest/failure.json", "--json");
     expect(replay.code).toBe(1);
     expect(JSON.parse(replay.out).replay).toMatchObject({

@@ -43,7 +43,7 @@ test("a bug is not blamed for a later loss at the same offsets", () => {
   const rest = result.outcome.lost - byBug;
   expect(Math.min(byBug, rest)).toBeGreaterThan(0);
   expect(lost["former-replica-eligible"]).toBe(byBug);
-  expect(screen).toMatch(new RegExp(`^.*\\(${byBug} because of former-replica-eligible\\)\n`));
+  expect(screen).toMatch(new RegExp(`^.*\\(${byBug} because of former-replica-eligible\\)[;\n]`));
   expect(screen).toMatch(new RegExp(`Lost +${byBug} in events-1 .*: former-replica-eligible `));
 });
 
@@ -54,7 +54,7 @@ test("a harmless bug leaves the headline to a loss", () => {
   expect(screen).toMatch(
     /^KNOWN KAFKA BUG {2}\d+ of \d+ acknowledged records were lost as expected \(.*all-rep/,
   );
-  expect(screen).toMatch(/Lost .* in events-\d.*: all-replicas-lost-records: /);
+  expect(screen).toMatch(/Lost .* in events-\d.*\(all-replicas-lost-records\)/);
 });
 
 test("a bug that keeps a partition offline is not blamed for its wiped disk", () => {
@@ -204,7 +204,9 @@ test("brokers name the new leader only since 3.7", () => {
     return knownBugsOf(result).map(({ name }) => name);
   };
   expect(names("3.6")).not.toContain("hint-of-deleted-topic");
-  expect(run(HINT, {}, "7").screen).toMatch(/^KNOWN KAFKA BUG .*\n.*hint-of-deleted-topic/);
+  expect(run(HINT, {}, "7").screen).toMatch(
+    /^KNOWN KAFKA BUG .*Stuck [^\n]*hint-of-deleted-topic/s,
+  );
 });
 
 test("a form of a bug that only the model has shown is a suspicion", () => {

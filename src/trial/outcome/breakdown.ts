@@ -5,40 +5,17 @@ import { getOrCreate } from "../../util/maps.ts";
 import type { LoadMeter } from "../../workloads/load-meter.ts";
 import { percentilesOf } from "./load.ts";
 import { ZOOKEEPER } from "./outages.ts";
+import type { ReaderOutcome, TopicOutcome } from "./outcome.ts";
+import type { Processed } from "./processed.ts";
+import type { RecordOutcomes } from "./records.ts";
 import type { Stall } from "./stall.ts";
-import type { Tally } from "./tally.ts";
 import { topicOfKey } from "./topic-incarnations.ts";
 
-/** The part of a trial's outcome that concerns one topic. `Outcome.partitions` has its damaged records. */
-export interface TopicOutcome {
-  /** The topic's name. An internal topic is listed only if a client had an outage in it. */
-  readonly topic: string;
-  /** Records whose write was acknowledged to the client. */
-  readonly acknowledged: number;
-  /** Non-transactional sends that failed, or whose result the client never learned. */
-  readonly failedSends: number;
-  /** The longest outage of writes in any of its partitions, or 0 if there was none. */
-  readonly noWrites: Micros;
-  /** The longest outage of reads in any of its partitions, or 0 if there was none. */
-  readonly noReads: Micros;
-  /** As `Load.p99`. Absent if none of the scenario's producers wrote to the topic. */
-  readonly p99?: Micros | null;
-}
-
-/** The part of a trial's outcome that concerns one consumer group, or one consumer without a group. */
-export interface ReaderOutcome {
-  /** The consumer's name, or its group's name if it has one. */
-  readonly client: string;
-  /** Records that it moved past and never processed. */
-  readonly skipped: number;
-  /** How many times it processed a record again. */
-  readonly reprocessed: number;
-  /** Its longest outage in any partition, or 0 if there was none. */
-  readonly noReads: Micros;
-}
-
 interface Sources {
-  readonly tally: Pick<Tally, "records" | "failedSends" | "readers">;
+  readonly records: RecordOutcomes;
+  /** The records whose send failed, for each way in which it can. */
+  readonly failedSends: readonly ReadonlyMap<number, string>[];
+  readonly processed: readonly Processed[];
   /** The history's keys, which name partitions. */
   readonly keys: readonly string[];
   /** All outages, including those that the outcome does not list. */
@@ -54,8 +31,8 @@ export function topicLatencies(meter: LoadMeter): Map<string, Micros | null> {
   return new Map([...records].map(([topic, own]) => [topic, percentilesOf(meter, own).p99]));
 }
 
-export function topicOutcomes({ tally, keys, stalls, latencies }: Sources): TopicOutcome[] {
-  const { records, failedSends } = tally;
+export function topicOutcomes(sources: Sources): TopicOutcome[] {
+  const { records, failedSends, keys, stalls, latencies } = sources;
   const topics = new Map<string, Counts<TopicOutcome>>();
   const countsOf = (partition: string): Counts<TopicOutcome> => {
     const topic = topicOfKey(partition);
@@ -73,8 +50,7 @@ export function topicOutcomes({ tally, keys, stalls, latencies }: Sources): Topi
     const counts = countsOf(key);
     for (const value of values) {
       if (records.isAcknowledged(value)) counts.acknowledged++;
-      if (failedSends.refused.has(value) || failedSends.indeterminate.has(value))
-        counts.failedSends++;
+      if (failedSends.some((failed) => failed.has(value))) counts.failedSends++;
     }
   }
   for (const { of, partition, from, to } of stalls) {
@@ -85,9 +61,9 @@ export function topicOutcomes({ tally, keys, stalls, latencies }: Sources): Topi
   return [...topics.values()].sort((a, b) => (a.topic < b.topic ? -1 : 1));
 }
 
-export function readerOutcomes({ tally, stalls }: Sources): ReaderOutcome[] {
+export function readerOutcomes({ processed, stalls }: Sources): ReaderOutcome[] {
   const readers = new Map<string, Counts<ReaderOutcome>>(
-    tally.readers.map(({ name, skipped, again }) => [
+    processed.map(({ name, skipped, again }) => [
       name,
       { client: name, skipped, reprocessed: again, noReads: 0 },
     ]),

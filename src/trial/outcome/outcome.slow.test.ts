@@ -41,8 +41,8 @@ faults:
     expect(lost).toBeGreaterThan(50);
     expect(lost).toBe(sent.filter((value) => !stored.has(value)).length);
     expect(partitions).toMatchObject([{ partition: "orders-0", lost }]);
-    expect(headlineOf(result)).toBe(
-      `${lost} of ${sent.length} acknowledged records were lost (acks=all, min.insync.replicas=1)`,
+    expect(headlineOf(result)).toContain(
+      `${lost} of ${sent.length} acknowledged records were lost; no writes for `,
     );
     expect(result.status).toBe("expected");
     expect(lossesOf(result)).toMatchObject([{ cause: "unclean-election", records: lost }]);

@@ -8,7 +8,6 @@ import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { NotCounted } from "../../workloads/history-recorder.ts";
-import type { ReaderOutcome, TopicOutcome } from "./breakdown.ts";
 import type { Load, SaturatedNetwork } from "./load.ts";
 import type { RootCause } from "./root-causes.ts";
 import type { Wait } from "./wait-for.ts";
@@ -143,6 +142,34 @@ export interface PartitionOutcome {
   readonly outOfOrder: number;
   /** Records that a consumer or group moved past and never processed. */
   readonly skipped: number;
+}
+
+/** The part of a trial's outcome that concerns one topic. `Outcome.partitions` has its damaged records. */
+export interface TopicOutcome {
+  /** The topic's name. An internal topic is listed only if a client had an outage in it. */
+  readonly topic: string;
+  /** Records whose write was acknowledged to the client. */
+  readonly acknowledged: number;
+  /** Non-transactional sends that failed, or whose result the client never learned. */
+  readonly failedSends: number;
+  /** The longest outage of writes in any of its partitions, or 0 if there was none. */
+  readonly noWrites: Micros;
+  /** The longest outage of reads in any of its partitions, or 0 if there was none. */
+  readonly noReads: Micros;
+  /** As `Load.p99`. Absent if none of the scenario's producers wrote to the topic. */
+  readonly p99?: Micros | null;
+}
+
+/** The part of a trial's outcome that concerns one consumer group, or one consumer without a group. */
+export interface ReaderOutcome {
+  /** The consumer's name, or its group's name if it has one. */
+  readonly client: string;
+  /** Records that it moved past and never processed. */
+  readonly skipped: number;
+  /** How many times it processed a record again. */
+  readonly reprocessed: number;
+  /** Its longest outage in any partition, or 0 if there was none. */
+  readonly noReads: Micros;
 }
 
 /** Acknowledged records in one partition that a consumer or group had not read yet. */

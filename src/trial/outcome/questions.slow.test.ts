@@ -68,7 +68,7 @@ topics: [{ name: events, replicas: [[2, 3, 1]] }]
 producers: [{ rate: 10, config: { acks: 1 } }]
 faults: [{ partition: "b1, b2", peers: zookeeper, at: 2s, for: 6s }]`);
   expect(answer).toMatch(
-    /^EXPECTED {2}\d+ of \d+ acknowledged records were lost \(acks=1\)\n +Lost .*: acks-1 [\s\S]*Story [\s\S]*b3 is elected/,
+    /^EXPECTED {2}\d+ of \d+ acknowledged records were lost\n +Lost .*\(acks-1,[\s\S]*Story [\s\S]*b3 is elected/,
   );
   expect(result.outside[0]?.because).toContain("broker 3 was elected without it");
 });
@@ -79,10 +79,10 @@ topics: [{ name: orders }]
 producers: [{ rate: 10 }]
 consumers: [{ group: billing, config: { session.timeout.ms: 10000 } }]
 faults: [{ kill: c1, at: 8s, for: 1s }]`);
-  expect(brief).toMatch(
-    /none .*lost.*Outage .* for \d.*no member of billing is running.*session of c1 to expire \(session\./s,
+  expect(brief).toMatch(/none .*lost.*Outage .* for \d.*session of c1 to expire \(session\./s);
+  expect(answer).toMatch(
+    /billing could not read orders-0 .*no member of billing is running.*waits for the session of c1/s,
   );
-  expect(answer).toMatch(/billing could not read orders-0 .*waits for the session of c1/s);
   expect(brokenBy({ of: "unavailable", longerThan: 5e6 }, result)).toMatch(
     /^\w+ could not (write|read) /,
   );

@@ -279,7 +279,14 @@ export class Tally {
   }
 
   #breakdown(stalls: readonly Stall[]): Pick<Outcome, "topics" | "readers"> {
-    const sources = { tally: this, keys: this.#ops.keys, stalls, latencies: this.#topicLatencies };
+    const sources = {
+      records: this.records,
+      failedSends: Object.values(this.failedSends),
+      processed: this.readers,
+      keys: this.#ops.keys,
+      stalls,
+      latencies: this.#topicLatencies,
+    };
     const [topics, readers] = [topicOutcomes(sources), readerOutcomes(sources)];
     return { ...(topics.length > 1 && { topics }), ...(readers.length > 1 && { readers }) };
   }

@@ -346,7 +346,7 @@ topics: [{ name: jobs, partitions: 2 }]
 producers: [{ rate: 10 }]
 consumers: [{ group: workers, commit: after, processing: 200ms, config: { max.poll.records: 20 } }]`);
     expect(screen).toMatch(
-      /^PASSED .*workers fell [23]\d\d records behind\n +Held .*\n +Lag +workers was/,
+      /^PASSED .*workers fell [23]\d\d records behind\n +Held .*\n +Load .*\n +Lag +workers was/,
     );
   });
 

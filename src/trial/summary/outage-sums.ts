@@ -117,7 +117,9 @@ export function outageLines(outages: readonly Outage[], isBrief: boolean): strin
   }
   const atLeast = isComplete ? "" : "at least ";
   const total = `In all, ${atLeast}${grouped(outages.length)} outages cover ${atLeast}${briefly(covered(outages))}.`;
-  const closing = [...(told.size < outages.length ? [total] : []), ...otherStates(outages, shown)];
+  const hasMore =
+    told.size < outages.length && briefly(covered(outages)) !== briefly(lengthOf(longest));
+  const closing = [...(hasMore ? [total] : []), ...otherStates(outages, shown)];
   return closing.length === 0 ? lines : [...lines, closing.join(" ")];
 }
 

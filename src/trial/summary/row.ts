@@ -1,6 +1,12 @@
 /** One labeled row of a summary. */
 import type { NarratedEvent } from "../events.ts";
-import type { Table } from "./table.ts";
+
+export interface Table {
+  /** Each column's heading, and the side to which its cells are aligned. */
+  readonly columns: readonly (readonly [heading: string, side: "left" | "right"])[];
+  /** A cell with several lines has `\n` between them. */
+  readonly cells: readonly (readonly string[])[];
+}
 
 export interface SummaryRow {
   readonly label: string;

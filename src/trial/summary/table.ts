@@ -1,12 +1,7 @@
 /** Lays out a table as a row of a summary, so that screens, pages and error messages have the same one. */
-import type { SummaryRow } from "./row.ts";
+import type { SummaryRow, Table } from "./row.ts";
 
-export interface Table {
-  /** Each column's heading, and the side to which its cells are aligned. */
-  readonly columns: readonly (readonly [heading: string, side: "left" | "right"])[];
-  /** A cell with several lines has `\n` between them. */
-  readonly cells: readonly (readonly string[])[];
-}
+export type { Table };
 
 const GAP = "  ";
 

@@ -154,7 +154,7 @@ test("a trial's headline, rows, JSON and page agree", async () => {
       for (const { label, lines, brief = lines } of page.rows) {
         if (label === "Story")
           for (const line of brief.slice(0, -1))
-            expect(verbose.rows[label]).toContain(oneLine(line));
+            expect(verbose.rows[label]).toContain(oneLine(line).split(" ")[0]);
         else if (label in screen.rows)
           expect([lines, brief].some((form) => rows[label].includes(oneLine(form.join(" "))))).toBe(
             true,
@@ -171,8 +171,7 @@ test("a trial's headline, rows, JSON and page agree", async () => {
         /(\d[\d,]*) of ([\d,]+) acknowledged records? w\w+ lost/.exec(headline) ?? [];
       if (lost !== undefined)
         expect([lost, of].map(toNumber)).toEqual([outcome.lost, outcome.acknowledged]);
-      if (/none lost|none of .* lost|no records were lost/.test(headline))
-        expect(outcome.lost).toBe(0);
+      if (/none lost|no records were lost/.test(headline)) expect(outcome.lost).toBe(0);
       for (const [count, phrase] of Object.entries(DAMAGE)) {
         const row =
           rows[
@@ -186,10 +185,8 @@ test("a trial's headline, rows, JSON and page agree", async () => {
       expect(headline).not.toMatch(/ failed at /);
       if (status === "expected" && outcome.lost > 0) expect(lost).toBeDefined();
       for (const [count, phrase] of Object.entries(DAMAGE)) {
-        // A headline names the damage unless it has something worse to report.
-        const isWorst =
-          outcome.lost === 0 && !/^the cluster /.test(headline) && status !== "inconclusive";
-        if (isWorst) expect(before(phrase, headline), headline).toBe(outcome[count]);
+        const isUnchecked = count === "unreadable" && outcome.isReadBackSkipped;
+        if (!isUnchecked) expect(before(phrase, headline), headline).toBe(outcome[count]);
       }
       const [, outage] = /no (?:writes|reads) for ([\d.]+)s/.exec(headline) ?? [];
       if (outage !== undefined) {

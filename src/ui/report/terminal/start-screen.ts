@@ -1,11 +1,12 @@
 /** The screen of `npm start`: a verdict for each guarantee and control plane, a loss, a counterexample, and what to try next. */
 
+import { formatRecords } from "../../../trial/failure/harms.ts";
 import { firedFaults } from "../../../trial/judge/warnings.ts";
 import type { Reach, ReachedEvent } from "../../../trial/outcome/reach.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { STATUSES } from "../../../trial/status.ts";
 import { eventLines, mostImportant } from "../../../trial/story/budget.ts";
-import { summarize } from "../../../trial/summary/summary.ts";
+import { type Summary, summarize } from "../../../trial/summary/summary.ts";
 import { type Commands, commandLines, runCommand, type TrialName } from "./commands.ts";
 import { headlineLine, rowLines } from "./summary-lines.ts";
 import { type Paint, plural } from "./text.ts";
@@ -71,7 +72,7 @@ export function startLines(
     ...reachLines(columns.flatMap(({ trials }) => trials)),
     "",
     colors.bold("With unsafe settings, Kafka loses records, as it documents:"),
-    headlineLine(summarize(loss.result), colors),
+    headlineLine(lossSummary(loss.result), colors),
     ...commandLines([["Reproduce", runCommand(loss.name)]]),
     "",
     ...counterexample,
@@ -79,6 +80,11 @@ export function startLines(
     colors.bold("Try next"),
     ...commandLines(NEXT_STEPS),
   ];
+}
+
+/** The line above it announces a loss, and `trial run` has the other harms. */
+function lossSummary(result: TrialResult): Summary {
+  return { ...summarize(result), headline: formatRecords("lost", result.outcome) };
 }
 
 function reachLines(trials: readonly NamedResult[]): string[] {
