@@ -211,7 +211,18 @@ function staleTransactionLeader({ on, view }: Detector): void {
   );
 }
 
+function heartbeatWhileJoining({ on, onStep }: Detector): void {
+  const joining = new Set<string>();
+  onStep("MemberRejoined", ({ memberId }) => joining.add(memberId));
+  on("GenerationBegan", () => joining.clear());
+  onStep(
+    "MemberRequestAccepted",
+    ({ api, memberId }) => api === "Heartbeat" && joining.has(memberId),
+  );
+}
+
 export const SITUATIONS: { readonly [trial: string]: Situation } = {
+  "commit-after-abort-marker": { seed: "82004413", waiver: "unreplicated-decision" },
   "commit-for-deleted-topic": { seed: "5232" },
   "controller-gives-up-session": { seed: "27", detect: electionWithoutSession },
   "controller-replaced": { seed: "25776", detect: partitionedControllerReplaced },
@@ -230,6 +241,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "follower-deleted-more": { seed: "23224", detect: followerDeletedMore },
   "follower-start-goes-back": { seed: "910288", waiver: "log-start-forgotten" },
   "follower-without-hole": { seed: "301", waiver: "gap-between-segments" },
+  "heartbeat-while-joining": { seed: "82007496", detect: heartbeatWhileJoining },
   "hole-below-start": { seed: "700963", waiver: "gap-between-segments" },
   "isolated-coordinator-reports": { seed: "2", waiver: "member-without-session" },
   "isr-grows-during-election": { seed: "700792", detect: offlineWithCandidate },

@@ -1,5 +1,7 @@
 /** The facts of the waivers for transactions. */
+
 import { effectsOf } from "../../src/faults/plan.ts";
+import type { Event } from "./evidence.ts";
 import { anywhere, saw, single, type Test, type WaiverFacts } from "./statement.ts";
 
 const skipped = (isLeaderless: boolean): Test =>
@@ -37,6 +39,42 @@ export const TRANSACTION_FACTS = {
             batches.some((batch) => batch.isTransactional && batch.baseOffset === s.first)
           );
         },
+    },
+  },
+  "unreplicated-decision": {
+    reason: anywhere(
+      saw("TransactionsLoaded", (e) =>
+        e.transactions.some(({ state }) => state.startsWith("Prepare")),
+      ),
+    ),
+    because: {
+      "broker {broker} loaded a decision of {transactionalId} that was not replicated at {at}, and wrote its marker at offset {offset} of {log}; broker {other} took over without that decision":
+        (s, t) => {
+          const isDecidedIn = ({ transactions }: Event<"TransactionsLoaded">): boolean =>
+            transactions.some(
+              (one) => one.transactionalId === s.transactionalId && one.state.startsWith("Prepare"),
+            );
+          const load = t
+            .all("TransactionsLoaded", { broker: s.broker, at: s.at })
+            .find(isDecidedIn);
+          return (
+            load !== undefined &&
+            t.has(
+              "LogAppended",
+              { log: s.log },
+              (e) => e.order > load.order && e.batch.isControl && e.batch.baseOffset === s.offset,
+            ) &&
+            t.has(
+              "TransactionsLoaded",
+              { broker: s.other },
+              (e) => e.partition === load.partition && e.leaderEpoch > load.leaderEpoch,
+            )
+          );
+        },
+    },
+    premises: {
+      "a coordinator loaded the decision": { kind: "TransactionsLoaded", transactions: [] },
+      "the markers came from that coordinator": { kind: "TransactionsLoaded", leaderEpoch: 99 },
     },
   },
   "taken-for-deleted": {

@@ -111,6 +111,7 @@ import { SEQUENCE_REUSED_AFTER_ABORT } from "./transactions/sequence-reused-afte
 import { SKIPPED_MARKER } from "./transactions/skipped-marker.ts";
 import { TAKEN_FOR_DELETED } from "./transactions/taken-for-deleted.ts";
 import { TRANSACTIONS_TORN } from "./transactions/transactions-torn.ts";
+import { UNREPLICATED_DECISION } from "./transactions/unreplicated-decision.ts";
 import { CONFIG_WITHOUT_NOTIFICATION } from "./zookeeper/config-without-notification.ts";
 import { ELECTION_CONNECTIONS_DEAD } from "./zookeeper/election-connections-dead.ts";
 import { EMPTY_ZOOKEEPER_LOG } from "./zookeeper/empty-zookeeper-log.ts";
@@ -228,6 +229,7 @@ export const CAUSES = [
   MEMBER_ID_NOT_STORED,
   DEPOSED_COORDINATOR,
   TRANSACTIONS_TORN,
+  UNREPLICATED_DECISION,
   END_FORGOTTEN,
   TAKEN_FOR_DELETED,
   SKIPPED_MARKER,

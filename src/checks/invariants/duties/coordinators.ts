@@ -7,6 +7,7 @@ import type {
 } from "../../../model/protocol/internal-topics.ts";
 import { groupOf } from "../../../observe/state/group-records.ts";
 import { MILLISECOND, type Micros } from "../../../sim/index.ts";
+import { mapIn } from "../../../util/maps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { PartitionShadow } from "../shadow/partition-shadow.ts";
 import { isOffsetKey } from "../steps/coordinator-logs.ts";
@@ -152,10 +153,32 @@ function watchSessions(context: CheckContext): void {
   const sessions = new Map<string, Micros>();
   /** By member ID. */
   const groups = new Map<string, string>();
+  /** By group: its partition of `__consumer_offsets`. */
+  const homes = new Map<string, number>();
+  observers.on("GenerationBegan", ({ group, home }) => void homes.set(group, home));
+  /** By node, then by member ID: how many of its JoinGroup and SyncGroup requests have no response yet. */
+  const waiting = new Map<number, Map<string, number>>();
+  const count = (node: number, memberId: string, change: number): void => {
+    const own = mapIn(waiting, node);
+    const left = (own.get(memberId) ?? 0) + change;
+    if (left > 0) own.set(memberId, left);
+    else own.delete(memberId);
+  };
+  observers.onStep("GroupRequestAnswered", (step, node) => {
+    if (step.api === "JoinGroup" || step.api === "SyncGroup") count(node, step.body.memberId, -1);
+  });
+  // A coordinator that does not have the group yet rejects a request without reporting its response.
+  observers.on("CoordinatorLoaded", ({ partition }, node) => {
+    const own = mapIn(waiting, node);
+    for (const memberId of own.keys())
+      if (homes.get(groups.get(memberId) ?? "") === partition) own.delete(memberId);
+  });
   observers.onStep("RequestHandled", ({ frame, isDone }, node, at) => {
     if (isDone || (frame.api !== "JoinGroup" && frame.api !== "SyncGroup")) return;
     // A member that waits for a response cannot send heartbeats [GRP-38].
     deadlines.end(node, frame.body.memberId, at);
+    groups.set(frame.body.memberId, frame.body.groupId);
+    count(node, frame.body.memberId, 1);
     if (frame.api === "SyncGroup") return;
     const { groupId, sessionTimeoutMs } = frame.body;
     sessions.set(groupId, Math.max(sessions.get(groupId) ?? 0, sessionTimeoutMs * MILLISECOND));
@@ -178,13 +201,19 @@ function watchSessions(context: CheckContext): void {
   observers.onStep("MemberRequestAccepted", (step, node, since) => {
     const { api, group, memberId } = step;
     const within = sessions.get(group);
-    const renews = api === "Heartbeat" || deadlines.has(node, memberId);
+    // A delayed heartbeat can arrive while its member waits, and starts no session then.
+    const starts = api === "Heartbeat" && waiting.get(node)?.has(memberId) !== true;
+    const renews = starts || deadlines.has(node, memberId);
     if (within !== undefined && renews) begin(step, node, since, within);
   });
   observers.on("MemberRemoved", ({ member }, node, at) => deadlines.end(node, member.memberId, at));
   // A new generation renews all sessions, and a group that is unloaded or converted has none.
-  const endGroup = ({ group }: { readonly group: string }, node: number, at: Micros): void =>
-    deadlines.endAll(node, at, (memberId) => groups.get(memberId) === group);
+  const endGroup = ({ group }: { readonly group: string }, node: number, at: Micros): void => {
+    const isMember = (memberId: string): boolean => groups.get(memberId) === group;
+    deadlines.endAll(node, at, isMember);
+    const own = mapIn(waiting, node);
+    for (const memberId of own.keys()) if (isMember(memberId)) own.delete(memberId);
+  };
   observers.on("GenerationBegan", endGroup);
   observers.on("GroupAssigned", endGroup);
   observers.onStep("ConsumerGroupUpdated", endGroup);

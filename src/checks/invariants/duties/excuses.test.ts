@@ -109,11 +109,12 @@ it("only a change of a silent member's own group renews its session", () => {
       memberId: "m",
       sessionTimeoutMs: 1000,
     });
+    says(stream, "GenerationBegan", { group: "g", home: 0, generation: 1, members: [] });
     emitStep(stream, "MemberRequestAccepted", { api: "Heartbeat", group: "g", memberId: "m" });
     says(stream, "GenerationBegan", {
       group: cause ? "g" : "other",
       home: 0,
-      generation: 1,
+      generation: 2,
       members: [],
     });
     stream.at += 5_000_000;
