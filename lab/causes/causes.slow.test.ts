@@ -10,7 +10,8 @@ import { gradeCauses } from "./oracle.ts";
 function run(fields: string, kafka = "4.4") {
   const text = `name: causes\ndescription: A test.\nkafka: ${kafka}\n${fields}`;
   const result = runTrial({ scenario: resolved({ text, seed: "1" }), seed: "1" });
-  return { result, screen: formatSummary(summarize(result)) };
+  const [screen, verbose] = [false, true].map((all) => formatSummary(summarize(result, all)));
+  return { result, screen, verbose };
 }
 
 const SHORT = "timeouts: fast\nduration: 14s";
@@ -168,7 +169,7 @@ faults:
 });
 
 test("an outage leads from a full disk to the client's error", () => {
-  const { result, screen } = run(`${SHORT}
+  const { result, screen, verbose } = run(`${SHORT}
 topics: [{ name: orders, replicas: [[1, 2]], config: { min.insync.replicas: 2 } }]
 producers: [{ rate: 5 }]
 faults: [{ disk-full: b2, at: 1s }]`);
@@ -176,7 +177,7 @@ faults: [{ disk-full: b2, at: 1s }]`);
   expect(screen).toMatch(
     /Failed sends .*the ISR lacks b2.*Outage .*waits for b2, which is down.*disk-full b2/s,
   );
-  expect(screen).toMatch(/rejected .*\d+ Produce requests with NOT_ENOUGH_REPLICAS/);
+  expect(verbose).toMatch(/rejected .*\d+ Produce requests with NOT_ENOUGH_REPLICAS/);
   expect(screen).toContain(`p1 failed ${failed} sends with TIMEOUT`);
   expect(result.story).toEqual([]);
 });
@@ -192,7 +193,7 @@ admin: [{ configure: orders, set: { max.message.bytes: 20 }, at: 2s }]`);
 });
 
 test("rejected requests for an internal topic are counted", () => {
-  const { screen } = run(
+  const { verbose } = run(
     `${SHORT}
 topics: [{ name: orders, replicas: [[1]] }]
 producers: [{ rate: 5 }]
@@ -201,7 +202,7 @@ faults: [{ kill: "b2, b3", at: 0s }, { pause: c1, at: 0s, for: 4s }]
 cluster: { brokers: 3, zookeeper: 1 }`,
     "3.9",
   );
-  expect(screen).toMatch(
+  expect(verbose).toMatch(
     /\d+ FindCoordinator requests for __consumer_offsets with COORDINATOR_NOT/,
   );
 });
@@ -226,8 +227,8 @@ faults: [{ slow-disk: b2, by: 1ms, at: 1s }, { partition: b1, peers: servers, at
   );
   expect(result.story.flatMap(({ faults }) => faults)).toMatchObject([{ index: 1 }]);
   expect(result.story.map(({ at }) => at)).toContain(result.timeline[2].at);
-  expect(screen.split("\n")[1]).toMatch(/Lost .*: acks-1/);
-  expect(screen).toMatch(/Story .*the load starts.*Not held/s);
+  expect(screen.split("\n")[1]).toMatch(/Lost .*\(acks-1\)/);
+  expect(screen).toMatch(/Not held.*Story .*the load starts/s);
 });
 
 test.each([
@@ -307,6 +308,6 @@ faults: [{ bit-rot: b1, at: 3s, entries: 5 }]`,
       "3.9",
     );
     expect(result.outcome.unreadable).toBeGreaterThan(0);
-    expect(screen).toMatch(/Unreadable +\d+ in orders-0 .*: unreadable-batch/);
+    expect(screen).toMatch(/Unreadable +\d+ in orders-0 .*\(unreadable-batch\)/);
   },
 );

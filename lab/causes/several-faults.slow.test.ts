@@ -52,7 +52,7 @@ test.each([[[]], [["loss"]], [["reorder"]]])(
   "under --fail-on %j, a loss shows both causes",
   (failOn) => {
     expect(screenOf(runCase(TWO_CAUSES), failOn).rows.get("Lost")).toMatch(
-      /^ 13 in orders-0 [^:]*: unclean-election: .* 4 in orders-0 [^:]*: acks-1: /,
+      /^ 13 in orders-0 .*\(unclean-election\) 4 in orders-0 .*\(acks-1\)/,
     );
   },
 );

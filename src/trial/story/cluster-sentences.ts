@@ -117,7 +117,7 @@ class ClusterReader {
           this.#tell(entry, "log", useful, "# loses unsynced data", "# lose unsynced data");
         break;
       case "LogDirectoryFailed":
-        this.#tell(entry, "log", major, "a log directory of # goes offline");
+        this.#tell(entry, "node", major, "a log directory of # goes offline");
     }
   }
 

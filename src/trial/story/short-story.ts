@@ -2,7 +2,10 @@
 import type { NarratedEvent } from "../events.ts";
 import { mostImportant } from "./budget.ts";
 
-/** A trial with at most this many faults has all those told that its scenario lists. Of more, only those that matter are. */
+/**
+ * With up to this many faults, a story has all that the scenario lists.
+ * Otherwise it has the relevant ones.
+ */
 const FEW_FAULTS = 3;
 
 /** Further events would be an arbitrary sample of a trial with more faults. */

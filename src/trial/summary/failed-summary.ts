@@ -8,11 +8,13 @@ export function withFailures(summary: Summary, failures: readonly string[]): Sum
   if (status === "violated")
     return { ...summary, rows: [{ label: "Unmet", lines: failures }, ...rows] };
   const isOrdinary = status === "passed" || status === "expected";
+  // The trial's own headline starts with the figure that failed, and goes on with the other harms.
+  if (summary.isAboutDemand && failures.length === 1) return { ...summary, hasFailed: true };
   const result = isOrdinary ? headline : `${headline} (${status.replace("-", " ")})`;
   return {
     ...summary,
     hasFailed: true,
     headline: failures.join("; "),
-    rows: summary.isAboutDemand ? rows : [{ label: "Result", lines: [result] }, ...rows],
+    rows: [{ label: "Result", lines: [result] }, ...rows],
   };
 }

@@ -123,9 +123,18 @@ function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow
     const cause = formatCauseOf(main, printing, share);
     return `${grouped(amountOf(same))}${place}: ${cause}`;
   });
-  const settings = first.figure === "lost" ? durabilitySettings(printing.result, parts) : "";
+  return { label, lines: [...lines, ...remarksOn(parts, printing)] };
+}
+
+/** What decides whether a loss or a reordering breaks a guarantee. */
+function remarksOn(parts: readonly TrialFinding[], { result }: Printing): string[] {
+  const figure = parts[0]?.figure;
+  const { outOfOrder, outOfOrderPerKey = outOfOrder } = result.outcome;
+  if (figure === "outOfOrder" && 0 < outOfOrderPerKey && outOfOrderPerKey < outOfOrder)
+    return [`${grouped(outOfOrderPerKey)} of them came after a later record with the same key.`];
+  const settings = figure === "lost" ? durabilitySettings(result, parts) : "";
   const written = amountOf(parts) === 1 ? "It was written" : "They were written";
-  return { label, lines: settings === "" ? lines : [...lines, `${written} with ${settings}.`] };
+  return settings === "" ? [] : [`${written} with ${settings}.`];
 }
 
 /**

@@ -79,7 +79,6 @@ export function summarize(
   verbose = false,
   required: Requirements = {},
 ): Summary {
-  const names = verbose ? Infinity : NAMES;
   const findings = findingsOf(result);
   const printing = { result, findings, verbose };
   const [about] = findingsOf(result, required);
@@ -94,25 +93,8 @@ export function summarize(
   const table = harmTableRows(outcome, verbose).filter(({ lines }) => lines.length > 0);
   // Next to worse harm, a full screen leaves out the rows that only give context.
   const context = { isContext: true, ...(!hasOnlyDelays(printing) && { brief: [] }) };
-  const untested = [
-    ...untestedConditions(required.failOn, result.scenario),
-    ...lighterLoadWarnings(required.failOn, unsentByUser(result.outcome)),
-  ];
-  const unmet = unenforcedWarnings(required, result);
   const rows = [
-    { label: "Must edit", lines: requiredEditLines(result.runbook) },
-    ...violationRows(result, names),
-    { label: "Possible bug", lines: possibleBugsOf(result).map(formatPossibleBug) },
-    { label: "Reason", lines: reasonLines(result) },
-    {
-      label: "Your change",
-      lines: [
-        ...changeLines(changeCoverageOf(result), names),
-        ...otherTrialLines(otherTrialOf(result)),
-      ],
-    },
-    ...serverLogRows(result, verbose),
-    warningRow([...notCountedLines(result), ...unmet, ...result.warnings, ...untested]),
+    ...openingRows(result, verbose, required),
     ...table,
     ...damageRows(printing),
     { label: "Your variant", lines: variantLines(result.variantReport, verbose) },
@@ -154,6 +136,31 @@ export function summarize(
     ...(isRestated && about.figure === findings[0]?.figure && { isAboutDemand: true }),
     rows: rows.filter(({ lines }) => lines.some((line) => line !== "")),
   };
+}
+
+/** The rows that precede the harms: what failed, and what qualifies the whole result. */
+function openingRows(result: SummaryInput, verbose: boolean, required: Requirements): SummaryRow[] {
+  const names = verbose ? Infinity : NAMES;
+  const untested = [
+    ...untestedConditions(required.failOn, result.scenario),
+    ...lighterLoadWarnings(required.failOn, unsentByUser(result.outcome)),
+  ];
+  const unmet = unenforcedWarnings(required, result);
+  return [
+    { label: "Must edit", lines: requiredEditLines(result.runbook) },
+    ...violationRows(result, names),
+    { label: "Possible bug", lines: possibleBugsOf(result).map(formatPossibleBug) },
+    { label: "Reason", lines: reasonLines(result) },
+    {
+      label: "Your change",
+      lines: [
+        ...changeLines(changeCoverageOf(result), names),
+        ...otherTrialLines(otherTrialOf(result)),
+      ],
+    },
+    ...serverLogRows(result, verbose),
+    warningRow([...notCountedLines(result), ...unmet, ...result.warnings, ...untested]),
+  ];
 }
 
 /** Tells the most important events, or with an infinite budget all of them. */

@@ -110,7 +110,8 @@ const jsonOf = async (command: string) => JSON.parse(await screenOf(`${command} 
 
 function expectSamePage(page, screen) {
   expect([page.status, oneLine(page.headline)]).toEqual([screen.status, screen.headline]);
-  for (const { label, lines } of page.rows)
+  // A page has room for more rows than a screen.
+  for (const { label, lines } of page.rows.filter((row) => row.label in screen.rows))
     expect(oneLine(lines.join(" "))).toBe(screen.rows[label]);
 }
 
