@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import {
   assertChecksHeld,
+  clusters,
   faultPlans,
   operatorActions,
   settings,
@@ -21,8 +22,9 @@ function losesNothing(result: TrialResult) {
 
 test("acks=all loses no acknowledged write while an operator moves leaders", () => {
   const actions = operatorActions({ kinds: ["elect", "add-partitions"] });
+  const cluster = clusters({ extras: true });
   fc.assert(
-    trialProperty({ faults, actions, settings: durable }, losesNothing, PAST_KNOWN_BUGS),
+    trialProperty({ cluster, faults, actions, settings: durable }, losesNothing, PAST_KNOWN_BUGS),
     RUNS,
   );
 });

@@ -21,7 +21,8 @@ function recovers(result: TrialResult) {
 
 test("the cluster recovers from faults during maintenance", () => {
   const actions = operatorActions({ kinds: ["elect", "reassign"], minReplicas: 3 });
-  fc.assert(trialProperty({ faults, actions }, recovers, PAST_KNOWN_BUGS), RUNS);
+  const cluster = clusters({ extras: ["follower-reads", "replica-fetches", "leader-moves"] });
+  fc.assert(trialProperty({ cluster, faults, actions }, recovers, PAST_KNOWN_BUGS), RUNS);
 });
 
 test("the cluster does not recover if its only controller loses its disk", () => {

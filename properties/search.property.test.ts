@@ -2,26 +2,20 @@
 import {
   assertChecksHeld,
   assertProperty,
-  clusters,
-  faultPlans,
-  settings,
   type TrialResult,
   trialProperty,
 } from "kafka-trial/fast-check";
 import { test } from "vitest";
-import { PAST_KNOWN_BUGS, runs } from "./support/runs.js";
-
-const durable = settings({ acks: "all", "min.insync.replicas": 2 });
+import { MIXED_SEARCH, OLDER_RELEASES, PAST_KNOWN_BUGS, runs } from "./support/runs.js";
 
 function keepsGuarantees(result: TrialResult) {
   assertChecksHeld(result, "OffsetImmutability", "OrderPerKey", "NoAcknowledgedWriteLost");
 }
 
 test("offsets are immutable, order holds per key, and acks=all loses no write", () => {
-  const parts = {
-    cluster: clusters({ brokers: 3, partitions: 1 }),
-    settings: durable,
-    faults: faultPlans({ mixed: true }),
-  };
-  assertProperty(trialProperty(parts, keepsGuarantees, PAST_KNOWN_BUGS), runs(60, 1));
+  assertProperty(trialProperty(MIXED_SEARCH, keepsGuarantees, PAST_KNOWN_BUGS), runs(52, 1));
+});
+
+test("the same guarantees hold in older releases", () => {
+  assertProperty(trialProperty(OLDER_RELEASES, keepsGuarantees, PAST_KNOWN_BUGS), runs(8, 4));
 });

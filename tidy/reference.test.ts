@@ -10,6 +10,7 @@ import { checksPage } from "./reference/checks.ts";
 import { unnamedCodes } from "./reference/clause-names.ts";
 import { commandsPage } from "./reference/commands.ts";
 import { exportsPages } from "./reference/exports.ts";
+import { extrasPage } from "./reference/extras.ts";
 import { faultKindsPage } from "./reference/fault-kinds.ts";
 import { glossaryPage } from "./reference/glossary.ts";
 import { anchorOf } from "./reference/markdown.ts";
@@ -29,6 +30,7 @@ const PAGES = {
   "fault-kinds.md": faultKindsPage(
     readFileSync(join(ROOT, "tidy/reference/fault-examples.yaml"), "utf8"),
   ),
+  "extras.md": extrasPage(),
   "checks.md": checksPage(),
   "decisions.md": decisions,
   "exports.md": exports,

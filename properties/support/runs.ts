@@ -5,7 +5,9 @@ import { join } from "node:path";
 import fc from "fast-check";
 import {
   clusters,
+  faultPlans,
   type GeneratedTrial,
+  settings,
   type TrialArbitraries,
   type TrialPredicate,
   trialProperty,
@@ -28,9 +30,23 @@ export const PAST_KNOWN_BUGS = { allowKnownBugs: true };
 
 /** The smallest clusters with a quorum, by the name of their control plane. */
 export const CONTROL_PLANES = [
-  ["ZooKeeper", clusters({ mode: "zookeeper", brokers: 3, partitions: 1 })],
-  ["KRaft", clusters({ mode: "kraft", brokers: 3, partitions: 1 })],
+  ["ZooKeeper", clusters({ mode: "zookeeper", brokers: 3, partitions: 1, extras: true })],
+  ["KRaft", clusters({ mode: "kraft", brokers: 3, partitions: 1, extras: true })],
 ] as const;
+
+/** The broadest search. Its extras include fetching from followers and throttles. */
+export const MIXED_SEARCH = {
+  cluster: clusters({ brokers: 3, partitions: 1, extras: true }),
+  settings: settings({ acks: "all", "min.insync.replicas": 2 }),
+  faults: faultPlans({ mixed: true }),
+} satisfies TrialArbitraries;
+
+/** The same search on releases whose replication has older rules. */
+export const OLDER_RELEASES = {
+  ...MIXED_SEARCH,
+  cluster: clusters({ kafka: ["3.6", "2.8"], mode: "zookeeper", partitions: 1, extras: true }),
+  settings: settings({ acks: "all", "enable.idempotence": true, "min.insync.replicas": [2, 3] }),
+} satisfies TrialArbitraries;
 
 /** Fixes everything but the faults and settings. */
 export const SMALL = {

@@ -161,7 +161,8 @@ export function settled({ key, value, from }: Override): {
   const path = topic === undefined ? steps : steps.with(1, { named: topic });
   // Kafka parses these values. As a number, 3.0 would lose its last digit.
   if (path.at(-2) === "properties" || path[1] === "brokerProperties") return { path, value };
-  if (path.at(-1) === "kinds" || path.at(-1) === "racks") {
+  const namesExtras = key === "extras" && typeof scalar(value) !== "boolean";
+  if (path.at(-1) === "kinds" || path.at(-1) === "racks" || namesExtras) {
     return { path, value: itemsOf(value) };
   }
   if (path.at(-1) === "replicas" && /^\[\[\d+(,\d+|\],\[\d+)*\]\]$/.test(value)) {

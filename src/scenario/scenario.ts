@@ -29,7 +29,7 @@ import { withTopicDefaults } from "./cluster/topic-defaults.ts";
 import { inZooKeeperForm } from "./cluster/zookeeper-form.ts";
 import { splitExpectations } from "./expectations.ts";
 import { withExpectedStatus } from "./expected-status.ts";
-import { withExtras } from "./extras/index.ts";
+import { unknownExtras, withExtras } from "./extras/index.ts";
 import { type Fields, isFields } from "./fields.ts";
 import { type Focused, withFocus } from "./focus/index.ts";
 import { withRounds } from "./focus/rounds.ts";
@@ -158,10 +158,7 @@ function resolveFocused(
   const { isShipped = false } = file;
   const isUsers = !isShipped && !drawn.some(({ path }) => path === "focus" || path === "cell");
   const isReal = fitsReal(file.value, overrides);
-  const ofBrokers = isReal ? focused.overrides.map(asProperty) : focused.overrides;
-  const passed = hasLibrary(own, ofBrokers)
-    ? ofBrokers.flatMap((one) => forLibrary(one, own))
-    : ofBrokers;
+  const passed = passedOn(focused.overrides, own, isReal);
   const requested = isUsers ? yieldToRelease(own, passed) : passed;
   const implied = withImpliedRelease(own, requested, seed, variant);
   const { kafka, file: written, others } = kafkaOf(own, implied, draw, isReal);
@@ -199,7 +196,7 @@ function resolveFocused(
   const played = rounds === undefined ? parsed : withRounds(parsed, rounds, left);
   const used = withCommitPolicies(played, changes, left);
   const whole = withChangelog(fitInternalTopics(withFlushIntervals(used), changes, left));
-  const wrong = contradictions(whole);
+  const wrong = [...contradictions(whole), ...unknownExtras(whole)];
   if (wrong.length > 0) throw refuse(wrong);
   const unapplied = unappliedNotes(whole, {
     file: isUsers ? own : null,
@@ -211,8 +208,7 @@ function resolveFocused(
   left.push(...unapplied);
   const isWritten = (key: string): boolean =>
     isUsers || overrideAt(["cluster", "config", key], changes) !== null;
-  const mayReshape = rounds?.name === "dense" && changes.every(({ key }) => key === "extras");
-  const origin = { written: value as Fields, mayReshape, isReal };
+  const origin = { written: value as Fields, focus: rounds?.name, changes, isReal };
   const extended = withExtras(whole, { ...origin, ...draw, notes: left });
   const leveled = isReal ? withFeatureLevels(extended, kafka, isWritten) : extended;
   const searched = withCrash(withRolloutFaults(leveled, streams, drawn), seed, drawn);
@@ -220,6 +216,18 @@ function resolveFocused(
   const choice = { own, converted: meant, kafka, overrides: implied, seed, variant, isShipped };
   const expected = splitExpectations(writtenOf(resolved, scenario.expect), choice);
   return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], ...expected, isShipped };
+}
+
+/** Translates the overrides that real brokers or a real client library take under their own names. */
+function passedOn(
+  overrides: readonly Override[],
+  file: Fields,
+  isReal: boolean,
+): readonly Override[] {
+  const ofBrokers = isReal ? overrides.map(asProperty) : overrides;
+  return hasLibrary(file, ofBrokers)
+    ? ofBrokers.flatMap((one) => forLibrary(one, file))
+    : ofBrokers;
 }
 
 function inRequestedMode(

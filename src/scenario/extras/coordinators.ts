@@ -35,7 +35,7 @@ function editOffsets(trial: Host): void {
     reset({ position: trial.pick<string | number>("earliest", "latest", 5) }),
     reset({ shift: trial.pick(-3, 3) }),
     reset({ ago: "2s" }),
-    { "delete-offsets": group },
+    { "delete-offsets": group, ...trial.sometimes(2, { of: [trial.partition()] }) },
     { "delete-group": group },
   );
   const at = trial.sometime();

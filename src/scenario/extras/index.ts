@@ -5,9 +5,13 @@
  * one without the field, and naming the extras that a seed chose gives the same trial.
  */
 import type { RandomStreams } from "../../sim/index.ts";
+import { suggestion } from "../../util/nearest.ts";
 import { retargetFault } from "../cluster/mode.ts";
+import type { FocusName } from "../focus/names.ts";
+import type { Override } from "../overrides.ts";
 import type { Drawn } from "../random/draw.ts";
 import { type ParsedScenario, scenarioSchema } from "../schema/scenario-schema.ts";
+import type { Complaint } from "../schema/schema-message.ts";
 import { type SettingNote, warningNote } from "../settings/read-settings.ts";
 import { contradictions } from "../validation/contradictions.ts";
 import { type Extra, Host, type Origin } from "./extra.ts";
@@ -16,11 +20,24 @@ import { EXTRAS } from "./list.ts";
 /** One feature can hide a bug in another, so one trial of this many gets no extra. */
 const PLAIN = 4;
 
-export interface ExtrasRequest extends Origin {
+export interface ExtrasRequest extends Pick<Origin, "written"> {
+  readonly focus: FocusName | undefined;
+  /** What the user has overridden, apart from the focus, the mode and the release. */
+  readonly changes: readonly Override[];
   readonly streams: RandomStreams;
   readonly drawn: Drawn[];
   readonly notes: SettingNote[];
   readonly isReal: boolean;
+}
+
+export function unknownExtras({ extras }: ParsedScenario): Complaint[] {
+  const known = Object.keys(EXTRAS);
+  return (Array.isArray(extras) ? extras : [])
+    .filter((name) => !known.includes(name))
+    .map((name) => ({
+      path: ["extras"],
+      message: `no extra "${name}".${suggestion(name, known)}`,
+    }));
 }
 
 /** Returns the scenario without the field, so that a failure file can be replayed and shrunk. */
@@ -48,10 +65,9 @@ export function withExtras(
 }
 
 /** The scripts of the focus `requests` expect exact responses, which most settings would change. */
-function takesExtras(scenario: ParsedScenario, { isReal, drawn }: ExtrasRequest): boolean {
-  const hasScripts = drawn.some(({ path, value }) => path === "focus" && value === "requests");
+function takesExtras(scenario: ParsedScenario, { isReal, focus }: ExtrasRequest): boolean {
   const isModel = !isReal && scenario.clients === undefined;
-  return isModel && !hasScripts && scenario.topics.length > 0;
+  return isModel && focus !== "requests" && scenario.topics.length > 0;
 }
 
 /** Returns null if the extra does not apply, or contradicts the scenario. */
@@ -61,8 +77,10 @@ function withExtra(
   extra: Extra,
   request: ExtrasRequest,
 ): ParsedScenario | null {
-  const random = request.streams.stream(`configure/extras/${name}/details`);
-  const host = new Host(editable(scenario), request, random);
+  const { streams, written, focus, changes } = request;
+  const mayReshape = focus === "dense" && changes.every(({ key }) => key === "extras");
+  const random = streams.stream(`configure/extras/${name}/details`);
+  const host = new Host(editable(scenario), { written, mayReshape }, random);
   if (!extra.applies(host)) return null;
   extra.add(host);
   const [fields, once] = [scenarioSchema.shape, { jitless: true }];

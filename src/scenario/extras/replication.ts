@@ -73,7 +73,7 @@ export const REPLICATION: Extras = {
     add(trial) {
       trial.setBrokers(
         trial.some<BrokerConfig>({
-          // Above the limit on a response, every fetch would wait, and replication would fall behind for good.
+          // Above the limit on a response, every fetch would wait, and followers would never catch up.
           "replica.fetch.min.bytes": [100, 200],
           "replica.fetch.wait.max.ms": [250, 400],
           "replica.fetch.response.max.bytes": [200, 500],
@@ -165,6 +165,7 @@ export const REPLICATION: Extras = {
   },
   "proposed-fixes": {
     oneIn: 20,
+    isHarmless: true,
     description: "The model's fixes for known bugs, which no release has",
     applies: () => true,
     add(trial) {

@@ -1,8 +1,8 @@
-/** Extras with the waits and limits that no preset of timeouts changes. */
+/** Extras with other waits and limits than those of a preset of timeouts. */
 import type { ConsumerConfig } from "../../model/clients/config.ts";
-import type { BrokerConfig } from "../../model/kafka/config.ts";
+import type { BrokerConfig, BrokerConfigKey } from "../../model/kafka/config.ts";
 import type { ZooKeeperConfig } from "../../model/zookeeper/config.ts";
-import type { Choices, Extras } from "./extra.ts";
+import type { Choices, Extras, Host } from "./extra.ts";
 
 /** Producers have these settings too. */
 const CONNECTIONS: Choices<ConsumerConfig> = {
@@ -15,7 +15,36 @@ const CONNECTIONS: Choices<ConsumerConfig> = {
   "metadata.recovery.rebootstrap.trigger.ms": [1_000, 3_000],
 };
 
+/** Halves or doubles some of the settings, which the presets keep in proportion. */
+function skew(trial: Host, keys: readonly BrokerConfigKey[]): void {
+  const { config } = trial;
+  const choices = keys.map((key) => [key, [Number(config[key]) / 2, Number(config[key]) * 2]]);
+  trial.setBrokers(trial.some<BrokerConfig>(Object.fromEntries(choices)));
+}
+
 export const TIMING: Extras = {
+  "uneven-timeouts": {
+    oneIn: 5,
+    isHarmless: true,
+    description:
+      "Timeouts of replication, of control requests and of KRaft's quorum that are out of proportion",
+    applies: ({ isOpenEnded }) => isOpenEnded,
+    add(trial) {
+      skew(trial, [
+        "replica.lag.time.max.ms",
+        "replica.socket.timeout.ms",
+        "controller.socket.timeout.ms",
+        "request.timeout.ms",
+      ]);
+      if (!trial.isKRaft) return skew(trial, ["controlled.shutdown.retry.backoff.ms"]);
+      skew(trial, [
+        "controller.quorum.election.timeout.ms",
+        "controller.quorum.election.backoff.max.ms",
+        "controller.quorum.fetch.timeout.ms",
+        "controller.quorum.request.timeout.ms",
+      ]);
+    },
+  },
   "quorum-timing": {
     oneIn: 3,
     isHarmless: true,

@@ -164,7 +164,11 @@ describe("fit: real", () => {
   it("leaves the swarm's trials unfocused", () => {
     const swarm = shipped("swarm");
     for (const seed of SEEDS.slice(0, 5)) {
-      const unfocused = resolve(swarm, seed, { "kraft.version": "0", focus: "none" });
+      const unfocused = resolve(swarm, seed, {
+        "kraft.version": "0",
+        focus: "none",
+        extras: "false",
+      });
       expect(resolve(swarm, seed, real).scenario).toEqual(unfocused.scenario);
     }
   });
@@ -183,10 +187,9 @@ describe("kafka-search", () => {
   });
 
   it("adds operations and a slow controller to dense trials only for real Kafka", () => {
+    const set = { focus: "dense", extras: "false" };
     const textOf = (file) =>
-      JSON.stringify(
-        SEEDS.slice(0, 20).map((seed) => resolve(file, seed, { focus: "dense" }).scenario),
-      );
+      JSON.stringify(SEEDS.slice(0, 20).map((seed) => resolve(file, seed, set).scenario));
     for (const addition of ["cancel-reassignment", "delete-records", "AlterPartition.request"]) {
       expect(textOf(search)).toContain(addition);
       expect(textOf(shipped("swarm"))).not.toContain(addition);

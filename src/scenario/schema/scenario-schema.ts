@@ -25,8 +25,6 @@ import { FOR_CONSUMERS, FOR_PRODUCERS } from "../clients/streams-settings.ts";
 import { capacitySchema } from "../cluster/capacity.ts";
 import { TIMEOUT_NAMES } from "../cluster/timeouts.ts";
 import { zonesSchema } from "../cluster/zones.ts";
-import { EXTRAS } from "../extras/list.ts";
-import { FOCUS_NAMES } from "../focus/names.ts";
 import { REAL_CLUSTER_FIELDS, REAL_TOPIC_FIELDS } from "../real/real-schema.ts";
 import { rolloutSchema } from "../rollout/schema.ts";
 import { UNNAMED } from "../scenario-name.ts";
@@ -43,6 +41,7 @@ import { withUnits } from "./amount-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema } from "./ending-schema.ts";
 import { FORMER_CLUSTER_FIELDS } from "./former-fields.ts";
+import { generationFields } from "./generation-schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { owedSchema } from "./owed-schema.ts";
 import {
@@ -165,23 +164,7 @@ function build(wrap: Wrap, forFile: boolean) {
         .min(1)
         .default("It has no description.")
         .describe("What the scenario shows, in one or two sentences"),
-      focus: wrap(z.enum(FOCUS_NAMES))
-        .optional()
-        .describe(
-          "Generates the whole trial from the seed, aimed at one subsystem. With `none`, the trial runs as the file describes it",
-        ),
-      extras: z
-        .union([z.boolean(), z.array(z.enum(Object.keys(EXTRAS), "expected the name of an extra"))])
-        .optional()
-        .describe(
-          "Adds [further features of Kafka](searches.md#extras) to each trial on the model, such as fetching from followers, throttles or a busy operator. With `true`, the seed chooses a few. A list names them",
-        ),
-      overlaps: z
-        .literal(true)
-        .optional()
-        .describe(
-          "Generates the whole trial from the cell of [the grid](searches.md#the-grid-of-overlaps) that the seed names",
-        ),
+      ...generationFields(wrap),
       fit: z
         .enum(["real"])
         .optional()

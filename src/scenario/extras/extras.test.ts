@@ -1,0 +1,83 @@
+import { describe, expect, it } from "vitest";
+import { findScenario, parseSource } from "../../campaign/library.ts";
+import { runTrial } from "../../trial/trial.ts";
+import { resolveScenario } from "../scenario.ts";
+import { parseScenarioFile } from "../scenario-file.ts";
+
+const swarm = parseSource(findScenario("swarm", "."));
+const SEEDS = Array.from({ length: 40 }, (_, i) => String(i + 1));
+
+const extrasOf = ({ drawn }) => drawn.find(({ path }) => path === "extras")?.value ?? [];
+const ofSwarm = (seed, extras) =>
+  resolveScenario(swarm, seed, extras === undefined ? [] : [{ key: "extras", value: extras }]);
+
+function own(fields, seed = "1") {
+  const text = `timeouts: fast
+duration: 5s
+topics: [{ name: orders }]
+producers: [{ rate: 10 }]
+consumers: [{}]
+${fields}`;
+  return resolveScenario(parseScenarioFile(text, "own.yaml"), seed);
+}
+
+describe("extras", () => {
+  it("give the same trial if they are named, and leave the other trials as they are", () => {
+    const trials = SEEDS.map((seed) => [seed, ofSwarm(seed)]);
+    expect(new Set(trials.map(([, trial]) => extrasOf(trial).length > 0)).size).toBe(2);
+    for (const [seed, trial] of trials) {
+      const names = extrasOf(trial);
+      const again = ofSwarm(seed, names.length === 0 ? "false" : names.join());
+      expect(again.scenario).toEqual(trial.scenario);
+      expect(trial.scenario).not.toHaveProperty("extras");
+    }
+  });
+
+  it("never replace a setting that the scenario has", () => {
+    const fields = `extras: [retention]
+cluster: { config: { log.retention.ms: 60000, log.retention.bytes: -1, log.initial.task.delay.ms: 7 } }`;
+    for (const seed of SEEDS.slice(0, 8)) {
+      const { cluster, topics } = own(fields, seed).scenario;
+      expect(cluster.config).toMatchObject({
+        "log.retention.ms": 60_000,
+        "log.retention.bytes": -1,
+        "log.initial.task.delay.ms": 7,
+      });
+      expect(Object.keys(topics[0].config)).toEqual(["segment.ms"]);
+    }
+  });
+
+  it("make a consumer read from a follower", () => {
+    const reads = SEEDS.slice(0, 4).map((seed) => {
+      let count = 0;
+      const onWorld = ({ world }) =>
+        world.observers.on("FetchServed", ({ isLeader }) => void (count += Number(!isLeader)));
+      runTrial({ scenario: own("extras: [follower-reads]", seed), seed, onWorld });
+      return count;
+    });
+    expect(Math.max(...reads)).toBeGreaterThan(0);
+  });
+
+  it.each(["extras: [quorum-timing]", "extras: [throttles]\nfit: real"])(
+    "warn if one does not apply: %j",
+    (fields) => {
+      expect(JSON.stringify(own(fields).notes)).toContain("does not apply to this trial");
+    },
+  );
+
+  it("reject an unknown name", () => {
+    expect(() => own("extras: [throtles]")).toThrow(/extras.*throttles/s);
+  });
+});
+
+it("expects a topic to reject the records of a clock that has drifted beyond its limit", () => {
+  const run = (limit) => {
+    const fields = `checkRecovery: true
+cluster: { config: { log.message.timestamp.after.max.ms: ${limit} } }
+faults: [{ clock-drift: p1, ppm: 100000, at: 1s, for: 3s }]`;
+    const { violations, outside } = runTrial({ scenario: own(fields), seed: "1" });
+    return [violations, [...new Set(outside.map(({ waiver }) => waiver))]];
+  };
+  expect(run(200)).toEqual([[], ["clocks-drifted-apart"]]);
+  expect(run(400)).toEqual([[], []]);
+});
