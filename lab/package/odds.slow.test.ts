@@ -1,4 +1,5 @@
 /** Tests `trial odds` on the failure of a custom check. */
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
@@ -50,7 +51,8 @@ test("prints the failure rate, and a command that confirms a fix", async () => {
 });
 
 test("for a journal, estimates the chance that another hour finds something new", async () => {
-  const journal = /Journal +(\S+)/.exec(campaign)?.[1] ?? "";
+  const [first] = readdirSync(join(folder.path, "store/campaigns")).sort();
+  const journal = `store/campaigns/${first}`;
   const { out } = await folder.trial("odds", journal);
   expect(out).toMatch(/^The chance that another hour finds a new kind of failure .*\s+[\d.]+ %/);
   expect(out).toMatch(/6 trials found 1 kind, 0 of them only once/);

@@ -67,6 +67,6 @@ test.each(cases)(
     const { why, screen } = await trial("explain", ...named, "--why", "--workers", "0");
     expect(screen).not.toContain("inconclusive");
     expect(why.leftOut, screen).toMatchObject(shrunk.necessary.map(() => ({ role: "needed" })));
-    expect(screen).toContain(`Needed the variant ${variant}`);
+    expect(screen).toMatch(new RegExp(`Needed [^:]*the variant ${variant}`));
   },
 );

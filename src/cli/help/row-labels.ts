@@ -32,6 +32,8 @@ const OF_TRIALS: Labels = {
   "known bugs": "The known Kafka bugs that a campaign hit, the most frequent first.",
   failure: "A way in which a campaign's trials failed, with their number and the first of them.",
   file: "The failure file of the first trial that failed in this way.",
+  causes:
+    "In a campaign over all shipped scenarios, the causes of their harm. --verbose describes each.",
   "other causes":
     "The causes for which a campaign's table has no room. --verbose describes each of them.",
   "still fails": "A stored failure that failed again, although its seed now gives another trial.",

@@ -48,7 +48,7 @@ export interface AnswerSummary extends Summary {
   readonly commands: Commands;
 }
 
-/** Without `--verbose`: the most commands, and the most known bugs to name, unless they are near the search. */
+/** Without `--verbose`: the most commands, and the most bugs to name unless they are near the search. */
 const BRIEF = { commands: 3, bugs: 3 };
 
 /** The rows that all answers share come once, after the last of them. */
@@ -193,8 +193,7 @@ export function reachRows(
   const named = isVerbose ? knownBugs : knownBugs.slice(0, Math.max(near.length, BRIEF.bugs));
   const more = knownBugs.length - named.length;
   const bugs = named.map((bug) => (isVerbose || near.length <= 1 ? bug : bug.replace(/ \(.*/, "")));
-  const others =
-    more === 0 ? "" : `, and ${more} that need${more === 1 ? "s" : ""} what is left out`;
+  const others = more === 0 ? "" : `, and ${more} more from the catalog (see --verbose)`;
   const beyond = `known bugs can do such harm outside this search: ${bugs.join(", ")}${others}`;
   return [
     { label: "Left out", lines: isVerbose ? leftOut : [`${briefly} (see --verbose)`] },

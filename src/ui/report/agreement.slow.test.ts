@@ -252,7 +252,10 @@ test("a campaign is the sum of its trials, on its screen and page, and after a m
     if (status === "expected")
       expect(before("acknowledged records? lost", headline)).toBe(total.outcome.lost);
     expectSameSends(rows, total.outcome);
-    expectSamePage(embedded("page.html", "campaign").outcome, screen);
+    // Only `--verbose` and the page have the row `Available`.
+    const { outcome } = embedded("page.html", "campaign");
+    const shown = outcome.rows.filter(({ label }) => label !== "Available");
+    expectSamePage({ ...outcome, rows: shown }, screen);
     const [, seed, fingerprint] = /--seed (\d) --fingerprint (\w+)/.exec(rows["Reproduce"]) ?? [];
     if (rows["Reproduce"] !== undefined) expect(fingerprint).toBe(trials[seed - 1].fingerprint);
 

@@ -44,10 +44,14 @@ export function variantRows(comparison: Comparison | undefined, verbose: boolean
     lines.push(`In ${plural(violationsOfKafka, "trial")}, Kafka has the same violation without it`);
   const decisions = { label: "Your variant", lines };
   if (trialsThatDiffered === 0 || trialsCompared === 0) return [decisions];
+  const differs = (compared: ComparedMeasure): boolean => {
+    const [, kafka, yours] = cellsOf(compared, false);
+    return kafka !== yours || (compared.measure === "lost" && compared.higher + compared.lower > 0);
+  };
   const shown = measures
-    .map((measure) => cellsOf(measure, verbose))
-    .filter(([, kafka, yours]) => verbose || kafka !== yours);
-  const same = shown.length === 0 ? "every figure is" : "the other figures are";
+    .filter((one) => verbose || differs(one))
+    .map((one) => cellsOf(one, verbose));
+  const same = `${shown.length === 0 ? "all" : "the other"} figures have the same median and highest value`;
   const scope = `${plural(trialsCompared, "trial")} with and without it`;
   const columns = [
     [verbose ? "Median (range)" : "Median (highest)", "left"],
@@ -60,7 +64,7 @@ export function variantRows(comparison: Comparison | undefined, verbose: boolean
     decisions,
     {
       label: "Compared",
-      lines: [shown.length < measures.length ? `${scope}; ${same} as with Kafka` : scope],
+      lines: [shown.length < measures.length ? `${scope}; ${same}` : scope],
     },
     tableRow({ columns, cells: shown }),
   ];

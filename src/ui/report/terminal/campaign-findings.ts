@@ -142,7 +142,8 @@ export function causeRows(
 ): SummaryRow[] {
   const causes = causesOf(summary, outcome);
   const most = causes.length > 2 * DESCRIBED.causes ? DESCRIBED.ofManyCauses : DESCRIBED.causes;
-  const described = verbose ? causes : causes.slice(0, most);
+  // The losses of a tour are on purpose.
+  const described = verbose ? causes : causes.slice(0, summary.isTour ? 0 : most);
   const cells = described.map(({ name, reason, status, records, trials, scenario, seed }) => {
     const example = verbose ? `, as in ${scenario} seed ${seed}` : "";
     const text = `${status.replace("-", " ")}: ${reason} (${name})${example}`;
@@ -161,7 +162,7 @@ export function causeRows(
   return [
     tableRow({ columns, cells }),
     {
-      label: "Other causes",
+      label: described.length > 0 ? "Other causes" : "Causes",
       lines: [...others].map(
         ([status, own]) => `${status.replace("-", " ")}: ${formatCauses(own)}`,
       ),

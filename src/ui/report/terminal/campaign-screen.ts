@@ -77,8 +77,9 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
   const failures = distinctFailures(summary, verbose);
   const opening = withFailures({ ...outcome, rows: [] }, screen.failures ?? []);
   const change = summary.trials > 0 ? summary.change?.coverage() : null;
-  // The first line has the outages and the lag already.
-  const totals = outcome.rows.filter(({ label }) => verbose || label !== "Available");
+  // The first line has the outages and the lag already, and a tour has no cluster of the user's.
+  const details = verbose ? [] : ["Available", ...(summary.isTour ? ["Health"] : [])];
+  const totals = outcome.rows.filter(({ label }) => !details.includes(label));
   const rows: SummaryRow[] = [
     ...opening.rows,
     ...tourRows(screen),

@@ -1,5 +1,6 @@
 /** The changes that `trial explain --why` has tried: which of them helped, by how much, and at what price. */
 
+import type { Setting } from "../../../advice/remedies/change.ts";
 import {
   isVisiblyLess,
   type LostWork,
@@ -77,17 +78,18 @@ export function labelOf(remedy: Remedy): (typeof LABELS)[number] {
   return hasCost && isVisiblyLess(harm) ? "Trade-off" : "Also tried";
 }
 
+function formatValue({ setting, value, default: known }: Setting): string {
+  const shown = known ?? value;
+  return shown === "" || shown === BEYOND_ANY_NETWORK ? `no ${setting}` : `${setting}=${shown}`;
+}
+
 /** A setting that several topics or clients get names up to `names` of them. */
 export function formatSettings({ settings }: Pick<Remedy, "settings">, names = Infinity): string {
-  const alike = groupBy(settings, ({ setting, value, default: known, owner, only }) => {
-    const shown = known ?? value;
-    const isUnset = shown === "" || shown === BEYOND_ANY_NETWORK;
-    return `${isUnset ? `no ${setting}` : `${setting}=${shown}`}\n${only ? "" : owner}`;
-  });
-  return [...alike]
-    .map(([key, own]) => {
+  const alike = groupBy(settings, (one) => `${formatValue(one)} ${one.owner}`);
+  return [...alike.values()]
+    .map((own) => {
       const owners = own.flatMap(({ only, owner }) => only ?? owner);
-      return `${key.split("\n")[0]} (${formatNames(owners, names)})`;
+      return `${formatValue(own[0])} (${formatNames(owners, names)})`;
     })
     .join(", ");
 }
@@ -189,7 +191,7 @@ function summedRows(remedies: readonly Remedy[]): SummaryRow[] {
     ...gains.filter(isWorthAColumn).flatMap(rowsOf),
     ...(compared.length === 0 ? [] : [comparisonRow(compared)]),
     { label: "Also tried", lines: [...doubtful.values()].map(formatDoubtful) },
-    { label: "No gain", lines: useless.length === 0 ? [] : [formatChanges(useless)] },
+    { label: "No gain", lines: useless.length === 0 ? [] : [formatChanges(useless, gains)] },
   ];
 }
 
@@ -197,11 +199,15 @@ function letterOf(column: number): string {
   return String.fromCharCode("A".charCodeAt(0) + column);
 }
 
-function formatChanges(remedies: readonly Remedy[]): string {
+/** A setting gets its value only if one of the `others` has that setting too. */
+function formatChanges(remedies: readonly Remedy[], others: readonly Remedy[] = []): string {
   const [only] = remedies;
   if (only !== undefined && remedies.length === 1) return formatSettings(only, BRIEF.names);
-  const names = new Set(remedies.flatMap(({ settings }) => settings.map(({ setting }) => setting)));
-  return `${plural(remedies.length, "change")} of ${[...names].join(", ")}`;
+  const elsewhere = others.flatMap(({ settings }) => settings.map(({ setting }) => setting));
+  const names = remedies
+    .flatMap(({ settings }) => settings)
+    .map((one) => (elsewhere.includes(one.setting) ? formatValue(one) : one.setting));
+  return `${plural(remedies.length, "change")}, with ${[...new Set(names)].join(", ")}`;
 }
 
 /** Takes the changes that have the same objection, the best first. */

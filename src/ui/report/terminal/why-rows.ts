@@ -108,7 +108,7 @@ function faultRows(found: Explanation, verbose: boolean): SummaryRow[] {
 /** One sentence for each span in which the harm became more likely. */
 function turningPoints({ faults, jumps }: Curve, verbose: boolean): string[] {
   const premise = faults === "end" ? "all faults end" : "the timing changes";
-  return jumps.map((jump) => {
+  return (verbose ? jumps : joinedJumps(jumps)).map((jump) => {
     const { before, after, events } = jump;
     const [from, to] = [formatTime(before.at), formatTime(after.at)];
     const last = events.at(-1);
@@ -118,6 +118,18 @@ function turningPoints({ faults, jumps }: Curve, verbose: boolean): string[] {
       verbose || events.length < 2 ? "" : ` and ${plural(events.length - 1, "earlier event")}`;
     return `${when}${what ? `, with ${what}${others}` : ""}: harm in ${formatCount(before)} if ${premise} before that, and in ${formatCount(after)} if after`;
   });
+}
+
+/** Spans that follow each other become one. */
+function joinedJumps(jumps: readonly Jump[]): Jump[] {
+  const joined: Jump[] = [];
+  for (const jump of jumps) {
+    const last = joined.at(-1)?.after.at === jump.before.at ? joined.pop() : undefined;
+    joined.push(
+      last ? { ...jump, before: last.before, events: [...last.events, ...jump.events] } : jump,
+    );
+  }
+  return joined;
 }
 
 function curveRow({ faults, points }: Curve): SummaryRow {
