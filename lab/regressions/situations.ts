@@ -213,7 +213,7 @@ function staleTransactionLeader({ on, view }: Detector): void {
 
 function heartbeatWhileJoining({ on, onStep }: Detector): void {
   const joining = new Set<string>();
-  onStep("MemberRejoined", ({ memberId }) => joining.add(memberId));
+  onStep("RequestHandled", ({ frame }) => frame.api === "JoinGroup" && joining.add(frame.body.memberId));
   on("GenerationBegan", () => joining.clear());
   onStep(
     "MemberRequestAccepted",
