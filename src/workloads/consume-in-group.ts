@@ -244,10 +244,8 @@ class MemberProcess {
       records = polled.length;
       if (records === 0) {
         this.#positions.record(consumer, this.#context.kernel.now, readers.onRound !== null);
-        // With nothing new to commit, only another attempt shows whether commits work again.
-        const hasFailed =
-          readers.onRound !== null && readers.commitsOf(reader).failure?.consumer === name;
-        if (hasFailed && commit !== "auto") yield* consumer.commitSync();
+        if (commit !== "auto" && readers.shouldCommitAgain(reader, name))
+          yield* consumer.commitSync();
       } else {
         this.#polled.record(polled, this.#began, this.#context.kernel.now);
         if (commit === "before") yield* consumer.commitSync();
@@ -267,7 +265,9 @@ class MemberProcess {
       if (behavior.seeks && error.partition !== null) yield* this.#rewind(error.partition);
       yield* this.#context.sleep(PAUSE_AFTER_ERROR);
     }
-    readers.onRound?.({ reader, consumer, records, error: failure });
+    if (readers.onRound === null) return;
+    if (isPolling || consumer.assignment().length === 0) readers.droppedOut(reader, name);
+    readers.onRound({ reader, consumer, records, error: failure });
   }
 
   /**

@@ -32,6 +32,8 @@ export interface Commits {
     readonly at: Micros;
     readonly place: TopicPartition;
   } | null;
+  /** True if the member with that failure has lost its partitions since, so that it cannot try again. */
+  isAbandoned: boolean;
 }
 
 export class ReaderProgress {
@@ -51,7 +53,21 @@ export class ReaderProgress {
       isDue: false,
       failures: 0,
       failure: null,
+      isAbandoned: false,
     }));
+  }
+
+  /** With nothing new to commit, only another attempt shows whether commits work again. */
+  shouldCommitAgain(group: string, member: string): boolean {
+    if (this.onRound === null) return false;
+    const { failure, isAbandoned } = this.commitsOf(group);
+    return isAbandoned || failure?.consumer === member;
+  }
+
+  /** The member has no partitions, or cannot poll them. */
+  droppedOut(group: string, member: string): void {
+    const commits = this.commitsOf(group);
+    commits.isAbandoned ||= commits.failure?.consumer === member;
   }
 
   committed(
@@ -61,6 +77,7 @@ export class ReaderProgress {
     if (first === undefined) return;
     const commits = this.commitsOf(group);
     commits.isDue = false;
+    commits.isAbandoned = false;
     commits.hasSucceeded ||= code === null;
     commits.failures = code === null ? 0 : commits.failures + 1;
     commits.failure =

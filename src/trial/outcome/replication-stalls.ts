@@ -28,7 +28,7 @@ export interface StuckAppend {
 /** A record that waits for less than this is just being replicated. */
 const STUCK_FROM: Micros = 100_000;
 const ROUND_TRIP: Micros = 10_000;
-const SMALLEST_BATCH = 61;
+export const SMALLEST_BATCH = 61;
 
 /** A leader with uncommitted records. */
 interface Pending {

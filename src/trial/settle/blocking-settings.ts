@@ -14,6 +14,7 @@ import { brokerName } from "../../observe/state/roles.ts";
 import { brokerConfigs } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros, parseDuration, type World } from "../../sim/index.ts";
+import { SMALLEST_BATCH } from "../outcome/replication-stalls.ts";
 
 type Clients = readonly { readonly config: { readonly [key: string]: unknown } }[];
 
@@ -108,4 +109,21 @@ export function expiringSessions(scenario: Scenario): string[] {
           `${key}=${config[key]} is not below ${timeout}=${config[timeout]}, so healthy brokers can be fenced`,
       ),
   );
+}
+
+/** What a commit fails with if it is not replicated in time. The first ends the others in flight with the last. */
+const COMMIT_TIMEOUTS = ["COORDINATOR_NOT_AVAILABLE", "REQUEST_TIMED_OUT", "NETWORK_EXCEPTION"];
+
+/** Describes the settings under which a follower's fetch can be held for as long as a commit waits for it. */
+export function expiringCommits(scenario: Scenario, error: string): string | null {
+  const [bytes, wait, timeout] = [
+    "replica.fetch.min.bytes",
+    "replica.fetch.wait.max.ms",
+    "offsets.commit.timeout.ms",
+  ] as const;
+  const config = brokerConfigs(scenario).find(
+    (own) => own[bytes] > SMALLEST_BATCH && own[wait] >= own[timeout],
+  );
+  if (config === undefined || !COMMIT_TIMEOUTS.includes(error)) return null;
+  return `a follower's fetch waits for ${bytes}=${config[bytes]} or ${wait}=${config[wait]}, and ${timeout}=${config[timeout]} ends the commit first`;
 }

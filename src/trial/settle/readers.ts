@@ -9,6 +9,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { type Round, reachedOffset } from "../../workloads/reader-progress.ts";
 import type { ClientParts } from "../assemble/clients.ts";
+import { expiringCommits } from "./blocking-settings.ts";
 import {
   CLUSTER_DOWN,
   longestWait,
@@ -187,7 +188,10 @@ export class CatchingUp {
       // A member that has lost its partitions does not repeat its commit.
       const persists = whyPermanent(failure) !== null || (failures > 1 && failure.at > this.#from);
       const { place, code: error } = failure;
-      const reason = this.#whyOutsider(client, failure) ?? reasonOf(failure, place);
+      const reason =
+        this.#whyOutsider(client, failure) ??
+        reasonOf(failure, place) ??
+        expiringCommits(this.#parts.scenario, error);
       return persists ? [{ client, of: "commits", place, error, reason }] : [];
     });
   }

@@ -76,6 +76,26 @@ faults: [{ kill: brokers, at: 1900ms, for: 5s }]`);
     expect([status, outcome.acknowledged, outcome.stuck]).toEqual(["passed", 1, undefined]);
   });
 
+  test("is not a group whose last commits failed in a member that another has replaced", () => {
+    const { status, outcome } = run(`timeouts: fast\ncluster: { config: { group.max.size: 1 } }
+${TOPIC}\nproducers: [{ rate: 2 }]\nconsumers: [{ group: billing, commit: async, processing: 400ms }, { group: billing, commit: after }]
+faults:
+  - { kill: c2, at: 0s, for: 1s }
+  - { delay-messages: brokers, peers: c1, type: OffsetCommit.request, by: 2s, at: 1s, for: 2s }
+  - { pause: c1, at: 2200ms }`);
+    expect([status, outcome.stuck]).toEqual(["passed", undefined]);
+  });
+
+  test("is expected if its commits expire while the followers' fetches are held", () => {
+    const { status, outcome } = run(`timeouts: fast
+cluster: { config: { replica.fetch.min.bytes: 100000, offsets.commit.timeout.ms: 5 } }
+${TOPIC}\nproducers: [{ rate: 2 }]\nconsumers: [{ group: billing }]`);
+    expect([status, outcome.stuck]).toMatchObject([
+      "expected",
+      [{ of: "commits", reason: expect.stringContaining("offsets.commit.timeout.ms=5") }],
+    ]);
+  });
+
   test("makes the trial inconclusive if nothing shows why", () => {
     // Healing does not undo this, because it is not a fault.
     const onWorld = ({ world }) => world.at(5e6, () => world.pause(world.nodeNamed("c1")));
