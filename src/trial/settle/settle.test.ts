@@ -83,7 +83,7 @@ faults:
   - { kill: c2, at: 0s, for: 1s }
   - { delay-messages: brokers, peers: c1, type: OffsetCommit.request, by: 2s, at: 1s, for: 2s }
   - { pause: c1, at: 2200ms }`);
-    expect([status, outcome.stuck]).toEqual(["passed", undefined]);
+    expect([status, outcome.stuck]).toEqual(["expected", undefined]);
   });
 
   test("is expected if its commits expire while the followers' fetches are held", () => {
