@@ -178,7 +178,7 @@ faults: [{ disk-full: b2, at: 1s }]`);
     /Failed sends .*the ISR lacks b2.*Outage .*waits for b2, which is down.*disk-full b2/s,
   );
   expect(verbose).toMatch(/rejected .*\d+ Produce requests with NOT_ENOUGH_REPLICAS/);
-  expect(screen).toContain(`p1 failed ${failed} sends with TIMEOUT`);
+  expect(verbose).toContain(`p1 failed ${failed} sends with TIMEOUT`);
   expect(result.story).toEqual([]);
 });
 

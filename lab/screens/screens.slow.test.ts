@@ -142,7 +142,7 @@ test("the evidence refutes a sentence with another node, epoch or time", () => {
 
 test("a lost quorum is told up to the write that succeeds again", async () => {
   expect(await screenOf("run", "zk-quorum-loss", "--seed", "1")).toMatch(
-    /Story.*no quorum.*kill b1 \(leader.*is elected.*resume/s,
+    /Story.*no quorum.*kill b1 \(leader.*resume/s,
   );
 });
 

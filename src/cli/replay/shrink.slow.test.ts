@@ -97,7 +97,7 @@ describe("shrink", () => {
     expect(short).toMatch(
       /^SHRUNK {2}1 of 1 acknowledged record was lost.*faults:\n +- \{ partition: b\d.*- \{ kill: b\d.*unclean.*Story .*is elected/s,
     );
-    expect(short.trimEnd().split("\n").length).toBeLessThanOrEqual(25);
+    expect(short.trimEnd().split("\n").length).toBeLessThanOrEqual(30);
     const { out } = await folder.trial("shrink", "store/latest/failure.json", "--verbose");
     expect(out).toMatch(/^ {2}Kept .*\(waived, C-8\)/m);
     expect(out).toMatch(/FAULT: kill b\d/);

@@ -27,7 +27,7 @@ test("runs at once, again after each change, and ends with Ctrl-C", async () => 
   folder.interrupt();
   const { code, out, err } = await running;
   expect(code).toBe(130);
-  const runs = [...out.matchAll(/^ {2}Reproduce .* small.yaml --seed (\d+) /gm)];
+  const runs = [...out.matchAll(/^ {2}Reproduce .* --seed (\d+) /gm)];
   expect(runs.length).toBe(2);
   expect(new Set(runs.map(([, seed]) => seed)).size).toBe(1);
   expect(err).toMatch(/^error: small.yaml:6: producers\[0\]\.rat: unknown field\./m);

@@ -86,10 +86,11 @@ function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFi
     return hasOutage ? { ...loss, to: Math.max(loss.to, outage.to) } : loss;
   }
   if (outage === undefined || violations.length > 0) return general;
-  const sentences = [...general.sentences, ...recoveryOf(outage, result)];
   const isAboutOutage =
     finding?.harm === "outage" ||
     (finding?.harm === "failed-send" && outage.from <= finding.at && finding.at <= outage.to);
+  const priority = isAboutOutage ? PRIORITY.essential : PRIORITY.major;
+  const sentences = [...general.sentences, ...recoveryOf(outage, result, priority)];
   if (!isAboutOutage) return { ...general, sentences };
   const faults = outage.causes.flatMap(({ root }) => root?.faults ?? []);
   const origins = [...faults, ...outage.causes.flatMap(({ operation }) => operation ?? [])];
@@ -153,7 +154,11 @@ function lossSubject(general: Subject, lost: readonly LostWrite[], past: Partiti
 }
 
 /** An outage also ends when its client gives up, so only a success in the history shows a recovery. */
-function recoveryOf({ of, client, partition, to }: Outage, { history }: TrialResult): Sentence[] {
+function recoveryOf(
+  { of, client, partition, to }: Outage,
+  { history }: TrialResult,
+  priority: number,
+): Sentence[] {
   const isRecovered = history
     .filter(({ type, time, final }) => type === "ok" && time === to && !final)
     .flatMap(({ value }) => value)
@@ -162,7 +167,7 @@ function recoveryOf({ of, client, partition, to }: Outage, { history }: TrialRes
     .some((key) => partitionNameOf(key) === partition);
   if (!isRecovered) return [];
   const description = `${client}'s ${of} ${of === "writes" ? "to" : "from"} ${partition} resume`;
-  return [{ at: to, kind: "harm", description, priority: PRIORITY.major }];
+  return [{ at: to, kind: "harm", description, priority }];
 }
 
 /** Returns the records of the worst loss. Next to a violation, only its own loss is told. */
