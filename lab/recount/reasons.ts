@@ -167,13 +167,27 @@ const OF_OUTAGES: readonly Rule<Waiting>[] = [
   ],
   [
     /was restoring its state from ([\w.-]+)-(\d+)/,
-    ({ trace, from }, changelog, index) =>
-      trace
+    ({ trace, from }, changelog, index) => {
+      const ends = trace
         .all("TaskBegan")
-        .some(
-          ({ restored, partition, at }) =>
-            restored?.changelog === changelog && partition === Number(index) && at >= from,
-        ),
+        .filter(
+          ({ restored, partition }) =>
+            restored?.changelog === changelog && partition === Number(index),
+        );
+      // A restoration that never ends shows only in the reset of its consumer.
+      const lastEnd = ends.at(-1)?.at ?? 0;
+      return (
+        lastEnd >= from ||
+        trace
+          .all("ConsumerReset")
+          .some(
+            (one) =>
+              nameOf(one) === `${changelog}-${index}` &&
+              one.consumer !== "final" &&
+              one.at > lastEnd,
+          )
+      );
+    },
   ],
   [
     /was in initTransactions/,

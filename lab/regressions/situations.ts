@@ -213,7 +213,10 @@ function staleTransactionLeader({ on, view }: Detector): void {
 
 function heartbeatWhileJoining({ on, onStep }: Detector): void {
   const joining = new Set<string>();
-  onStep("RequestHandled", ({ frame }) => frame.api === "JoinGroup" && joining.add(frame.body.memberId));
+  onStep(
+    "RequestHandled",
+    ({ frame }) => frame.api === "JoinGroup" && joining.add(frame.body.memberId),
+  );
   on("GenerationBegan", () => joining.clear());
   onStep(
     "MemberRequestAccepted",
@@ -276,6 +279,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
     waiver: "deleted-unread",
   },
   "reset-to-empty-log": { seed: "4904", detect: resetToEmptyLog },
+  "restoration-behind-hanging-transaction": { seed: "1", waiver: "hanging-transaction" },
   "second-shutdown": { seed: "3298", detect: stopsTwice },
   "session-end-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
   "single-first-replica": { seed: "710550" },

@@ -115,7 +115,18 @@ export type ClientStep =
   | JoinRequestEnded
   | PartitionCountsReviewed
   | OlderEpochReceived
-  | LeaderHintTaken;
+  | LeaderHintTaken
+  | RestorationBegan;
+
+/** A member of a stream application has got a task, and must read its changelog before it processes input. */
+export interface RestorationBegan {
+  readonly kind: "RestorationBegan";
+  readonly member: string;
+  /** The task's input. */
+  readonly topic: string;
+  readonly partition: number;
+  readonly changelog: string;
+}
 
 /** A member has a response to its JoinGroup request, or has given up on it [GRP-83]. */
 export interface JoinRequestEnded {

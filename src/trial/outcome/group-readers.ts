@@ -4,7 +4,7 @@
  */
 import type { MemberRemoved } from "../../model/kafka/coordinator/observations.ts";
 import type { MemberBeliefs } from "../../observe/state/member-beliefs.ts";
-import { type Micros, type Observers, SECOND } from "../../sim/index.ts";
+import { type Micros, type ObservationOf, type Observers, SECOND } from "../../sim/index.ts";
 import { getOrCreate, listOf } from "../../util/maps.ts";
 
 export interface Claim {
@@ -50,6 +50,17 @@ export interface Holding {
 /** Events less than this far apart belong to the same span. */
 const TOGETHER: Micros = SECOND;
 
+type Task = Pick<ObservationOf<"TaskEnded">, "member" | "topic" | "partition">;
+
+/** A member reads a partition of the changelog. */
+interface Restoration {
+  readonly member: string;
+  readonly changelog: string;
+  readonly from: Micros;
+  /** Infinity if it never ended. */
+  to: Micros;
+}
+
 export class GroupReaders {
   /** This and the next map are keyed by group and partition. */
   readonly #claims = new Map<string, Claim[]>();
@@ -65,8 +76,8 @@ export class GroupReaders {
   readonly #protocols = new Map<string, { readonly at: Micros; readonly isConsumer: boolean }[]>();
   /** By member. */
   readonly #withheld = new Map<string, Withheld[]>();
-  /** When the members of a stream application had restored the state of a task, by its input partition. */
-  readonly #restored = new Map<string, { at: Micros; member: string; changelog: string }[]>();
+  /** By the input partition of a stream application's task. */
+  readonly #restorations = new Map<string, Restoration[]>();
   /** By member ID. */
   readonly #joinedAt = new Map<string, Micros>();
 
@@ -100,10 +111,28 @@ export class GroupReaders {
       const joins = o.change === "revoked" && last?.to === Infinity;
       if (joins) last.last = { member: o.consumer, at };
     });
-    observers.on("TaskBegan", ({ member, topic, partition, restored }, _node, at) => {
-      if (restored === null) return;
-      const changelog = `${restored.changelog}-${partition}`;
-      listOf(this.#restored, `${topic}-${partition}`).push({ at, member, changelog });
+    const endRestoration = (
+      { member, topic, partition }: Task,
+      _node: unknown,
+      at: Micros,
+    ): void => {
+      const last = this.#restorations
+        .get(`${topic}-${partition}`)
+        ?.findLast((one) => one.member === member);
+      if (last?.to === Infinity) last.to = at;
+    };
+    observers.on("TaskBegan", endRestoration);
+    observers.on("TaskEnded", endRestoration);
+    observers.onStep("RestorationBegan", (step, node, from) => {
+      const { member, topic, partition } = step;
+      endRestoration(step, node, from);
+      const changelog = `${step.changelog}-${partition}`;
+      listOf(this.#restorations, `${topic}-${partition}`).push({
+        member,
+        changelog,
+        from,
+        to: Infinity,
+      });
     });
     observers.on("OffsetsWithheld", (o, _node, at) => {
       const runs = listOf(this.#withheld, o.client);
@@ -159,14 +188,16 @@ export class GroupReaders {
   /** Returns the partition of the changelog that the owner of a partition was still reading, or null. */
   restoringAt(reader: string, partition: string, at: Micros): string | null {
     const claim = this.claimAt(reader, partition, at);
-    const restored = this.#restored
+    const restoration = this.#restorations
       .get(partition)
-      ?.find((task) => task.member === claim?.member && task.at >= claim.at);
-    return restored !== undefined && restored.at > at ? restored.changelog : null;
+      ?.find(({ member, from, to }) => member === claim?.member && from <= at && at < to);
+    return restoration?.changelog ?? null;
   }
 
+  /** Returns when the restorations of a partition's state began and ended. */
   restorationsOf(partition: string): Micros[] {
-    return this.#restored.get(partition)?.map(({ at }) => at) ?? [];
+    const all = this.#restorations.get(partition) ?? [];
+    return all.flatMap(({ from, to }) => (to === Infinity ? [from] : [from, to]));
   }
 
   claimsOf(reader: string, partition: string): readonly Claim[] {

@@ -7,6 +7,7 @@
  */
 import type { Admin, Consumer, ConsumerRecord, TopicPartition } from "../../model/clients/api.ts";
 import { observe } from "../../model/clients/observe.ts";
+import type { RestorationBegan } from "../../model/clients/steps.ts";
 import type { Flow, ProcessContext } from "../../sim/index.ts";
 import { CountStore, type Windows } from "./count-store.ts";
 
@@ -58,13 +59,22 @@ export class Tasks {
   }
 
   add(partitions: readonly TopicPartition[]): void {
-    const { windows } = this.#parts;
+    const { windows, context, member, topic } = this.#parts;
+    const changelog = this.#parts.changelog?.topic;
     for (const { partition } of partitions) {
       const store = windows === null ? null : new CountStore(windows);
       const empty = { waiting: [], end: null, ready: false, reached: null };
       const task: Task = { partition, store, ...empty };
       this.#tasks.set(partition, task);
       if (store === null) this.#begin(task, null);
+      else if (changelog !== undefined)
+        context.observeStep<RestorationBegan>({
+          kind: "RestorationBegan",
+          member,
+          topic,
+          partition,
+          changelog,
+        });
     }
   }
 
