@@ -27,6 +27,7 @@ import { eventLines, omissionLines } from "../story/budget.ts";
 import { retold } from "../story/narrator.ts";
 import { inBrief, shortStory } from "../story/short-story.ts";
 import { variantLines } from "../variant/report.ts";
+import { namesIn, summedAlike } from "./alike.ts";
 import {
   damageRows,
   delayRows,
@@ -146,6 +147,7 @@ function openingRows(result: SummaryInput, verbose: boolean, required: Requireme
     ...lighterLoadWarnings(required.failOn, unsentByUser(result.outcome)),
   ];
   const unmet = unenforcedWarnings(required, result);
+  const warnings = [...notCountedLines(result), ...unmet, ...result.warnings, ...untested];
   return [
     { label: "Must edit", lines: requiredEditLines(result.runbook) },
     ...violationRows(result, names),
@@ -159,7 +161,7 @@ function openingRows(result: SummaryInput, verbose: boolean, required: Requireme
       ],
     },
     ...serverLogRows(result, verbose),
-    warningRow([...notCountedLines(result), ...unmet, ...result.warnings, ...untested]),
+    warningRow(verbose ? warnings : summedAlike(warnings, namesIn(result.scenario))),
   ];
 }
 

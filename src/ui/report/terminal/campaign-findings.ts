@@ -1,4 +1,5 @@
 /** What a campaign found, summed by cause: its failures, the known bugs and the expected harm. */
+
 import type {
   CampaignSummary,
   FailureEntry,
@@ -7,6 +8,7 @@ import type {
 } from "../../../campaign/results/summary.ts";
 import { waiversOf } from "../../../checks/waivers/table.ts";
 import type { Status } from "../../../trial/status.ts";
+import { shapeOf } from "../../../trial/summary/alike.ts";
 import { formatBug, formatPossibleBug } from "../../../trial/summary/finding-rows.ts";
 import { shortened } from "../../../trial/summary/format-outcome.ts";
 import type { SummaryRow } from "../../../trial/summary/summary.ts";
@@ -22,11 +24,6 @@ const DESCRIBED = { failures: 2, bugs: 2, causes: 4, ofManyCauses: 2 };
 export interface DistinctFailure {
   readonly trials: readonly [FailureEntry, ...FailureEntry[]];
   readonly needs: FailureNeeds | null;
-}
-
-/** Sentences that differ only in their figures, or in the numbers of their nodes, say the same. */
-export function shapeOf(sentence: string): string {
-  return sentence.replace(/\d+([.,]\d+)*(ms|s)?/g, "#").replace(/(?<=# \w+)s\b/g, "");
 }
 
 /** Violations come first. With `verbose`, each scenario has its own entries. */

@@ -7,6 +7,7 @@ import { settingWarnings } from "../../../scenario/settings/names/relevance.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { worstStatus } from "../../../trial/status.ts";
+import { shapeOf } from "../../../trial/summary/alike.ts";
 import { withFailures } from "../../../trial/summary/failed-summary.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
 import { changeLines } from "../../../trial/summary/format-real.ts";
@@ -22,7 +23,6 @@ import {
   failureRows,
   formatOccurrences,
   knownBugRow,
-  shapeOf,
 } from "./campaign-findings.ts";
 import {
   type Commands,

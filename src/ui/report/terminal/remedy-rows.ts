@@ -15,7 +15,7 @@ import { formatLatencyAmount } from "../../../trial/failure/latency.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { formatNames, type SummaryRow } from "../../../trial/summary/summary.ts";
 import { tableRow } from "../../../trial/summary/table.ts";
-import { groupBy } from "../../../util/group-by.ts";
+import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { grouped, plural } from "./text.ts";
 
 const WORK: { readonly [Measure in LostWork["measure"]]: string } = {
@@ -142,7 +142,8 @@ function formatHarm({ harm: { unit, before, after }, ...counts }: Remedy): strin
 }
 
 export function remedyRows({ remedies, untried }: Remedies, verbose: boolean): SummaryRow[] {
-  const sorted = bestFirst(remedies);
+  // Undoing a setting can give the value that another change has set.
+  const sorted = bestFirst(distinctBy(remedies, (remedy) => formatSettings(remedy)));
   const names = verbose ? Infinity : BRIEF.names;
   const notTried = [...groupBy(untried, ({ reason }) => reason)].map(
     ([reason, own]) => `${own.map((one) => formatSettings(one, names)).join("; ")}: ${reason}`,
@@ -235,13 +236,14 @@ function comparisonRow(remedies: readonly Remedy[]): SummaryRow {
         : `${figure.before}\n-> ${figure.after}`;
     }),
   ]);
-  const hasGaps = cells.some((row) => row.includes("-"));
   const headings = ["Before", ...remedies.map((_, i) => letterOf(i))];
   const columns = [
-    [hasGaps ? "(-: not clearly worse)" : "", "left"] as const,
+    ["", "left"] as const,
     ...headings.map((heading) => [heading, "right"] as const),
   ];
-  return tableRow({ columns, cells });
+  const table = tableRow({ columns, cells });
+  if (!cells.some((row) => row.includes("-"))) return table;
+  return { ...table, lines: [...table.lines, "A dash means that a cost did not clearly rise."] };
 }
 
 function figuresOf(remedy: Remedy): (readonly [name: string, before: string, after: string])[] {

@@ -285,11 +285,25 @@ describe("qualifications", () => {
     expect(times(screen({ narrative }, VERBOSE))).toHaveLength(30);
   });
 
+  test("warnings that differ only in their fault, topic or numbers share a line", () => {
+    const warnings = [
+      ...["kill: b1, at: 9s", "pause: c1, at: 2m", "stop: b3"].map(
+        (one) => `{ ${one} } never fired`,
+      ),
+      ...["orders", "orders-1", "orders-0"].map((name, i) => `${name} got ${i + 2} records`),
+    ];
+    expect(screen({ warnings }).match(/never fired.*|got \d.*/g)).toEqual([
+      "never fired (and 2 more like it)",
+      "got 2 records (and 2 more like it)",
+    ]);
+    expect(screen({ warnings }, VERBOSE).match(/never fired|got \d/g)).toHaveLength(6);
+  });
+
   test.each([10, 30])("%i warnings and a large exemption all stay on the screen", (length) => {
-    const warnings = Array.from({ length }, (_, i) => `fault ${i} never fired`);
+    const warnings = Array.from({ length }, (_, i) => `fault ${"x".repeat(i + 1)} never fired`);
     const coverage = { ...PASSED.coverage, exempt: { loss: 0.8, stall: 0, duplicate: 0 } };
     const text = screen({ narrative, warnings, coverage });
-    expect(text.match(/fault \d+ never fired/g)).toEqual(warnings);
+    expect(text.match(/fault x+ never fired/g)).toEqual(warnings);
     expect(text).toMatch(/Exempt +a loss would have been waived 80%/);
     expect(text.split("\n").length <= 25).toBe(length === 10);
   });

@@ -1,11 +1,13 @@
 /** Formats a comparison of settings (`--with`): the conclusion, then one column per combination. */
+
+import { shapeOf } from "../../../trial/summary/alike.ts";
 import { withFailures } from "../../../trial/summary/failed-summary.ts";
 import { warningRow } from "../../../trial/summary/row.ts";
 import type { Summary, SummaryRow } from "../../../trial/summary/summary.ts";
 import { type Table, tableLines, tableRow, widthOf } from "../../../trial/summary/table.ts";
 import { distinctBy } from "../../../util/group-by.ts";
 import type { SweepRow, SweepTable } from "../sweep-table.ts";
-import { type DistinctFailure, failureRows, shapeOf } from "./campaign-findings.ts";
+import { type DistinctFailure, failureRows } from "./campaign-findings.ts";
 import { type Commands, commandLines, replayCommand } from "./commands.ts";
 import { headlineLine, paragraphs, rowLines } from "./summary-lines.ts";
 import { type Paint, plural, screenWidth } from "./text.ts";
@@ -36,7 +38,7 @@ export function sweepLines(screen: SweepScreen, colors: Paint): string[] {
   const rows = [
     ...opening.rows,
     ...failureRows(failed, verbose),
-    warningRow(verbose ? warnings : distinctBy(warnings, shapeOf)),
+    warningRow(verbose ? warnings : distinctBy(warnings, (warning) => shapeOf(warning))),
     ...tables.flatMap((table) => scenarioRows(table, table === lead, verbose, colors)),
   ];
   const commands: Commands = [
