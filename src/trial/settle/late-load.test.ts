@@ -40,3 +40,23 @@ test("a producer writes after healing, although transactions went on", () => {
   });
   expect(history.some(({ f, type }) => f === "send" && type === "ok")).toBe(true);
 });
+
+test("a producer writes after healing if its topic was recreated before anything read it", () => {
+  const { why, history } = run({
+    topics: [{ name: "orders" }],
+    producers: [{ config: { "max.block.ms": 100 } }],
+    nemesis: undefined,
+    duration: "4s",
+    admin: [
+      { at: "2s", "delete-topic": "orders" },
+      { at: "3s", "create-topic": "orders", partitions: 1, replicationFactor: 3 },
+    ],
+    faults: [{ kill: "p1", at: "1s", for: "3s" }],
+  });
+  expect(why).toBe(null);
+  expect(
+    history.some(
+      ({ f, type, value }) => f === "poll" && type === "ok" && value[0].records.length > 0,
+    ),
+  ).toBe(true);
+});

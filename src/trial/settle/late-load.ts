@@ -75,8 +75,8 @@ export class LateLoad implements Participant {
   }
 
   /**
-   * Call it once the cluster has converged. If no producer has written by then, their load continues
-   * until one has. Returns true if it did.
+   * Call it once the cluster has converged. If no producer has written by then, or only to topics
+   * that were deleted unread, their load continues until one writes. Returns true if it did.
    */
   resumeProducers(): boolean {
     const { scenario, recorder, clients, facts, world, duration, reporter } = this.#parts;
@@ -93,8 +93,9 @@ export class LateLoad implements Participant {
       [...(clients.words.failed.get(name)?.values() ?? [])].some(
         ({ error }) => whyPermanent(error) !== null,
       );
+    const gone = this.#isUnwritten() ? sends.count().acknowledged : 0;
     const isDone = (): boolean =>
-      reporter.stopped || steady.every(isHopeless) || sends.count().acknowledged > 0;
+      reporter.stopped || steady.every(isHopeless) || sends.count().acknowledged > gone;
     if (!this.#extendsIf(!isDone())) return false;
     const patience = steady.map(
       ({ rate, config }) => Math.ceil(SECOND / rate) + producerPatience(scenario, config),
@@ -103,6 +104,17 @@ export class LateLoad implements Participant {
       world.runUntilCondition(every(20, isDone), world.now + Math.max(...patience)),
     );
     return true;
+  }
+
+  /** True if no reader has had a record, and the topics that exist have never had one. */
+  #isUnwritten(): boolean {
+    const { scenario, recorder, clients } = this.#parts;
+    const { topics } = clients.cluster.view;
+    const logs = scenario.topics
+      .flatMap(({ name }) => topics.get(name) ?? [])
+      .flatMap(({ assignment, newestLeader }) => (assignment && newestLeader) ?? []);
+    const isEmpty = logs.every((log) => log.logEndOffset === 0);
+    return logs.length > 0 && isEmpty && recorder.counts().polled === 0;
   }
 
   contribution(): Contribution {
