@@ -224,6 +224,20 @@ function heartbeatWhileJoining({ on, onStep }: Detector): void {
   );
 }
 
+function wholeBatchCleaned({ on }: Detector): void {
+  on("LogCleaned", ({ removed }) =>
+    removed.some(({ whole, batch }) => whole && batch.records.length > 20),
+  );
+}
+
+function unregisteredLeaderCommits({ on, view }: Detector): void {
+  let isDeleted = false;
+  on("TopicDeleted", () => {
+    isDeleted = true;
+  });
+  on("HighWatermarkMoved", (o) => isDeleted && o.isLeader && !view.brokers[o.broker]?.registered);
+}
+
 export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "commit-after-abort-marker": { seed: "82004413", waiver: "unreplicated-decision" },
   "commit-for-deleted-topic": { seed: "5232" },
@@ -235,12 +249,23 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "deleted-during-flush": { seed: "710203" },
   "deleted-topic-cached-again": { seed: "1", waiver: "live-leader-taken-for-dead" },
   "deleted-topic-hint": { seed: "7", waiver: "hint-of-deleted-topic" },
+  "deleted-topic-led-again": { seed: "82011165", detect: unregisteredLeaderCommits },
   "deletion-inside-snapshot": { seed: "2", detect: commitInsideSnapshot },
   "deposed-before-registration": { seed: "82003050", detect: staleTransactionLeader },
   "deposed-coordinator-completes": { seed: "13100097", detect: deposedCoordinatorCompletes },
+  "drift-outlasts-healing": {
+    seed: "1",
+    detect: ({ on }) => on("RecordFailed", ({ code }) => code === "INVALID_TIMESTAMP"),
+  },
   "dropped-after-failed-commit": { seed: "9765", detect: droppedAfterFailedCommit },
   "eligible-with-hole": { seed: "710617", waiver: "gap-between-segments" },
   "epoch-start-moved": { seed: "14500417", waiver: "stale-leadership" },
+  "epochs-forgotten": { seed: "82011130", waiver: "stale-leadership" },
+  "expired-producer-compacted": { seed: "82010013", detect: wholeBatchCleaned },
+  "fetches-held-for-min-bytes": {
+    seed: "82010689",
+    detect: ({ on }) => on("RecordSent", ({ attempt }) => attempt > 1),
+  },
   "follower-deleted-more": { seed: "23224", detect: followerDeletedMore },
   "follower-start-goes-back": { seed: "910288", waiver: "log-start-forgotten" },
   "follower-without-hole": { seed: "301", waiver: "gap-between-segments" },

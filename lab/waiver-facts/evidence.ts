@@ -16,6 +16,7 @@ const STEPS = [
   "ControllerRegistrationTimedOut",
   "CoordinatorLoadFailed",
   "EpochStartMoved",
+  "EpochsForgotten",
   "GroupConversionFailed",
   "GroupRecordTooLarge",
   "LateStopReplica",

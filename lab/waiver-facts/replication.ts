@@ -407,9 +407,15 @@ export const REPLICATION_FACTS = {
     },
   },
   "stale-leadership": {
-    reason: anywhere(saw("Lost")),
+    reason: anywhere(either(saw("Lost"), saw("EpochsForgotten"))),
     because: {
       ...EPOCH_START,
+      "broker {broker} lost power and unflushed metadata at {since}; at {at} it replayed old metadata and led {log} in epoch {epoch} again, so its leader epoch cache forgot the epochs of offsets {from} to {last}":
+        saw(
+          "EpochsForgotten",
+          (e, s, t) =>
+            e.to === s.last + 1 && t.has("NodePoweredOff", { machine: e.machine, at: s.since }),
+        ),
       "{failure}; at {at} it replayed old metadata and led {log} in epoch {epoch} again, although <it had not registered yet|the current epoch was {other}><|; at {since} its group coordinator failed to load that log>":
         lostBy(({ broker, log }, s, t) => {
           const where = { broker, log, at: s.at, leaderEpoch: s.epoch, asLeader: true };

@@ -69,6 +69,24 @@ export interface MarkerStored extends ReplicaStep {
   readonly batch: TracedBatch;
 }
 
+/** A broker drops the state of producers that have been idle for too long by its wall clock. */
+export interface ProducersScanned {
+  readonly kind: "ProducersScanned";
+  readonly broker: number;
+  readonly nowMillis: number;
+}
+
+/**
+ * A broker leads in an epoch below the latest one in its leader epoch cache, which therefore forgets the epochs
+ * of offsets [from, to).
+ */
+export interface EpochsForgotten extends ReplicaStep {
+  readonly kind: "EpochsForgotten";
+  readonly epoch: number;
+  readonly from: number;
+  readonly to: number;
+}
+
 /** A follower's append has moved the start of `epoch` in its leader epoch cache from `from` to `to`. */
 export interface EpochStartMoved extends ReplicaStep {
   readonly kind: "EpochStartMoved";
@@ -316,6 +334,8 @@ export type PartitionStep =
   | LogOpened
   | MarkerStored
   | EpochStartMoved
+  | EpochsForgotten
+  | ProducersScanned
   | LogDiscarding
   | CheckpointWritten
   | RecoveryPointSet

@@ -1,6 +1,7 @@
 /** An outage needs a disturbance, and ends once the timeouts that follow it have passed. */
 
-import { OUTAGE_FROM, without } from "../../observe/spans.ts";
+import { OUTAGE_FROM, type Span, without } from "../../observe/spans.ts";
+import { brokerConfigs } from "../../scenario/facts.ts";
 import { partitionOf } from "../../scenario/validation/admin-operations.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
@@ -30,9 +31,10 @@ export const longOutages: Promised = (trial, except) => {
       return [];
     }
     const start = { from: 0, to: loadStart(trial) + recovery };
-    const late = without(outage, [start, ...disturbances(trial, recovery)]).find(
-      (part) => part.to - part.from >= OUTAGE_FROM,
-    );
+    const allowed = [start, ...disturbances(trial, recovery)];
+    const lateBesides = (spans: readonly Span[]): Span | undefined =>
+      without(outage, spans).find((part) => part.to - part.from >= OUTAGE_FROM);
+    const late = lateBesides(allowed) && lateBesides([...allowed, ...heldFetches(trial, outage)]);
     if (late === undefined) return [];
     const observed = `${client} could not ${of === "writes" ? "write" : "read"} ${outage.partition} from ${formatTime(from)} to ${formatTime(to)}, although the settings allow ${briefly(recovery)} for recovery, which had passed at ${formatTime(late.from)}`;
     const breach = { at: late.from, observed };
@@ -47,6 +49,12 @@ export const longOutages: Promised = (trial, except) => {
     return [{ ...place, ...breach, excusedAs: "Convergence" }];
   });
 };
+
+/** With `replica.fetch.min.bytes`, even a healthy leader lets each small write wait for a fetch to time out. */
+function heldFetches({ scenario }: Evidence, outage: Outage): readonly Span[] {
+  if (brokerConfigs(scenario).every((config) => config["replica.fetch.min.bytes"] <= 1)) return [];
+  return outage.spans?.filter(({ state }) => state === "setting") ?? [];
+}
 
 /** Returns null for a client that may wait even on a healthy cluster, or whose settings are unknown. */
 function recoveryFor(trial: Evidence, { client, of }: Outage): Micros | null {

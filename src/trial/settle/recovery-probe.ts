@@ -16,10 +16,12 @@ import {
   OFFSETS_TOPIC,
   TRANSACTIONS_TOPIC,
 } from "../../model/protocol/internal-topics.ts";
+import { brokerName } from "../../observe/state/roles.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { streamNames, transferNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, type ProcessContext, SECOND, type World } from "../../sim/index.ts";
+import { OPERATOR } from "../../workloads/admin.ts";
 import { newcomer, type PendingWrite } from "../../workloads/final-writes.ts";
 import type { BusyMembers } from "../../workloads/streams/application.ts";
 import { type ClientParts, subscriptionOf } from "../assemble/clients.ts";
@@ -98,7 +100,28 @@ export function probeRecovery(
       place: homeOf(who, scenario),
     });
   }
-  return [...words.open].map((wish) => unfulfilled(wish, world.now));
+  const blocked = [...words.open].filter((wish) => !isRejectedForSkew(wish, parts));
+  if (blocked.length < words.open.size)
+    coverage.suspended("EverybodyGoesOn", "for writes whose timestamps a leader's clock rules out");
+  return blocked.map((wish) => unfulfilled(wish, world.now));
+}
+
+/** Healing stops a clock's drift, but leaves the offset that it has gained, which may exceed a topic's limits. */
+function isRejectedForSkew(
+  { who, place: { topic, partition }, error }: PendingWrite,
+  { cluster: { world, view } }: RecoveryProbeParts,
+): boolean {
+  const leader = view.partition(topic, partition).state?.leader ?? -1;
+  const broker = world.nodeNamed(brokerName(leader));
+  if (error !== "INVALID_TIMESTAMP" || broker === undefined) return false;
+  const client = world.nodeNamed(who) ?? world.nodeNamed(OPERATOR) ?? broker;
+  const ahead = client.clock.wallMillis(world.now) - broker.clock.wallMillis(world.now);
+  const config = view.settings.everCommitted(leader, topic).at(-1);
+  if (config === undefined) return false;
+  return (
+    ahead > config["message.timestamp.after.max.ms"] ||
+    -ahead > config["message.timestamp.before.max.ms"]
+  );
 }
 
 /**

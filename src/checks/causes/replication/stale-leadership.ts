@@ -4,7 +4,7 @@
  * Their records have the same offset and epoch as different records on other replicas, which it
  * does not detect as a follower.
  */
-import type { CheckName, Micros, ObservationOf, ReplicaShadow } from "../cause.ts";
+import type { CheckName, Micros, ObservationOf, ReplicaShadow, Watch } from "../cause.ts";
 import {
   defineCause,
   LACKS,
@@ -16,17 +16,18 @@ import {
 } from "../cause.ts";
 import { hasDivergedReplica } from "../shared/divergence.ts";
 import { watchEpochStarts } from "../shared/epoch-starts.ts";
+import { MetadataSetbacks } from "../shared/metadata-setbacks.ts";
 import { Replicas } from "../shared/replicas.ts";
 
 export const STALE_LEADERSHIP = defineCause({
   name: "stale-leadership",
   clause: "K-20",
   reason: "a restarted broker led again in an old epoch",
-  fact: "a broker lost records, replayed old metadata and led again in its previous epoch, in which its coordinators can write",
+  fact: "a broker lost records or metadata, replayed old metadata and led again in a previous epoch, in which its coordinators can write",
   reach:
     "the partition from that broker's log end offset, in leader epochs up to that one; earlier offsets whose epoch its cache forgets; stalls while a replica cannot fetch or its coordinator cannot load the log",
   remedies: ["flush"],
-  waives: [...LACKS, ...LOGS_DIFFER, ...STALLED, "HighWatermarkInLog"],
+  waives: [...LACKS, ...LOGS_DIFFER, ...STALLED, "HighWatermarkInLog", "EpochCacheMatchesLog"],
   bug: {
     summary:
       "A restarted broker that replays old metadata briefly leads in its previous epoch, and its coordinators can write records that diverge.",
@@ -57,6 +58,7 @@ export const STALE_LEADERSHIP = defineCause({
     watchEpochStarts(context, (partition, broker, offset) =>
       shadow.view.isKRaft ? replicas.lostBy(partition, broker, offset) : null,
     );
+    watchForgottenEpochs(context);
     const causes = new Map<ReplicaShadow, string>();
     // If that broker is elected, its coordinator may fail to replay a log with mixed or missing records.
     observers.onStep("CoordinatorLoadFailed", (step, _node, at) => {
@@ -118,3 +120,39 @@ export const STALE_LEADERSHIP = defineCause({
     });
   },
 });
+
+/**
+ * A broker that has lost metadata can lead in an epoch that is older than its records. Its leader epoch cache then
+ * starts that epoch at the log end, so a truncation by epoch can remove committed records, or keep diverged ones
+ * [EPO-1]. The cache is right again once those offsets have been truncated.
+ */
+function watchForgottenEpochs({ observers, shadow, use, waive }: Watch): void {
+  const setbacks = use(MetadataSetbacks);
+  observers.onStep("EpochsForgotten", ({ broker, epoch, from, to, ...step }, _node, at) => {
+    const lost = setbacks.of(broker);
+    if (lost === null) return;
+    const partition = shadow.partition(step.topic, step.partition);
+    const because =
+      `${lost}; at ${time(at)} it replayed old metadata and led ${partition.name} in epoch ${epoch} again, ` +
+      `so its leader epoch cache forgot the epochs of offsets ${from} to ${to - 1}`;
+    const extent = { at, because, partition, isUnconfirmedForm: true };
+    waive({ ...extent, from, to, checks: [...LACKS, ...LOGS_DIFFER] });
+    const { shortenings } = partition.replica(broker);
+    const isReached = (): boolean => !shortenings.some((cut) => cut.at > at && cut.from <= from);
+    waive({ ...extent, brokers: [broker], checks: ["EpochCacheMatchesLog"], isReached });
+    // As leader, it makes a follower whose log ends at those offsets truncate them again after each fetch.
+    const misleads = (): boolean =>
+      isReached() &&
+      partition.newestLeader === partition.replica(broker) &&
+      partition.replicas.some((one) => {
+        const cut = one?.shortenings.at(-1);
+        return (
+          cut?.reason === "divergence" &&
+          cut.leader === broker &&
+          cut.at > at &&
+          (one?.log.end ?? to) <= to
+        );
+      });
+    waive({ ...extent, checks: STALLED, isReached: misleads });
+  });
+}

@@ -6,6 +6,7 @@
  * - A leader has no state for the producer, and accepts whichever sequence number arrives first [PID-2.5].
  *   That is by design if the state has expired [PID-12].
  */
+import { type MayHaveExpired, trackExpiry } from "../../invariants/producers/expiry.ts";
 import { lastSequenceOf } from "../../invariants/producers/producer-sequence.ts";
 import type {
   ClusterFacts,
@@ -17,7 +18,7 @@ import type {
   PartitionShadow,
   RecordBatch,
 } from "../cause.ts";
-import { identityOf, MILLISECOND, mapIn, Signal, time } from "../cause.ts";
+import { identityOf, mapIn, Signal, time } from "../cause.ts";
 import { limitOn } from "./rejections.ts";
 import { METADATA_AGE } from "./sent-records.ts";
 
@@ -90,7 +91,10 @@ export class Renumberings {
   readonly #retried = new Set<string>();
   readonly #appended = new Map<PartitionShadow, Map<number, Appended>>();
 
+  readonly #mayHaveExpired: MayHaveExpired;
+
   constructor({ observers, shadow, facts }: Context) {
+    this.#mayHaveExpired = trackExpiry({ observers, facts });
     this.#facts = facts;
     this.#shadow = shadow;
     observers.onStep("BatchRejected", ({ broker, topic, partition: index, batch }) => {
@@ -204,7 +208,7 @@ export class Renumberings {
     const known = this.#appendedIn(partition, batch);
     const { baseSequence, baseOffset, producerId } = batch;
     const last = partition.replica(broker).sequences.last(producerId);
-    const isExpired = last !== undefined && this.#isExpired(last, at);
+    const isExpired = last !== undefined && this.#mayHaveExpired(broker, last, at);
     const isRepeated = baseSequence <= known.highestSequence;
     const isGap = baseSequence > known.highestSequence + 1;
     if (isExpired || (last === undefined && (isRepeated || isGap))) {
@@ -239,12 +243,6 @@ export class Renumberings {
       if (value !== null && (isLate || this.#retried.has(value)))
         this.affected.emit(partition, value, { ...replay.cause, at });
     }
-  }
-
-  /** A producer's age counts from the timestamp of its last batch. */
-  #isExpired({ maxTimestamp }: RecordBatch, at: Micros): boolean {
-    const { producerIdExpirationMs = Infinity, startDate = 0 } = this.#facts;
-    return startDate + at / MILLISECOND - maxTimestamp >= producerIdExpirationMs;
   }
 
   #appendedIn(partition: PartitionShadow, { producerId, producerEpoch }: RecordBatch): Appended {

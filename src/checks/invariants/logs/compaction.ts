@@ -19,6 +19,7 @@ import { failure } from "../../problem.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import { UNKNOWN_SETTINGS } from "../lost-metadata.ts";
 import { ALWAYS } from "../premises.ts";
+import { trackExpiry } from "../producers/expiry.ts";
 import type { KafkaShadow } from "../shadow/kafka-shadow.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { watchSlowDisks } from "../slow-disks.ts";
@@ -35,7 +36,7 @@ export const COMPACTION = {
     },
     CompactionKeepsSequences: {
       description:
-        "Compaction keeps the last batch of each producer, even if empty, to preserve its sequence number.",
+        "Compaction keeps the last batch of each producer that has not expired, even if empty, to preserve its sequence number.",
       source: "[LOG-54], KAFKA-5490",
       promisedWhen: ALWAYS,
       clauses: [],
@@ -60,6 +61,7 @@ function watchCompaction(context: CheckContext): void {
   const markers = context.check("MarkersOutliveRecords");
   const fallen = watchFalls(observers, kafka);
   const wasOvertaken = watchOvertaking(context);
+  const mayHaveExpired = trackExpiry(context);
 
   observers.on("LogCleaned", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
@@ -77,7 +79,8 @@ function watchCompaction(context: CheckContext): void {
       if (batch.producerId >= 0) {
         sequences.evaluated++;
         const isLast = replica.sequences.last(batch.producerId)?.baseOffset === batch.baseOffset;
-        if (whole && isLast && !isOvertaken && !isFenced(replica, batch)) {
+        const isActive = isLast && !mayHaveExpired(o.broker, batch, at);
+        if (whole && isActive && !isOvertaken && !isFenced(replica, batch)) {
           const observed =
             `broker ${o.broker} removed the batch at offset ${batch.baseOffset} of ` +
             `${partition.name}, the last one of producer ${batch.producerId}`;

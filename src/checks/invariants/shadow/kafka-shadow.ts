@@ -39,6 +39,8 @@ export class KafkaShadow {
   readonly #lossListeners: LossListener[] = [];
   /** The markers that are in a log, although their append has not finished. */
   readonly #unreported = new Map<ReplicaShadow, TracedBatch>();
+  /** The replicas that still have their log of a deleted topic. */
+  readonly #outlived = new Set<ReplicaShadow>();
   readonly #stored: StoredPartitions;
   /** Caches the last lookup and its topic's partitions, because most lookups are for the same topic. */
   #last: PartitionShadow;
@@ -79,6 +81,11 @@ export class KafkaShadow {
     });
     observers.on("ReplicaStopped", (o, _node, at) => this.#stopped(o, at));
     observers.on("ProduceAnswered", (o, _node, at) => this.#onResponse(o, at));
+    observers.on("TopicDeleted", ({ topic }) => {
+      for (const { replicas } of this.partitionsOf(topic)) {
+        for (const replica of replicas) if (replica?.log.end) this.#outlived.add(replica);
+      }
+    });
     observers.on("TopicDeletionStarted", ({ topic }) => {
       for (const partition of this.partitionsOf(topic)) {
         // KRaft deletes a topic in one record, which has been applied by now.
@@ -131,6 +138,7 @@ export class KafkaShadow {
     const marker = this.#unreported.get(replica);
     this.#unreported.delete(replica);
     if (marker?.baseOffset === o.logEndOffset - 1) this.#appended({ ...o, batch: marker });
+    if (o.logEndOffset === 0) this.#outlived.delete(replica);
     const known = log.end;
     const keptEnd = o.unseen?.[0] ? Math.min(known, o.unseen[0].baseOffset) : o.logEndOffset;
     if (keptEnd < known) {
@@ -215,6 +223,8 @@ export class KafkaShadow {
     const replica = partition.replica(o.broker);
     replica.highWatermark = o.to;
     if (!o.isLeader || partition.deleting || replica.stray) return;
+    // A KRaft broker that has not registered yet reports no leadership, and so no topic ID [BRK-1].
+    if (replica.role !== "leader" && this.#outlived.has(replica)) return;
     const { committed } = partition;
     // After an unclean election, the newest leader may have committed other records at these offsets.
     if (o.to > committed.end || !committed.log.sharedBelow(o.to, replica.log)) {

@@ -80,6 +80,18 @@ function staleWriter(losesPower: boolean): Stream {
   return crash(stream, 1, losesPower).restart(1, 1).lead(1, 0).write(1, "x").lead(2, 1, [2, 3]);
 }
 
+/** Broker 1 has applied metadata up to offset 9, restarts with `offset`, and forgets the epoch of offset 0. */
+function forgotEpochs(losesMetadata: boolean, offset: number): string | null {
+  const { stream } = cluster();
+  const node = stream.invariants.shadow.nodes.get(1);
+  const losses = losesMetadata ? [{ path: "metadata/__cluster_metadata-0/log" }] : [];
+  emit(stream, "MetadataApplied", { broker: 1, offset: 9 }, node);
+  emit(stream, "NodePoweredOff", { losses }, node).restart(1, 2);
+  emit(stream, "MetadataApplied", { broker: 1, offset }, node);
+  emitStep(stream, "EpochsForgotten", { epoch: 0, from: 0, to: 1 });
+  return waiverOf(stream, "EpochCacheMatchesLog", { brokers: [1] });
+}
+
 /** A topic with retention.ms=1000 is recreated without it, and broker 1 then uses `retentionMs`. */
 function inherited(retentionMs: number, hasSeenSettings: boolean): string | null {
   const story = cluster();
@@ -286,6 +298,8 @@ export const KRAFT_PREMISES: PremiseCases = {
       emitStep(stream, "EpochStartMoved", { epoch: 0, from: 0, to: 1 });
       return waiverOf(stream, "HighWatermarkBelowIsr", { offset: 0, brokers: [1] });
     },
+    "the broker that forgot epochs had lost metadata": (premise) => forgotEpochs(premise, 5),
+    "it is still behind the metadata that it had": (premise) => forgotEpochs(true, premise ? 5 : 9),
     "a replica with different records has stopped fetching": (premise) => {
       const stream = staleWriter(true);
       return stall(

@@ -10,6 +10,7 @@ import { type BrokerConfig, isCompacted, NO_LIMIT } from "../config.ts";
 import type { TopicConfigs } from "../contracts.ts";
 import type { LogDirectoryFailed } from "../observations.ts";
 import type { QuorumNodeHalted } from "../quorum/observations.ts";
+import type { ProducersScanned } from "../steps.ts";
 import { LogCleaner } from "./cleaner.ts";
 import { assertAllRetained, assertProducersExpired } from "./cleanup-assertions.ts";
 import type { LogDecisions } from "./decisions.ts";
@@ -294,6 +295,8 @@ export class LogManager {
     const expiry = config["producer.id.expiration.check.interval.ms"];
     this.#every(expiry, expiry, ({ logs }) => {
       const now = this.#context.wallMillis();
+      const scan = { broker: this.#brokerId, nowMillis: now };
+      this.#context.observeStep<ProducersScanned>({ kind: "ProducersScanned", ...scan });
       for (const { producers } of logs) producers.expire(now, config["producer.id.expiration.ms"]);
       assertProducersExpired(logs, now - config["producer.id.expiration.ms"]);
     });

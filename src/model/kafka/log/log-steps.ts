@@ -3,6 +3,7 @@
 import type { ProcessContext } from "../../../sim/index.ts";
 import type {
   EpochStartMoved,
+  EpochsForgotten,
   LogDiscarding,
   LogInspected,
   LogOpened,
@@ -90,6 +91,18 @@ export function reportEpochStart(log: Log, epoch: number, to: number): void {
   const { context, brokerId: broker } = log.identity;
   const step = { broker, topic: log.topic, partition: log.partition, epoch, from, to };
   context.observeStep<EpochStartMoved>({ kind: "EpochStartMoved", ...step });
+}
+
+/** Call this before the cache takes the log end for the start of the epoch in which its broker leads. */
+export function reportLeaderEpoch(log: Log, epoch: number): void {
+  const { entries } = log.epochs;
+  if (epoch >= (entries.at(-1)?.epoch ?? -1)) return;
+  const to = log.logEndOffset;
+  const from = entries.find((entry) => entry.epoch >= epoch)?.startOffset ?? to;
+  if (from >= to) return;
+  const { context, brokerId: broker } = log.identity;
+  const step = { broker, topic: log.topic, partition: log.partition, epoch, from, to };
+  context.observeStep<EpochsForgotten>({ kind: "EpochsForgotten", ...step });
 }
 
 export function reportMarker(

@@ -16,7 +16,7 @@ import type { IsrProposal, IsrResponse } from "../contracts.ts";
 import type { AppendOutcome } from "../log/append-outcome.ts";
 import type { Appender } from "../log/appender.ts";
 import type { Log } from "../log/log.ts";
-import { reportLogState } from "../log/log-steps.ts";
+import { reportLeaderEpoch, reportLogState } from "../log/log-steps.ts";
 import {
   assertAccepted,
   assertAdvanced,
@@ -145,6 +145,7 @@ export class Partition implements HighWatermarkQuestion {
         this.log.truncateTo(end, "highWatermark", state.leaderEpoch);
       }
       this.leaderEpochStartOffset = this.log.logEndOffset;
+      reportLeaderEpoch(this.log, state.leaderEpoch);
       this.log.epochs.assign(state.leaderEpoch, this.leaderEpochStartOffset);
     }
     this.#setReplicas(state.replicas.filter((id) => id !== brokerId));
