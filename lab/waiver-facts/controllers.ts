@@ -218,6 +218,13 @@ export const CONTROLLER_FACTS = {
       );
     }),
   ),
+  "leader-reassigned-away": single(
+    "a reassignment of {log} was replaced at {at} by one to [{members}], which removed the leader {leader}; the controller elects no other before that one completes",
+    saw("ReassignmentStarted", (e, s, t) => {
+      const leader = t.statesSince(e)[0]?.leader ?? -1;
+      return e.replaces && leader === (s.leader ?? leader) && !e.replicas.includes(leader);
+    }),
+  ),
   "first-state-unanswered": single(
     "the controller wrote the first state of {log} and lost its connection to ZooKeeper; at {at} its retry found the znode already there, so it never announced the leader",
     saw("FirstElectionFailed", (e, _s, t) =>

@@ -69,6 +69,7 @@ import { VOTERS_WITHOUT_DISKS } from "./quorum/voters-without-disks.ts";
 import { DELETED_DURING_REASSIGNMENT } from "./reassignments/deleted-during-reassignment.ts";
 import { DELETED_REPLICA_IN_ISR } from "./reassignments/deleted-replica-in-isr.ts";
 import { ENDLESS_ROLLBACK } from "./reassignments/endless-rollback.ts";
+import { LEADER_REASSIGNED_AWAY } from "./reassignments/leader-reassigned-away.ts";
 import { NOBODY_LEFT_TO_ELECT } from "./reassignments/nobody-left-to-elect.ts";
 import { REASSIGNMENT_CUT_SHORT } from "./reassignments/reassignment-cut-short.ts";
 import { REASSIGNMENT_OVERWRITTEN } from "./reassignments/reassignment-overwritten.ts";
@@ -173,6 +174,7 @@ export const CAUSES = [
   LOG_START_FORGOTTEN,
   DELETED_DURING_REASSIGNMENT,
   NOBODY_LEFT_TO_ELECT,
+  LEADER_REASSIGNED_AWAY,
   FIRST_STATE_UNANSWERED,
   ISR_WRITE_UNANSWERED,
   ZOOKEEPER_KEPT_UNCOMMITTED,

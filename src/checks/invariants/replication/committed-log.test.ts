@@ -21,3 +21,15 @@ it("follows a leader whose log ends at an offset where the committed log no long
   expect(committed.follow(log, who)).toEqual([]);
   expect(committed.end).toBe(1);
 });
+
+it("reports the reuse of a deleted batch's offsets if the leader's log ends within that batch", () => {
+  const committed = new CommittedLog();
+  const former = new ReplicaLog();
+  former.append(batch(0, "a"));
+  former.append(batch(1, "b", "c"));
+  committed.extend(former, 3, 1);
+  const leader = new ReplicaLog();
+  leader.reset(2, 7);
+  const who = { at: 1, broker: 1, leaderEpoch: 1, deletedBelow: 3, logStartOffset: 2 };
+  expect(committed.follow(leader, who)).toMatchObject([{ deleted: true, from: 1, to: 3 }]);
+});

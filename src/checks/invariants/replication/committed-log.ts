@@ -158,8 +158,8 @@ export class CommittedLog {
     const acknowledged = this.acknowledged.slice(first);
     const isDeleted = (batch: RecordBatch) => endOf(batch) <= who.deletedBelow;
     const lacks = (batch: RecordBatch) => !isDeleted(batch) && !leader.has(batch);
-    const offered = ({ baseOffset }: RecordBatch) =>
-      baseOffset >= Math.min(leader.end, who.logStartOffset);
+    // The leader's log may start or end within a batch of another history.
+    const offered = (batch: RecordBatch) => endOf(batch) > Math.min(leader.end, who.logStartOffset);
     const freed = (batch: RecordBatch) => isDeleted(batch) && offered(batch) && !leader.has(batch);
     const deleted = lossOf({ batches, copies }, freed, who);
     const lost = lossOf({ batches, copies }, lacks, who);

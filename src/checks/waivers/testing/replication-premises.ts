@@ -192,6 +192,12 @@ function throttled({
   return waiverOf(stream, "Convergence");
 }
 
+/** A reassignment is replaced by one to brokers 1 and 2. */
+function replaced(leader: number, isr: number[]): Stream {
+  const lists = { replicas: [1, 2], addingReplicas: [2], removingReplicas: [], replaces: true };
+  return emit(cluster().isr(leader, 1, isr), "ReassignmentStarted", lists);
+}
+
 /** Broker 2 caches this leader of orders-0, and these live brokers. */
 function cached(stream: Stream, leader: number, alive: readonly number[] = [1, 2, 3]): Stream {
   const topics = new Map([[PLACE.topic, { partitions: [{ leader }] }]]);
@@ -539,6 +545,13 @@ export const REPLICATION_PREMISES: PremiseCases = {
         emit(cluster().isr(-1, 1, premise ? [3] : [2, 3]), "ReassignmentStarted", lists),
       );
     },
+  },
+  "leader-reassigned-away": {
+    "the new replicas lack the leader": (premise) => stall(replaced(premise ? 3 : 1, [1, 3])),
+    "a replica of the new target is not in sync": (premise) =>
+      stall(replaced(3, premise ? [1, 3] : [1, 2, 3])),
+    "no other leader has been elected": (premise) =>
+      stall(replaced(3, [1, 3]).isr(premise ? -1 : 1, 2, [1])),
   },
   "first-state-unanswered": {
     "the controller's connection broke": (premise) =>
