@@ -70,8 +70,10 @@ export const CLIENTS: Extras = {
     description: "Clients that write, read and watch znodes next to the brokers",
     applies: ({ mayReshape, isKRaft, scenario }) =>
       mayReshape && !isKRaft && scenario.nemesis?.dense === "quorum",
-    add({ scenario }) {
-      scenario.zookeeperClients = { count: 2, rate: 4 };
+    add(trial) {
+      // Only the higher rate fills a server's commit log.
+      trial.scenario.zookeeperClients = { count: 2, rate: trial.pick(4, 4, 4, 40) };
+      trial.setZooKeeper({ commitLogCount: trial.pick(500, 550) });
     },
   },
 };

@@ -20,6 +20,9 @@ import { EXTRAS } from "./list.ts";
 /** One feature can hide a bug in another, so one trial of this many gets no extra. */
 const PLAIN = 4;
 
+const FIELDS = scenarioSchema.shape;
+const ONCE = { jitless: true };
+
 export interface ExtrasRequest extends Pick<Origin, "written"> {
   readonly focus: FocusName | undefined;
   /** What the user has overridden, apart from the focus, the mode and the release. */
@@ -60,8 +63,15 @@ export function withExtras(
     else if (!isDrawn) notes.push(warningNote("extras", `${name} does not apply to this trial`));
     trial = next ?? trial;
   }
-  if (added.length > 0) drawn.push({ path: "extras", value: added });
-  return trial;
+  if (added.length === 0) return scenario;
+  drawn.push({ path: "extras", value: added });
+  // Settings reach the wire in the order of their keys, and a failure file is read in the schema's order.
+  const { cluster, topics } = trial;
+  return {
+    ...trial,
+    cluster: FIELDS.cluster.parse(cluster, ONCE),
+    topics: FIELDS.topics.parse(topics, ONCE),
+  };
 }
 
 /** The scripts of the focus `requests` expect exact responses, which most settings would change. */
@@ -83,12 +93,11 @@ function withExtra(
   const host = new Host(editable(scenario), { written, mayReshape }, random);
   if (!extra.applies(host)) return null;
   extra.add(host);
-  const [fields, once] = [scenarioSchema.shape, { jitless: true }];
   const faults = host.isKRaft ? host.faults.map(retargetFault) : host.faults;
   const extended = {
     ...host.scenario,
-    faults: [...scenario.faults, ...fields.faults.parse(faults, once)],
-    admin: [...scenario.admin, ...fields.admin.parse(host.admin, once)],
+    faults: [...scenario.faults, ...FIELDS.faults.parse(faults, ONCE)],
+    admin: [...scenario.admin, ...FIELDS.admin.parse(host.admin, ONCE)],
   };
   return contradictions(extended).length === 0 ? extended : null;
 }

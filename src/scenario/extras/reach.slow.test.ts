@@ -5,6 +5,7 @@ import { DENSE_KINDS } from "../../faults/dense.ts";
 import { FAULT_KINDS } from "../../faults/plan.ts";
 import { resolveScenario } from "../scenario.ts";
 import { ADMIN_OPERATIONS } from "../schema/admin-schema.ts";
+import { scenarioSchema } from "../schema/scenario-schema.ts";
 import { constantSettings } from "../testing/generated-values.ts";
 import { EXTRAS } from "./list.ts";
 
@@ -60,6 +61,16 @@ describe("the swarm", () => {
       ...(nemesis?.kinds ?? (nemesis?.dense ? DENSE_KINDS : [])),
     ]);
     expect(missing(FAULT_KINDS, generated)).toEqual(listed(MISSING_FAULTS));
+  });
+
+  it("generates only values that a scenario file or a failure file may have", () => {
+    const issues = SCENARIOS.flatMap(
+      ({ cluster, topics, producers, consumers, transfers, admin }) => {
+        const parts = { cluster, topics, producers, consumers, transfers, admin };
+        return scenarioSchema.safeParse(parts).error?.issues ?? [];
+      },
+    );
+    expect(issues).toEqual([]);
   });
 
   it("has every extra", () => {

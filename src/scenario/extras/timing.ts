@@ -66,13 +66,11 @@ export const TIMING: Extras = {
   "zookeeper-timing": {
     oneIn: 3,
     isHarmless: true,
-    description:
-      "Other limits in ZooKeeper, such as a commit log so short that followers need snapshots",
+    description: "Other limits on ZooKeeper's elections, synchronization, sessions and requests",
     applies: ({ isKRaft, isOpenEnded }) => !isKRaft && isOpenEnded,
     add(trial) {
       trial.setBrokers(trial.some<BrokerConfig>({ "zookeeper.max.in.flight.requests": [1, 2] }));
       trial.setZooKeeper({
-        commitLogCount: trial.pick(1, 3, 10),
         ...trial.some<ZooKeeperConfig>({
           initLimit: [5, 15],
           syncLimit: [3, 8],
