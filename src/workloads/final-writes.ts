@@ -61,7 +61,7 @@ export class FailedSend {
 
   /** Sends similar records with the same producer, until one is acknowledged. */
   retry(): void {
-    this.#context.after(PAUSE, () => {
+    this.#context.after(pauseAfter(this.retries), () => {
       if (this.isAbandoned) return;
       const completion = this.#send(this.retries);
       completion.onSettled(() => {
@@ -112,7 +112,7 @@ export class FinalWrites {
             written(place, completion.value.offset);
           } else {
             wish.error = wordOf(completion.error);
-            context.after(PAUSE, attempt);
+            context.after(pauseAfter(attempts), attempt);
           }
         });
       };
@@ -123,6 +123,14 @@ export class FinalWrites {
 
 /** The delay between attempts. */
 const PAUSE: Micros = 500_000;
+
+/**
+ * Attempts at a fixed interval can stay in step with a broker's timer, such as the one that ends a follower's
+ * fetch, and all just miss it. So the pause changes after every few failures.
+ */
+function pauseAfter(failures: number): Micros {
+  return PAUSE + (Math.floor(failures / 4) % 8) * 70_000;
+}
 
 export interface NewcomerOptions {
   readonly addresses: ClusterAddresses;
@@ -160,7 +168,7 @@ function* takeOver(
   transactionalId: string,
   wish: PendingWrite,
 ): Flow<void> {
-  for (;;) {
+  for (let failures = 1; ; failures++) {
     const producer = create(context, options, { "transactional.id": transactionalId });
     try {
       yield* producer.initTransactions();
@@ -175,7 +183,7 @@ function* takeOver(
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;
       wish.error = error.code;
-      yield* context.sleep(PAUSE);
+      yield* context.sleep(pauseAfter(failures));
     } finally {
       producer.close();
     }

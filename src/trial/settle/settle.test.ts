@@ -96,6 +96,13 @@ ${TOPIC}\nproducers: [{ rate: 2 }]\nconsumers: [{ group: billing }]`);
     ]);
   });
 
+  test("is not one whose retries would stay in step with the followers' fetches", () => {
+    const { outcome } = run(`${TOPIC}
+cluster: { config: { replica.fetch.min.bytes: 100000, replica.fetch.wait.max.ms: 2000 } }
+producers: [{ rate: 0.5, config: { delivery.timeout.ms: 500, request.timeout.ms: 400 } }]`);
+    expect([outcome.acknowledged, outcome.stuck]).toEqual([0, undefined]);
+  });
+
   test("makes the trial inconclusive if nothing shows why", () => {
     // Healing does not undo this, because it is not a fault.
     const onWorld = ({ world }) => world.at(5e6, () => world.pause(world.nodeNamed("c1")));
