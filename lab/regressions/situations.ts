@@ -1,4 +1,5 @@
 /** The seed of each file in trials/, and what shows that the trial has reached its situation. */
+import type { LogCleaned } from "../../src/model/kafka/observations.ts";
 import { epochOf } from "../../src/model/zookeeper/txn.ts";
 import type { ClusterView } from "../../src/observe/state/cluster-view.ts";
 import type { Observers } from "../../src/sim/index.ts";
@@ -238,7 +239,21 @@ function unregisteredLeaderCommits({ on, view }: Detector): void {
   on("HighWatermarkMoved", (o) => isDeleted && o.isLeader && !view.brokers[o.broker]?.registered);
 }
 
+/** The cleaner removes such records from below the log start offset. */
+function cleansDeleted(isSought: (removed: LogCleaned["removed"][number]) => boolean) {
+  return ({ on, view }: Detector): void => {
+    on("LogCleaned", ({ topic, partition, broker, removed }) => {
+      const { logStartOffset } = view.partition(topic, partition).replica(broker);
+      return removed.some((one) => one.batch.baseOffset < logStartOffset && isSought(one));
+    });
+  };
+}
+
 export const SITUATIONS: { readonly [trial: string]: Situation } = {
+  "aborted-below-log-start": {
+    seed: "82014750",
+    detect: cleansDeleted(({ aborted }) => aborted === true),
+  },
   "commit-after-abort-marker": { seed: "82004413", waiver: "unreplicated-decision" },
   "commit-for-deleted-topic": { seed: "5232" },
   "controller-gives-up-session": { seed: "27", detect: electionWithoutSession },
@@ -280,6 +295,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "left-before-sync": { seed: "50186", detect: leavesBeforeSync },
   "lost-after-hole": { seed: "4385", detect: lostAfterHole },
   "marker-in-recreated-topic": { seed: "50052", detect: markerInRecreatedTopic },
+  "marker-of-deleted-segment": { seed: "6", detect: cleansDeleted(({ batch }) => batch.isControl) },
   "offline-while-stopping": { seed: "930194", detect: offlineWithCandidate },
   "older-epoch-appended": { seed: "990690", detect: formerLeaderAppendsOlderEpoch },
   "older-marker": { seed: "60237", detect: olderMarkerReplicated },

@@ -93,7 +93,7 @@ function watchCompaction(context: CheckContext): void {
       }
       if (batch.isControl) {
         markers.evaluated++;
-        const left = transactionOf(replica.log, batch).find((one) => !replica.emptied.has(one));
+        const left = transactionOf(replica.log, batch).find((one) => !isGone(replica, one));
         if (positions.length === 0 || left === undefined) continue;
         const observed =
           `broker ${o.broker} removed the marker at offset ${batch.baseOffset} of ${partition.name}, and ` +
@@ -146,6 +146,13 @@ function mayCompact({ view }: KafkaShadow, { broker, topic }: LogCleaned, check:
   if (!view.nodeMetadata.isComparable) check.suspend(UNKNOWN_SETTINGS);
   const configs = view.nodeMetadata.isComparable ? view.settings.everCommitted(broker, topic) : [];
   return configs.length === 0 || configs.some((one) => one["cleanup.policy"].includes("compact"));
+}
+
+/** A batch below the log start offset may have been deleted with its segment. */
+function isGone(replica: ReplicaShadow, batch: RecordBatch): boolean {
+  return (
+    replica.emptied.has(batch) || batch.baseOffset + batch.lastOffsetDelta < replica.logStartOffset
+  );
 }
 
 function isCommitted({ log }: ReplicaShadow, batch: RecordBatch): boolean {
