@@ -11,6 +11,7 @@ import { failure } from "../../problem.ts";
 import { isIn, onTransactionChanged, onTransactionsLoaded } from "../groups/coordinator-terms.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { PartitionShadow } from "../shadow/partition-shadow.ts";
+import { markerAfter } from "./transactions.ts";
 
 type Known = Pick<TransactionChanged, "topics"> & { readonly state: TransactionChanged["to"] };
 
@@ -53,6 +54,9 @@ function watchHangingTransactions(context: CheckContext): void {
     for (const partition of written) {
       if (partition.deleting || partition.assigned === null) continue;
       for (const batch of openBatches(partition)) {
+        // The last leader may have lost the marker in a restart, with no successor since.
+        const isLed = partition.newestLeader?.role === "leader";
+        if (!isLed && markerAfter(partition.committed.log, batch) !== null) continue;
         hanging.evaluated++;
         const { producerId, baseOffset: offset } = batch;
         const known = transactions.get(producerId);
