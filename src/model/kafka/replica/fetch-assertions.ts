@@ -46,7 +46,9 @@ export function assertWaited(
   let hasRecords = false;
   for (let i = 0; i < dueCount; i++) {
     const { partition, requested, bytes } = due[i] as SessionPartition;
-    if (partition?.isLeader !== true) return;
+    if (partition === undefined) return;
+    // A consumer may also wait at a follower.
+    if (!partition.isLeader && (isFollower || !hasExpired)) return;
     const { logEndOffset, highWatermark } = partition.log;
     served += bytes;
     hasRecords ||= requested.fetchOffset < (isFollower ? logEndOffset : highWatermark);

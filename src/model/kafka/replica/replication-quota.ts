@@ -17,7 +17,7 @@ interface Sample {
 }
 
 interface QuotaOwner {
-  readonly context: Pick<ProcessContext, "wallMillis">;
+  readonly context: Pick<ProcessContext, "wallMillis" | "assert">;
   readonly brokerId: number;
   readonly config: BrokerConfig;
   readonly topicConfigs: TopicConfigs;
@@ -58,6 +58,10 @@ export class ReplicationQuota {
     }
     sample.bytes += bytes;
     sample.recordedAt = now;
+    this.#owner.context.assert(
+      (this.#samples[this.#current]?.bytes ?? -1) >= bytes,
+      "a quota counts each transfer",
+    );
   }
 
   isExceeded(): boolean {
@@ -70,6 +74,10 @@ export class ReplicationQuota {
       bytes += sample.bytes;
       elapsedMs = Math.max(elapsedMs, now - sample.startedAt);
     }
+    context.assert(
+      elapsedMs <= (this.#windows + 1) * this.#windowMs,
+      "a quota forgets what is older than its windows",
+    );
     return (bytes * 1000) / elapsedMs > config[THROTTLED_RATES[this.#side]];
   }
 }
