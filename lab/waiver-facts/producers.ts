@@ -163,14 +163,6 @@ const DEATHS = ["NodeKilled", "NodePoweredOff", "NodeExited"] as const;
 export const PRODUCER_FACTS = {
   // Its reason only sums up the setting that its sentence names.
   misconfigured: { reason: () => true, because: LIMITS },
-  "clocks-drifted-apart": {
-    reason: saw("FaultStarted", ({ fault }) => "ppm" in fault),
-    because: {
-      "clocks have drifted {size} ms apart, and {topic} has {name}={count}": (s, t) =>
-        t.has("FaultStarted", {}, ({ fault }) => "ppm" in fault) &&
-        topicValues(t.scenario, `${s.topic}-0`, s.name, `log.${s.name}`).includes(`${s.count}`),
-    },
-  },
   "acks-0": {
     reason: acknowledged(0),
     because: {

@@ -47,7 +47,6 @@ import { TRUNCATED_INSIDE_BATCH } from "./logs/truncated-inside-batch.ts";
 import { ABANDONED_SEND } from "./producers/abandoned-send.ts";
 import { ACKS_0 } from "./producers/acks-0.ts";
 import { ACKS_1 } from "./producers/acks-1.ts";
-import { CLOCKS_DRIFTED_APART } from "./producers/clocks-drifted-apart.ts";
 import { FIRST_COPY_REMOVED } from "./producers/first-copy-removed.ts";
 import { KEY_MOVED } from "./producers/key-moved.ts";
 import { MISCONFIGURED } from "./producers/misconfigured.ts";
@@ -207,7 +206,6 @@ export const CAUSES = [
   VOTERS_FORGOTTEN,
   NEW_DISK_NOT_ELECTED,
   MISCONFIGURED,
-  CLOCKS_DRIFTED_APART,
   ACKS_0,
   ACKS_1,
   OVERTAKEN_RETRY,

@@ -69,15 +69,3 @@ cluster: { config: { log.retention.ms: 60000, log.retention.bytes: -1, log.initi
     expect(() => own("extras: [throtles]")).toThrow(/extras.*throttles/s);
   });
 });
-
-it("expects a topic to reject the records of a clock that has drifted beyond its limit", () => {
-  const run = (limit) => {
-    const fields = `checkRecovery: true
-cluster: { config: { log.message.timestamp.after.max.ms: ${limit} } }
-faults: [{ clock-drift: p1, ppm: 100000, at: 1s, for: 3s }]`;
-    const { violations, outside } = runTrial({ scenario: own(fields), seed: "1" });
-    return [violations, [...new Set(outside.map(({ waiver }) => waiver))]];
-  };
-  expect(run(200)).toEqual([[], ["clocks-drifted-apart"]]);
-  expect(run(400)).toEqual([[], []]);
-});

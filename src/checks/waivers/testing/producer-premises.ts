@@ -62,21 +62,7 @@ producers:
 faults: [{ drop-messages: p1, type: Produce.response, at: 1900ms, for: 500ms }]
 cluster: { config: { log.segment.bytes: 200, log.cleaner.backoff.ms: 500 } }`;
 
-/** The clock of p1 gains a tenth of each second, on a topic that allows 500 ms. */
-function afterDrift({ seconds = 6, error = "INVALID_TIMESTAMP" }): string | null {
-  const stream = configured(cluster(), { "message.timestamp.after.max.ms": "500" });
-  const drift = { fault: { kind: "clock-drift", ppm: 100_000 }, targets: ["p1"] };
-  emit(stream, "FaultStarted", drift).wait(seconds);
-  emit(stream, "FaultEnded", drift).wait(60);
-  return waiverOf(stream, "EverybodyGoesOn", { detail: `write:${error}` });
-}
-
 export const PRODUCER_PREMISES = {
-  "clocks-drifted-apart": {
-    "the difference reaches the limit": (premise) => afterDrift({ seconds: premise ? 6 : 4 }),
-    "the write fails on its timestamp": (premise) =>
-      afterDrift(premise ? {} : { error: "NOT_ENOUGH_REPLICAS" }),
-  },
   misconfigured: {
     "the rejected metadata is that of the stalled group": (premise) => {
       const stream = cluster();
