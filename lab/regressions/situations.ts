@@ -295,7 +295,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "left-before-sync": { seed: "50186", detect: leavesBeforeSync },
   "lost-after-hole": { seed: "4385", detect: lostAfterHole },
   "marker-in-recreated-topic": { seed: "50052", detect: markerInRecreatedTopic },
-  "marker-of-deleted-segment": { seed: "6", detect: cleansDeleted((batch) => batch.isControl) },
+  "marker-of-deleted-segment": { seed: "6", detect: cleansDeleted(({ batch }) => batch.isControl) },
   "marker-lost-without-successor": { seed: "82009253", waiver: "leader-removed-itself" },
   "offline-while-stopping": { seed: "930194", detect: offlineWithCandidate },
   "older-epoch-appended": { seed: "990690", detect: formerLeaderAppendsOlderEpoch },
@@ -338,7 +338,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "truncated-for-stale-leader": { seed: "8698", detect: truncatedForStaleLeader, waiver: "acks-1" },
   "marker-already-written": {
     seed: "9200065",
-    detect: (on) => on("PartitionTakenForDeleted", () => true),
+    detect: ({ on }) => on("PartitionTakenForDeleted", () => true),
   },
   "unreplicated-marker": { seed: "4094", detect: restartWithUnreplicatedMarker },
   "voter-added-again": { seed: "2", isIdle: true },
