@@ -19,6 +19,14 @@ export interface OpenTransaction {
   to: Micros;
 }
 
+/** Where a transaction began or ended in a partition. */
+interface Boundary {
+  readonly transaction: OpenTransaction;
+  readonly isMarker: boolean;
+  readonly offset: number;
+  readonly leaderEpoch: number;
+}
+
 /** A transaction whose outcome is decided, and whose markers are not all written. */
 interface Completion {
   readonly decision: ObservationOf<"TransactionChanged">;
@@ -33,6 +41,8 @@ export class OpenTransactions {
   /** By partition, then by producer id. */
   readonly #open = new Map<string, Map<number, OpenTransaction>>();
   readonly #ended = new Map<string, OpenTransaction[]>();
+  /** By partition, oldest first. */
+  readonly #boundaries = new Map<string, Boundary[]>();
   readonly #names = new Map<number, string>();
   /** By transactional ID. */
   readonly #owners = new Map<string, string>();
@@ -52,6 +62,7 @@ export class OpenTransactions {
     observers.on("LogAppended", (appended, _node, at) => {
       if (appended.asLeader && appended.batch.isTransactional) this.#appended(appended, at);
     });
+    observers.on("BecameLeader", (leader, _node, at) => this.#undoLost(leader, at));
   }
 
   #changed(change: ObservationOf<"TransactionChanged">, at: Micros): void {
@@ -92,28 +103,44 @@ export class OpenTransactions {
   }
 
   #appended({ topic, partition, batch }: ObservationOf<"LogAppended">, at: Micros): void {
-    const { producerId, isControl } = batch;
+    const { producerId, isControl, baseOffset: offset, partitionLeaderEpoch: leaderEpoch } = batch;
     const name = `${topic}-${partition}`;
-    const open = getOrCreate(this.#open, name, () => new Map());
-    const known = open.get(producerId);
-    if (!isControl) {
+    const known = this.#open.get(name)?.get(producerId);
+    const boundaries = listOf(this.#boundaries, name);
+    if (isControl && known !== undefined) {
+      this.#close(name, producerId, at);
+      boundaries.push({ transaction: known, isMarker: true, offset, leaderEpoch });
+    } else if (!isControl && known === undefined) {
       const transactionalId = this.nameOf(producerId);
       const owner = this.#owners.get(transactionalId);
-      if (known === undefined)
-        open.set(producerId, {
-          transactionalId,
-          producerId,
-          place: { topic, partition, offset: batch.baseOffset },
-          owner,
-          from: at,
-          to: Infinity,
-        });
-      return;
+      const place = { topic, partition, offset };
+      const transaction = { transactionalId, producerId, place, owner, from: at, to: Infinity };
+      getOrCreate(this.#open, name, () => new Map()).set(producerId, transaction);
+      boundaries.push({ transaction, isMarker: false, offset, leaderEpoch });
     }
-    open.delete(producerId);
+  }
+
+  #close(partition: string, producerId: number, at: Micros): void {
+    const known = this.#open.get(partition)?.get(producerId);
+    this.#open.get(partition)?.delete(producerId);
     if (known === undefined || at - known.from < KEPT_FROM) return;
     known.to = at;
-    listOf(this.#ended, name).push(known);
+    listOf(this.#ended, partition).push(known);
+  }
+
+  /** A new leader may lack a transaction's marker, which opens it again, or even its first record. */
+  #undoLost(leader: ObservationOf<"BecameLeader">, at: Micros): void {
+    const name = `${leader.topic}-${leader.partition}`;
+    const boundaries = this.#boundaries.get(name) ?? [];
+    const isLost = ({ offset, leaderEpoch }: Boundary): boolean =>
+      offset >= leader.logEndOffset && leaderEpoch < leader.leaderEpoch;
+    const lost = boundaries.splice(boundaries.findLastIndex((one) => !isLost(one)) + 1);
+    for (const { transaction, isMarker } of lost.reverse()) {
+      const { producerId } = transaction;
+      if (isMarker)
+        this.#open.get(name)?.set(producerId, { ...transaction, from: at, to: Infinity });
+      else this.#close(name, producerId, at);
+    }
   }
 
   /** Returns the producer's transactional id, if its coordinator has reported one. */
