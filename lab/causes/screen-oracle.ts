@@ -96,7 +96,7 @@ function partsOf(row = ""): { readonly amount: number; readonly text: string }[]
     .map((text) => ({ amount: numberIn(/^[\d,]+/.exec(text)?.[0]), text }));
 }
 
-function ofRecords({ rows }: Screen, { outcome, status }: TrialResult): string[] {
+function ofRecords({ rows }: Screen, { outcome }: TrialResult): string[] {
   const failed = [
     ...(rows.get("Failed sends") ?? "").matchAll(/([\d,]+) (?:not written|with an unknown)/g),
   ];
@@ -121,8 +121,8 @@ function ofRecords({ rows }: Screen, { outcome, status }: TrialResult): string[]
     [
       "Health",
       numberIn(/([\d,]+) ISR shrink/.exec(rows.get("Health") ?? "")?.[1] ?? "0"),
-      // Next to damage, a full screen leaves this row out.
-      rows.has("Health") || status === "passed" ? (outcome.topicHealth?.user.isrShrinks ?? 0) : 0,
+      // A full screen leaves this figure out.
+      rows.get("Health")?.includes("ISR shrink") ? (outcome.topicHealth?.user.isrShrinks ?? 0) : 0,
     ],
     [
       "Stuck",
@@ -179,7 +179,7 @@ const isAbout = (shown: Micros, counted: Micros, parts = 1): boolean =>
 
 function ofOutages({ rows }: Screen, { outcome }: TrialResult): string[] {
   const row = rows.get("Outage") ?? "";
-  const [told = ""] = row.split(/ In all, | Clients also /);
+  const [told = ""] = row.split(/ (?:At least )?\d+ outages cover | Clients also | Other waits /);
   const paragraphs = told.split(/ (?=\S+ could not (?:write|read))/);
   const ofKinds = (["writes", "reads"] as const).flatMap((kind) => {
     const outages = outcome.outages.filter(({ of }) => of === kind);
@@ -203,18 +203,29 @@ function ofOutages({ rows }: Screen, { outcome }: TrialResult): string[] {
     const facts = {
       "the length": isAbout(durationIn(/ for ([\d.]+m?s)/.exec(text)?.[1]), length),
       "the time of a wait": !waits.includes(false),
-      "the reason": waits.length > 0 || text.includes("for the same reason"),
+      "the reason": waits.length > 0 || isSameReason(text, paragraphs[0] ?? "", longest),
     };
     return Object.entries(facts).flatMap(([name, isRight]) =>
       isRight ? [] : `${name} of ${kind} is wrong`,
     );
   });
-  const [, count, covered] = /In all, (\d+) outages cover ([\d.]+m?s)/.exec(row) ?? [];
+  const [, count, covered] = /(\d+) outages cover ([\d.]+m?s)/.exec(row) ?? [];
   const isTotalRight =
     count === undefined ||
     (Number(count) === outcome.outages.length &&
       isAbout(durationIn(covered), timeIn(outcome.outages)));
   return isTotalRight ? ofKinds : [...ofKinds, "the total of the outages is wrong"];
+}
+
+/** True if the outage had each wait of the paragraph above that its own line refers to. */
+function isSameReason(text: string, above: string, { spans = [] }: Outage): boolean {
+  const waits = above
+    .trim()
+    .split(/ \d+\.\ds (?=[a-zA-Z_])/)
+    .slice(1);
+  const [, which = ""] = / for the (same|first|second|third) reason/.exec(text) ?? [];
+  const meant = which === "same" ? waits : [waits[["first", "second", "third"].indexOf(which)]];
+  return meant.every((wait) => spans.some(({ description }) => wait?.startsWith(description)));
 }
 
 /** Every failed send has a place, and a timeout is not a cause by itself. */
@@ -225,13 +236,13 @@ function ofFailedSends({ rows }: Screen): string[] {
     .map((line) => `"${line}" lacks its place or cause`);
 }
 
-function ofFaults({ rows }: Screen, { scenario, phases }: TrialResult): string[] {
-  // Of more than three faults, a story has only those that matter.
-  const faults = scenario.faults.length > 3 ? [] : scenario.faults;
-  const times = [0, ...faults.map(({ at }) => at)].map((at) =>
-    formatTime((phases[0]?.to ?? 0) + at),
-  );
-  return times
+/** The story has the start of the load, and every fault behind the longest outage. */
+function ofFaults({ rows }: Screen, { outcome, phases }: TrialResult): string[] {
+  const longest = outcome.outages.find(({ from, to }) => to - from === outcome.longestOutage);
+  const faults = (longest?.causes ?? []).flatMap(({ root }) => root?.faults ?? []);
+  const starts = new Set(faults.map(({ at }) => at));
+  return [phases[0]?.to ?? 0, ...(starts.size <= 3 ? starts : [])]
+    .map((at) => formatTime(at))
     .filter((time) => !rows.get("Story")?.includes(` ${time} `))
     .map((time) => `the story lacks ${time}`);
 }

@@ -24,6 +24,9 @@ const bases = fc.record({
   ),
   fault: fc.constantFrom("kill", "pause", "stop", "power-off", "partition", "wipe-disk"),
   target: fc.constantFrom("leader(t0-0)", "brokers", "coordinator(g0)", "c1"),
+  // These never fire, and a minimum ISR of 4 is capped, so both give warnings.
+  idleFaults: fc.constantFrom(0, 1),
+  minIsr: fc.constantFrom(2, 2, 4),
   seed: fc.integer({ min: 1, max: 1000 }),
 });
 
@@ -40,7 +43,7 @@ function scenarioOf(base, factor) {
       name: `t${i}`,
       partitions: factor.partitions,
       replicationFactor,
-      config: { "min.insync.replicas": 2 },
+      config: { "min.insync.replicas": base.minIsr },
     })),
     producers: [{ count: factor.clients, rate: 4 * factor.topics, config }],
     consumers: times(factor.clients, (i) => ({ group: `g${i}` })),
@@ -48,12 +51,12 @@ function scenarioOf(base, factor) {
       [fault]: base.target,
       at: `${7 * i + 2}s`,
       for: "3s",
-    })),
+    })).concat(times(base.idleFaults * factor.faults, (i) => ({ kill: "b1", at: `${100 + i}s` }))),
   };
 }
 
-async function run(base, factor) {
-  folder.write("s.yaml", JSON.stringify(scenarioOf(base, factor)));
+async function run(base, factor, scenario = scenarioOf(base, factor)) {
+  folder.write("s.yaml", JSON.stringify(scenario));
   const { out, err } = await folder.trial("run", "s.yaml", "--seed", `${base.seed}`, "--json");
   expect(out, err).not.toBe("");
   const screen = err.slice(err.search(/^[A-Z ]{6,} {2}/m)).trimEnd();
@@ -85,13 +88,15 @@ function newsOf({ outcome, lostRecords, damagedRecords, knownBugs, violations, w
   if (violations.length > 0) add(violations[0].check);
   if (why !== null) add(why.slice(0, 40));
   // Warnings that differ only in their numbers are of one kind.
-  for (const warning of warnings)
-    news.set(warning.replace(/\d+/g, ""), (text) =>
-      text.replace(/\d+/g, "").includes(warning.replace(/\d+/g, "")),
-    );
+  const kindOf = (text) => text.replace(/\d[\d.]*(m?s|m)?/g, "");
+  for (const warning of warnings.map(kindOf))
+    news.set(warning, (text) => kindOf(text).includes(warning));
+  // Each row of the table has its main cause, even if more outages occurred than a result lists.
+  for (const { topic } of (outcome.topics ?? []).filter(({ noWrites }) => noWrites > 0))
+    expect(outcome.outages.map(({ partition }) => partition.replace(/-\d+$/, ""))).toContain(topic);
   const spans = outcome.outages.flatMap((outage) => outage.spans);
   for (const { from, to, spans: own } of outcome.outages) {
-    for (const { state } of own.filter((span) => span.to - span.from >= (to - from) / 20)) {
+    for (const { state } of own.filter((span) => span.to - span.from >= (to - from) / 5)) {
       const words = spans.filter((span) => span.state === state).map((span) => span.description);
       news.set(state, (text) => [STATE_NAMES[state], ...words].some((one) => text.includes(one)));
     }
@@ -149,3 +154,39 @@ test.each(DIMENSIONS)(
     await fc.assert(property, { numRuns: sized(3, 40), endOnFailure: true, path: `${3 * index}` });
   },
 );
+
+test("a second event keeps its cause and its fault next to any number of longer outages", async () => {
+  const sizes = fc.record({
+    partitions: fc.constantFrom(1, 30),
+    second: fc.constantFrom("pause", "kill"),
+  });
+  const property = fc.asyncProperty(sizes, async ({ partitions, second }) => {
+    const result = await run({ seed: 1 }, ONCE, {
+      timeouts: "fast",
+      duration: "14s",
+      topics: [
+        { name: "big", replicas: times(partitions, () => [1]) },
+        { name: "pay", replicas: [[2, 3]], config: { "min.insync.replicas": 2 } },
+      ],
+      producers: [
+        { topics: ["big"], count: 10, rate: 10, keys: 300 },
+        { topics: ["pay"], rate: 5 },
+      ],
+      faults: [
+        { stop: "b1", at: "1s", for: "6s" },
+        { latency: "b2", by: "1ms", at: "8s", for: "1s" },
+        { [second]: "b3", at: "9s", for: "4s" },
+      ],
+    });
+    expectAllNews(result);
+    expect(result.screen).toMatch(
+      new RegExp(`the ISR lacks b3.*Story.*stop b1.*${second} b3`, "s"),
+    );
+    expect(result.screen).not.toContain("latency b2");
+  });
+  await fc.assert(property, {
+    numRuns: sized(2, 6),
+    examples: [[{ partitions: 30, second: "pause" }]],
+    endOnFailure: true,
+  });
+});

@@ -40,10 +40,12 @@ export interface NarratedEvent extends StoryLine {
     | "finding";
   /** The event's place in order of importance, from 0. A short story has the events with the lowest ranks. */
   readonly rank: number;
-  /** Set for a fault that the scenario lists. A result's story always shows it if the trial has up to three faults. */
+  /** Set for a fault that the scenario lists. */
   readonly isWritten?: true;
   /** Set for a step of the harm that the story is about, and for a fault that it blames. */
   readonly isEssential?: true;
+  /** Set for a further fault that a short story shows, such as one behind another loss or outage. */
+  readonly isRelevant?: true;
   /** Replaces the description in a short story. It is empty if another event's `brief` includes this one. */
   readonly brief?: string;
   /** True if only `--verbose` shows the event. */

@@ -117,8 +117,9 @@ export function summaryOf(
   const rows = whole.rows
     .filter(({ isContext }) => !isContext)
     .map((row) =>
-      row.role === "story" ? storyRow(result, BRIEF_STORY_EVENTS, row.narrative) : inBriefForm(row),
-    );
+      row.role === "story" ? storyRow(result, BRIEF_STORY_EVENTS, row.narrative) : row,
+    )
+    .map(inBriefForm);
   if (property === null) return { ...whole, rows };
   const summary = withPropertyFailure({ ...whole, rows }, property, "live");
   if (knownBugs === undefined) return summary;

@@ -105,6 +105,14 @@ export function formatHealth(measured: Measured, verbose = false): string {
   return isMixed ? `${text} (counting internal topics)` : text;
 }
 
+/** Says for how long the user's partitions lacked a replica, which no outage shows. It may be empty. */
+export function formatRedundancy(measured: Measured): string {
+  const user = measured.topicHealth?.user;
+  return user?.underReplicated
+    ? HEALTH["under-replicated"].describe(withoutControlPlane(user))
+    : "";
+}
+
 function everyMeasure(health: Health): string[] {
   return HEALTH_MEASURES.filter(({ field }) => health[field] > 0).map(({ describe }) =>
     describe(health),

@@ -1,13 +1,41 @@
 /** Queries over a trial's outages. */
 import type { Span } from "../../observe/spans.ts";
-import type { Micros } from "../../sim/index.ts";
+import { type Micros, SECOND } from "../../sim/index.ts";
+import { distinctBy } from "../../util/group-by.ts";
 import type { Outage, OutageSpan, Outcome } from "./outcome.ts";
+import { topicOfKey } from "./topic-incarnations.ts";
 
 /** Stands in for the partition in an outage of one of the `zookeeperClients`. */
 export const ZOOKEEPER = "ZooKeeper";
 
-/** Only this many of the longest outages are listed, since thousands of partitions can go down together. */
+/** Only this many outages are listed, since thousands of partitions can go down together. */
 export const OUTAGES_LISTED = 200;
+
+/** Outages that start within the same such period probably have the same cause. */
+const PERIOD: Micros = 5 * SECOND;
+
+/**
+ * Selects the outages to list, in the order of their start. One large event must not crowd out the others, so
+ * the longest of each period and of each topic come first.
+ */
+export function listedOutages<Item extends Pick<Outage, "of" | "partition" | "from" | "to">>(
+  outages: readonly Item[],
+): Item[] {
+  const longestFirst = outages.toSorted((a, b) => b.to - b.from - (a.to - a.from));
+  const longestOfEach = (keyOf: (outage: Item) => string | number): Item[] =>
+    distinctBy(longestFirst, (outage) => `${outage.of} ${keyOf(outage)}`).slice(
+      0,
+      OUTAGES_LISTED / 4,
+    );
+  const preferred = new Set([
+    ...longestOfEach(() => ""),
+    ...longestOfEach(({ from }) => Math.floor(from / PERIOD)),
+    ...longestOfEach(({ partition }) => topicOfKey(partition)),
+    ...longestFirst,
+  ]);
+  const listed = new Set([...preferred].slice(0, OUTAGES_LISTED));
+  return longestFirst.filter((outage) => listed.has(outage)).sort((a, b) => a.from - b.from);
+}
 
 /** An outage from the journal of an earlier release has only its causes. */
 export function spansOf(outage: Outage): readonly OutageSpan[] {

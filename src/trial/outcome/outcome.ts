@@ -79,7 +79,10 @@ export interface Outcome {
   readonly topics?: readonly TopicOutcome[];
   /** The figures of each group, and of each consumer without one. Absent unless there are several. */
   readonly readers?: readonly ReaderOutcome[];
-  /** Outages in order of their start. If there are very many, only the longest are listed. */
+  /**
+   * Outages in order of their start. At most 200 are listed, which are the longest of each period, of each
+   * topic, and of all.
+   */
   readonly outages: readonly Outage[];
   /** The length of the longest outage, or 0 if there was none. */
   readonly longestOutage: Micros;

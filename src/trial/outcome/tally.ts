@@ -27,7 +27,7 @@ import { type KeyOrder, keyOrderOf } from "./key-order.ts";
 import type { LagChange } from "./lags.ts";
 import { Latencies } from "./latencies.ts";
 import { loadOf } from "./load.ts";
-import { OUTAGES_LISTED } from "./outages.ts";
+import { listedOutages } from "./outages.ts";
 import type { Cause, Outage, OutageSpan, Outcome, StuckClient } from "./outcome.ts";
 import { Processed } from "./processed.ts";
 import { ReadStalls } from "./read-stalls.ts";
@@ -445,10 +445,8 @@ export class Tally {
   }
 
   #explained(stalls: Stall[]): Outage[] {
-    const longestFirst = stalls.sort((a, b) => b.to - b.from - (a.to - a.from));
-    const reported = longestFirst.slice(0, OUTAGES_LISTED).sort((a, b) => a.from - b.from);
     const circumstances = this.#circumstances();
-    return reported.map((stall) => {
+    return listedOutages(stalls).map((stall) => {
       const { lastGood: _, idle: __, ...outage } = stall;
       let spans: readonly OutageSpan[] | undefined;
       let causes: readonly Cause[] | undefined;

@@ -20,6 +20,9 @@ const GROUP_NAMES = {
   controller: "controllers",
 };
 
+/** Up to this many faults are all told if none is blamed. */
+const FEW_FAULTS = 3;
+
 /** A trigger can fire very often. Further firings are told as far as there is room. */
 const REPETITIONS = 6;
 
@@ -35,13 +38,18 @@ export function faultSentences(
   const written = writtenFaults(fired, result, sources);
   const keyOf = ({ at, end, fault }: AppliedFault): string =>
     `${at} ${end} ${describeFault({ ...fault, target: "" })}`;
-  const sentences = [...groupBy(fired, keyOf).values()].flatMap((group): Sentence[] => {
+  const groups = groupBy(fired, keyOf);
+  const sentences = [...groups.values()].flatMap((group): Sentence[] => {
     const [first] = group;
     const { at, end, fault } = first;
     const faults = group.map((applied) => blame(applied, sources.faults));
     const isBlamed = faults.some(({ index }) => subject.blamed.includes(index));
     const targets = [...new Set(group.flatMap((applied) => applied.targets))];
-    const target = formatNodes(targets, [], sources, (node) => rolesOf(node, at, sources, subject));
+    const withRoles = (most: number): string =>
+      formatNodes(targets, [], sources, (node) =>
+        rolesOf(node, at, sources, subject).slice(0, most),
+      );
+    const target = withRoles(Infinity);
     const isCutShort = end !== null && end < at + (fault.duration ?? Infinity);
     const healed = isCutShort ? `, healed at ${formatTime(end)}` : "";
     const isIdle = !isBlamed && faults.every(({ index }) => idle.has(index));
@@ -52,14 +60,21 @@ export function faultSentences(
     const describe = (nodes: string): string =>
       `${describeStart({ ...fault, target: nodes }, targets, sources)}${healed}${wiped}${isIdle ? ", with no effect" : ""}`;
     const few = target.startsWith("all ") ? null : fewNames(targets);
+    const isWritten = group.some((applied) => written.includes(applied));
+    // Nothing connects a fault with some kinds of harm, so any of a few faults may matter then.
+    const mayMatter =
+      isWritten && subject.blamed.length === 0 && groups.size <= FEW_FAULTS && !isSlight(first);
     const start: Sentence = {
       at,
       kind: "fault",
       description: describe(target),
-      ...(few !== null && { brief: describe(few) }),
+      brief: describe(few ?? withRoles(targets.length > 1 ? 1 : 2)),
       priority: isBlamed || fired.length === 1 ? PRIORITY.essential : priority,
       faults: isBlamed ? faults : [],
-      ...(group.some((applied) => written.includes(applied)) && { isWritten: true }),
+      ...(isWritten && { isWritten: true }),
+      ...((mayMatter || faults.some(({ index }) => subject.alsoBlamed?.includes(index))) && {
+        isRelevant: true,
+      }),
     };
     return isIdle ? [start] : [start, ...endOf(first, formatNodes(targets, [], sources), sources)];
   });

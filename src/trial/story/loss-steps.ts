@@ -98,10 +98,15 @@ function acknowledged(
   const isStale = successor !== undefined && successor.at < latest.sentAt;
   const records = `${plural(writes.length, "record")} (${formatOffsets(first, last)})`;
   const verb = isStale && successor.at < began ? "still acknowledges" : "acknowledges";
+  const ending = until(began, respondedAt(run, highest));
   const step = {
     at: began,
     lost: writes.length,
-    description: `${brokerName(broker)} ${verb} ${records}${until(began, respondedAt(run, highest))}`,
+    description: `${brokerName(broker)} ${verb} ${records}${ending}`,
+    // The offsets say how many records they are, unless other records lie between them.
+    ...(writes.length === last - first + 1 && {
+      brief: `${brokerName(broker)} ${verb} ${formatOffsets(first, last)}${ending}`,
+    }),
   };
   const steps = removal === undefined ? [] : [past.shortening(removal, sentAt)];
   if (successor === undefined) return [step, ...steps];

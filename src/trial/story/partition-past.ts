@@ -17,6 +17,8 @@ import { formatShrink } from "./partition-sentences.ts";
 
 /** An event that may get a line in a story. */
 export interface Step extends Omit<StoryLine, "faults"> {
+  /** Replaces the description in a short story. */
+  readonly brief?: string;
   readonly kind?: NarratedEvent["kind"];
   /** The faults that led to it. They get lines of their own. */
   readonly because?: readonly BlamedFault[] | undefined;

@@ -17,7 +17,9 @@ export const PRIORITY = {
 export const TOGETHER: Micros = 100 * MILLISECOND;
 
 export interface Sentence
-  extends Partial<Pick<NarratedEvent, "faults" | "lost" | "decision" | "isWritten" | "brief">> {
+  extends Partial<
+    Pick<NarratedEvent, "faults" | "lost" | "decision" | "isWritten" | "isRelevant" | "brief">
+  > {
   readonly at: Micros;
   readonly kind: NarratedEvent["kind"];
   readonly description: string;

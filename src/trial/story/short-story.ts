@@ -2,10 +2,7 @@
 import type { NarratedEvent } from "../events.ts";
 import { mostImportant } from "./budget.ts";
 
-/**
- * With up to this many faults, a story has all that the scenario lists.
- * Otherwise it has the relevant ones.
- */
+/** A trial with more faults than this has many. */
 const FEW_FAULTS = 3;
 
 /** Further events would be an arbitrary sample of a trial with more faults. */
@@ -20,26 +17,30 @@ export function shortStory(narrative: readonly NarratedEvent[], budget: number):
   const faults = events.filter(({ kind }) => kind === "fault");
   const essential = events.filter(({ isEssential }) => isEssential);
   const kept = new Set([
-    ...(faults.length <= FEW_FAULTS ? faults.filter(({ isWritten }) => isWritten) : []),
+    ...events.filter(({ isRelevant }) => isRelevant),
     ...mostImportant(essential, Math.max(budget, MOST_ESSENTIAL)),
   ]);
-  const isRelevant = faults.length <= FEW_FAULTS ? () => true : isOfHarm(essential, events);
   const room = faults.length <= FEW_FAULTS ? budget : Math.min(budget, AMONG_MANY_FAULTS);
-  const others = events.filter((event) => !kept.has(event) && isRelevant(event));
+  const others = events.filter(isContextOf(essential, events)).filter((event) => !kept.has(event));
   for (const event of mostImportant(others, Math.max(0, room - kept.size))) kept.add(event);
   return events.filter((event) => kept.has(event));
 }
 
-/** Once the faults behind a harm are known, other faults and other times add nothing to its story. */
-function isOfHarm(
+/** Once the faults behind a harm are known, other faults add nothing to its story. */
+function isContextOf(
   essential: readonly NarratedEvent[],
   events: readonly NarratedEvent[],
 ): (event: NarratedEvent) => boolean {
   const [first] = essential;
   if (first === undefined || !essential.some(({ kind }) => kind === "fault")) return () => true;
+  const isOfLoss = essential.some(({ lost }) => lost !== undefined);
+  const hasMany = events.filter(({ kind }) => kind === "fault").length > FEW_FAULTS;
   const ends = [...essential, ...events.filter(({ kind }) => kind === "harm")];
   const end = Math.max(...ends.map(({ at }) => at));
-  return ({ kind, at }) => kind !== "fault" && first.at <= at && at <= end;
+  return ({ kind, at }) => {
+    if (kind === "fault" || (kind === "rejection" && isOfLoss)) return false;
+    return !hasMany || (first.at <= at && at <= end);
+  };
 }
 
 export function inBrief(event: NarratedEvent): NarratedEvent {

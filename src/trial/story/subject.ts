@@ -5,11 +5,13 @@
 
 import type { FaultInjector } from "../../faults/injector.ts";
 import type { Micros } from "../../sim/index.ts";
-import { findingsOf, type TrialFinding } from "../failure/findings.ts";
+import { distinctBy } from "../../util/group-by.ts";
+import { findingsOf, harmFindings, type TrialFinding } from "../failure/findings.ts";
 import { causeOf } from "../judge/losses.ts";
 import type { RecordAccount } from "../judge/record-account.ts";
 import type { Outage } from "../outcome/outcome.ts";
 import type { Recorded } from "../outcome/past-state.ts";
+import type { BlamedFault } from "../outcome/root-causes.ts";
 import type { Tally } from "../outcome/tally.ts";
 import { partitionNameOf } from "../outcome/topic-incarnations.ts";
 import type { TrialResult } from "../result.ts";
@@ -37,6 +39,8 @@ export interface Subject {
   readonly leadsUpToEnd: boolean;
   /** The indexes of the faults that caused it. */
   readonly blamed: readonly number[];
+  /** The indexes of the faults behind the trial's other losses and long outages, the worst first. */
+  readonly alsoBlamed?: readonly number[];
   /** The sentences about the harm itself. */
   readonly sentences: readonly Sentence[];
 }
@@ -46,7 +50,8 @@ export function subjectOf(
   sources: StorySources,
   about?: TrialFinding,
 ): Subject {
-  const subject = mainSubject(result, sources, about);
+  const main = mainSubject(result, sources, about);
+  const subject = { ...main, alsoBlamed: otherBlamed(result, sources, main.blamed) };
   const { closeUp } = sources.log;
   if (closeUp === null) return subject;
   const to = Math.min(closeUp.until, result.virtualMicros);
@@ -105,6 +110,39 @@ function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFi
   };
 }
 
+/** An outage shorter than this share of the longest does not bring its faults into a story. */
+const NOTABLE_SHARE = 0.1;
+/** The most faults that a story has besides those of its subject. */
+const FURTHER_FAULTS = { ofLosses: 4, ofOutages: 2 };
+
+function otherBlamed(
+  result: TrialResult,
+  sources: StorySources,
+  told: readonly number[],
+): number[] {
+  const { outages, longestOutage } = result.outcome;
+  const losses = distinctBy(harmFindings("loss", result), ({ cause }) => cause?.name);
+  const ofLosses = losses.flatMap((loss) => {
+    const [partition, lost = []] = lossToTell([loss], sources) ?? [];
+    if (partition === undefined || lost.length === 0) return [];
+    return lossSteps(lost, new PartitionPast(partition, sources)).flatMap(
+      ({ because = [] }) => because,
+    );
+  });
+  const ofOutages = outages
+    .filter(({ from, to }) => to - from >= NOTABLE_SHARE * longestOutage)
+    .sort((a, b) => b.to - b.from - (a.to - a.from))
+    .flatMap(({ causes }) => causes.flatMap(({ root }) => root?.faults ?? []));
+  const firstOf = (faults: readonly BlamedFault[], most: number): BlamedFault[] =>
+    distinctBy(
+      faults.filter(({ index }) => !told.includes(index)),
+      ({ at }) => at,
+    ).slice(0, most);
+  const first = firstOf(ofLosses, FURTHER_FAULTS.ofLosses);
+  const room = Math.max(first.length, FURTHER_FAULTS.ofOutages);
+  return firstOf([...first, ...ofOutages], room).map(({ index }) => index);
+}
+
 function findingSentences(finding: TrialFinding, sources: StorySources): Sentence[] {
   const { kind, at, harm, client } = finding;
   const priority = PRIORITY.essential;
@@ -131,11 +169,18 @@ function lossSubject(general: Subject, lost: readonly LostWrite[], past: Partiti
   const to = Math.max(...times);
   const moves = past.recorded.watch.operator.reassigning(past.name).filter(({ at }) => at <= to);
   const sentences = [
-    ...steps.map(({ at, kind = "harm", description, lost, isDetail, because }): Sentence => {
+    ...steps.map(({ at, kind = "harm", description, brief, lost, isDetail, because }): Sentence => {
       // A truncation only completes a loss that an election has already decided.
       const isSecondary = kind === "log" ? because === undefined : isDetail && kind !== "isr";
       const priority = isSecondary ? PRIORITY.input : PRIORITY.essential;
-      return { at, kind, description, priority, ...(lost !== undefined && { lost }) };
+      return {
+        at,
+        kind,
+        description,
+        priority,
+        ...(brief && { brief }),
+        ...(lost !== undefined && { lost }),
+      };
     }),
     ...moves
       .slice(-2)

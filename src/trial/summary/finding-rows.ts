@@ -10,8 +10,10 @@ import { FATES, successOf } from "../failure/harms.ts";
 import { tierOf } from "../failure/ranking.ts";
 import { knownBugsOf } from "../judge/status-rules.ts";
 import type { RecordFigure } from "../outcome/harm-names.ts";
+import { OUTAGES_LISTED } from "../outcome/outages.ts";
 import { NO_ROOT } from "../outcome/wait-for.ts";
 import { formatOffsets } from "../phrases.ts";
+import { namesIn } from "./alike.ts";
 import { durabilitySettings } from "./durability-settings.ts";
 import { groupedOutages, groupLines } from "./format-outages.ts";
 import { formatCause, listed } from "./format-outcome.ts";
@@ -207,15 +209,19 @@ export function hasOnlyDelays({ result, findings }: Printing): boolean {
 export function delayRows(printing: Printing): SummaryRow[] {
   const { result, verbose } = printing;
   const { outcome } = result;
+  const cut =
+    outcome.outages.length < OUTAGES_LISTED
+      ? []
+      : [`A result lists at most ${OUTAGES_LISTED} outages.`];
   const outage = { label: "Outage", role: "outage" } as const;
   return [
     { label: "Failed sends", lines: failedSendLines(printing) },
     verbose
-      ? { ...outage, lines: groupedOutages(outcome).flatMap(groupLines) }
+      ? { ...outage, lines: [...groupedOutages(outcome).flatMap(groupLines), ...cut] }
       : {
           ...outage,
-          lines: outageLines(outcome.outages, false),
-          brief: outageLines(outcome.outages, true),
+          lines: outageLines(outcome.outages, namesIn(result.scenario), false),
+          brief: outageLines(outcome.outages, namesIn(result.scenario), true),
         },
   ];
 }

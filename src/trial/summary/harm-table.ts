@@ -52,11 +52,14 @@ export function harmTableRows(outcome: Outcome, verbose: boolean): SummaryRow[] 
   };
   const topics = shown(topicEntries(outcome), LISTED.topics, "topic");
   const readers = shown(readerEntries(outcome), LISTED.readers, "reader");
-  const both = tableOf("Topic or reader", [
+  const all = [
     ...topics,
     ...readers.filter(isHurt).map((reader) => ({ ...reader, name: `read by ${reader.name}` })),
-  ]);
-  if (topics.length > 0 && readers.length > 0 && fits(both)) return [tableRow(both)];
+  ];
+  const merged = [tableOf("Topic or reader", all), tableOf("Topic or reader", all, verbose)].find(
+    fits,
+  );
+  if (topics.length > 0 && readers.length > 0 && merged !== undefined) return [tableRow(merged)];
   const ofTopics = tableOf("Topic", topics);
   return [
     tableRow(verbose || fits(ofTopics) ? ofTopics : tableOf("Topic", topics, false)),
@@ -134,10 +137,10 @@ function summed(name: string, entries: readonly Entry[]): Entry {
   return { name, ...Object.fromEntries(figures) };
 }
 
-function tableOf(heading: string, entries: readonly Entry[], hasContext = true): Table {
+function tableOf(heading: string, entries: readonly Entry[], hasTotal = true): Table {
   const figures = FIGURES.filter(
     (figure) =>
-      (hasContext || COLUMNS[figure].isHarm) && entries.some((entry) => (entry[figure] ?? 0) > 0),
+      (hasTotal || figure !== "acknowledged") && entries.some((entry) => (entry[figure] ?? 0) > 0),
   );
   return {
     columns: [

@@ -9,7 +9,7 @@ import { formatZnodeCounts } from "../../checks/znodes/counts.ts";
 import { plural } from "../../util/numbers.ts";
 import { formatWork } from "../applications/work.ts";
 import { findingsOf, type Requirements } from "../failure/findings.ts";
-import { formatHealth } from "../failure/health.ts";
+import { formatHealth, formatRedundancy } from "../failure/health.ts";
 import {
   lighterLoadWarnings,
   unenforcedWarnings,
@@ -115,7 +115,8 @@ export function summarize(
     },
     {
       label: "Health",
-      lines: [formatHealth(result.outcome, verbose)],
+      lines: [formatHealth(outcome, verbose)],
+      brief: [formatRedundancy(outcome)].filter((line) => line !== ""),
       ...context,
     },
     { label: "Steps", lines: stepLines(result.steps) },
@@ -174,10 +175,16 @@ export function storyRow(
   const shown = budget === Infinity ? narrative : shortStory(narrative, budget);
   const omission = omissionLines(narrative, shown);
   const load = result.phases.find(({ name }) => name === "chaos");
+  const lines = eventLines(budget === Infinity ? shown : shown.map(inBrief), load);
+  const isInput = ({ kind }: NarratedEvent): boolean => kind === "fault" || kind === "operation";
+  const hasAllInputs = narrative.every(
+    (event) => !isInput(event) || event.isMinor || shown.includes(event),
+  );
   return {
     label: "Story",
     role: "story",
-    lines: [...eventLines(budget === Infinity ? shown : shown.map(inBrief), load), ...omission],
+    lines: [...lines, ...omission],
+    ...(hasAllInputs && { brief: lines }),
     ...(narrative !== result.narrative && { narrative }),
   };
 }
@@ -194,9 +201,13 @@ function guaranteeRows(
   verbose: boolean,
   unevaluated?: readonly string[],
 ): SummaryRow[] {
+  const [broken, held] = [
+    formatGuarantees(result, "broken"),
+    formatGuarantees(result, "held", unevaluated),
+  ];
   return [
-    { label: "Not held", lines: [formatGuarantees(result, "broken")] },
-    { label: "Held", lines: [formatGuarantees(result, "held", unevaluated)], isContext: true },
+    { label: "Not held", lines: [broken] },
+    { label: "Held", lines: [held], isContext: true, ...(broken !== "" && { brief: [] }) },
     { label: "Unproven", lines: [formatGuarantees(result, "unproven", unevaluated)] },
     { label: "Exempt", lines: verbose ? [] : [formatExemptions(result.coverage, result.status)] },
   ];

@@ -280,8 +280,8 @@ describe("qualifications", () => {
   const times = (text: string) => text.match(/\d+(?=\.000s {2}pause)/g)?.map(Number);
 
   test("a long story keeps its best events, and --verbose has all", () => {
-    expect(times(screen({ narrative }))).toEqual([24, 25, 26, 27, 28, 29, 30, 31]);
-    expect(screen({ narrative })).toContain("(22 events not shown, including 22 faults)");
+    expect(times(screen({ narrative }))).toEqual([27, 28, 29, 30, 31]);
+    expect(screen({ narrative })).toContain("(25 events not shown, including 25 faults)");
     expect(times(screen({ narrative }, VERBOSE))).toHaveLength(30);
   });
 

@@ -74,7 +74,7 @@ function linesIn(layout: Layout, screen: RunScreen, summary: Summary, colors: Pa
     // An expectation that is not enforced has a warning in the summary.
     ...(resolved.unenforced === undefined ? unmetExpectationLines(result) : []),
     ...(isNamed && variant === null ? [] : [scenarioLine(setup, verbose)]),
-    ...clusterLines({ ...setup, services: result.services ?? [] }, verbose),
+    ...clusterLines({ ...setup, services: result.services ?? [] }, verbose, layout.isBrief),
     ...(verbose || shown.length === 0 ? [field("Fingerprint", fingerprint)] : []),
     ...(details === null ? [] : detailLines(result, details, colors)),
     ...below,

@@ -41,16 +41,29 @@ export function scenarioLine(
   return field("Scenario", `${scenario.name}, seed ${seed}${planted}${description}`);
 }
 
-export function clusterLines(setup: Setup, verbose: boolean): string[] {
+/** A brief screen leaves out the topics and the size of the quorum, unless the seed chose any of them. */
+export function clusterLines(setup: Setup, verbose: boolean, isBrief = false): string[] {
   const { resolved, real, services = [] } = setup;
   const { scenario, drawn } = resolved;
+  const isShort =
+    isBrief && drawn.length === 0 && scenario.cluster.brokers > 0 && scenario.rollout === undefined;
   const historical = real === null ? historicalRelease(scenario) : null;
   return [
-    field("Cluster", formatCluster(scenario, real, setup.zookeeper, verbose)),
+    field(
+      "Cluster",
+      isShort ? briefCluster(setup) : formatCluster(scenario, real, setup.zookeeper, verbose),
+    ),
     ...(historical === null ? [] : [field("Behaves like", historical)]),
     ...(services.length === 0 ? [] : [field("Services", services.map(formatEngine).join("; "))]),
     ...(verbose ? generatedLines(drawn) : []),
   ];
+}
+
+function briefCluster({ resolved: { scenario }, real, zookeeper }: Setup): string {
+  const { cluster, timeouts } = scenario;
+  const mode = cluster.controllers === undefined ? "ZooKeeper" : "KRaft";
+  const nodes = `${together(formatBackend(scenario, real, zookeeper))}, ${mode}, ${plural(cluster.brokers, "broker")}`;
+  return timeouts === "default" ? nodes : `${nodes}; ${timeouts} timeouts`;
 }
 
 /** More topics are counted, unless `verbose`. */
