@@ -1,7 +1,7 @@
 /** Extras that concern groups, transactions and their internal topics. */
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
-import { TIMEOUTS } from "../cluster/timeouts.ts";
+import { scaleOf, TIMEOUTS } from "../cluster/timeouts.ts";
 import type { Fields } from "../fields.ts";
 import type { Extras, Host } from "./extra.ts";
 import { startLogTasks } from "./logs.ts";
@@ -49,12 +49,13 @@ export const COORDINATORS: Extras = {
     description: "Internal topics that are compacted early, and transactional IDs that expire",
     applies: (trial) => trial.isOpenEnded && hasCoordinators(trial),
     add(trial) {
+      const expiration = 1_500 * scaleOf(trial.scenario.timeouts);
       startLogTasks(trial);
       trial.setBrokers({
         "offsets.topic.segment.bytes": 4_000,
         "transaction.state.log.segment.bytes": 2_000,
         "transaction.remove.expired.transaction.cleanup.interval.ms": 500,
-        ...trial.sometimes(2, { "transactional.id.expiration.ms": 1_500 }),
+        ...trial.sometimes(2, { "transactional.id.expiration.ms": expiration }),
       });
     },
   },
