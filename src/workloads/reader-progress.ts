@@ -64,7 +64,7 @@ export class ReaderProgress {
     return isAbandoned || failure?.consumer === member;
   }
 
-  /** The member has no partitions, or cannot poll them. */
+  /** The member has no partitions, cannot poll them, or has discarded its uncommitted work. */
   droppedOut(group: string, member: string): void {
     const commits = this.commitsOf(group);
     commits.isAbandoned ||= commits.failure?.consumer === member;

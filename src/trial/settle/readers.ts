@@ -183,10 +183,11 @@ export class CatchingUp {
           reason: reasonOf(reader.error, one),
         }),
       );
-      const { failure, failures } = this.#parts.readers.commitsOf(client);
+      const { failure, failures, isAbandoned } = this.#parts.readers.commitsOf(client);
       if (behind.length > 0 || failure === null) return behind;
-      // A member that has lost its partitions does not repeat its commit.
-      const persists = whyPermanent(failure) !== null || (failures > 1 && failure.at > this.#from);
+      // A member that has lost its partitions does not repeat its commit, and another may have nothing to commit.
+      const isRepeated = failures > 1 && failure.at > this.#from && !isAbandoned;
+      const persists = whyPermanent(failure) !== null || isRepeated;
       const { place, code: error } = failure;
       const reason =
         this.#whyOutsider(client, failure) ??
@@ -225,7 +226,11 @@ export class CatchingUp {
     if (this.#obstacleOf(name) !== null) return advancedAt + patience.poll;
     const isHopeless =
       whyPermanent(error) !== null || this.#behind(name).every((one) => reader.lacksPosition(one));
-    return advancedAt + (isHopeless ? patience.failing : patience.silent);
+    const deadline = advancedAt + (isHopeless ? patience.failing : patience.silent);
+    // The next owner of the partitions gets the time to fail too.
+    const { failure, isAbandoned } = this.#parts.readers.commitsOf(name);
+    const isRetriable = isAbandoned && failure !== null && whyPermanent(failure) === null;
+    return isRetriable ? Math.max(deadline, failure.at + patience.failing) : deadline;
   }
 
   #otherReason(name: string, reader: AwaitedReader, place: TopicPartition): string | null {

@@ -86,6 +86,16 @@ faults:
     expect([status, outcome.stuck]).toEqual(["expected", undefined]);
   });
 
+  test("is not a stream application whose last commits failed in a member that was removed", () => {
+    const { status, outcome } = run(`timeouts: fast
+topics: [{ name: orders }, { name: out }]\nproducers: [{ rate: 5, topics: [orders] }]
+streams: { count: 2, from: orders, to: out, config: { processing.guarantee: at_least_once } }
+faults:
+  - { kill: s2, at: 0s, for: 8s }
+  - { delay-messages: brokers, peers: s1, type: JoinGroup.request, by: 9s, at: 7s, for: 2s }`);
+    expect([status, outcome.stuck]).toEqual(["expected", undefined]);
+  });
+
   test("is expected if its commits expire while the followers' fetches are held", () => {
     const { status, outcome } = run(`timeouts: fast
 cluster: { config: { replica.fetch.min.bytes: 100000, offsets.commit.timeout.ms: 5 } }

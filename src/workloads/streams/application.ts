@@ -323,7 +323,10 @@ class Member {
       const { topic, partition, offset, leaderEpoch } = reached;
       offsets.push({ topic, partition, offset: offset + 1, leaderEpoch, metadata: "" });
     }
-    if (offsets.length === 0) return;
+    if (offsets.length === 0) {
+      this.#options.readers.droppedOut(this.#options.group, this.#options.name);
+      return;
+    }
     try {
       yield* this.#delivery.commit(offsets, this.#consumer);
     } catch (error) {
