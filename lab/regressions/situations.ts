@@ -293,6 +293,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "late-coordinator-reports": { seed: "2", waiver: "member-without-session" },
   "leader-start-goes-back": { seed: "910492", waiver: "log-start-forgotten" },
   "left-before-sync": { seed: "50186", detect: leavesBeforeSync },
+  "log-discarded-after-power-loss": { seed: "4", waiver: "log-taken-for-stray" },
   "lost-after-hole": { seed: "4385", detect: lostAfterHole },
   "marker-in-recreated-topic": { seed: "50052", detect: markerInRecreatedTopic },
   "marker-of-deleted-segment": { seed: "6", detect: cleansDeleted(({ batch }) => batch.isControl) },

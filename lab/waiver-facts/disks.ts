@@ -19,7 +19,16 @@ const lostPower: Test = saw("NodePoweredOff", (e, s) => e.machine === nodeOf(s))
 const liedAndLostPower: Test = (s, t) =>
   s.since <= s.at && fault("lying-fsync")(s, t) && lostPower(s, t);
 
+/** The log of a replica was deleted after a power loss. */
+export const discardedLog = saw(
+  "ReplicaStopped",
+  (e, s, t) => e.deleted && t.has("NodePoweredOff", { machine: e.machine, at: s.since }),
+);
+export const DISCARDED_LOG =
+  "broker {broker} lost power and unflushed metadata at {since}, and discarded its log as a stray at {at}";
+
 const FAILURES: Sentences = {
+  [DISCARDED_LOG]: discardedLog,
   [`the disk of ${NODE} was wiped at {since}`]: fault("wipe-disk"),
   [`the disk of ${NODE} corrupted data at {since}`]: fault("bit-rot"),
   [`the disk of ${NODE} started to lie about fsync at {since}`]: fault("lying-fsync"),
@@ -77,9 +86,13 @@ export function lostBy(
     const truncations = t
       .all("LogTruncated", { ...where, at: failedAt, reason: "highWatermark" })
       .map((e): Event<"Lost"> => ({ ...e, kind: "Lost", from: e.to, to: e.from }));
+    const deletions = t
+      .all("ReplicaStopped", { ...where, deleted: true })
+      .filter(() => s.failure.includes("stray"))
+      .map((e): Event<"Lost"> => ({ ...e, kind: "Lost", from: 0, to: Infinity }));
     return (
       failed(s.failure, t) &&
-      [...t.all("Lost", where), ...truncations].some(
+      [...t.all("Lost", where), ...truncations, ...deletions].some(
         (loss) => loss.at >= failedAt && test(loss, s, t),
       )
     );

@@ -40,6 +40,7 @@ import { EPOCH_START_COMPACTED } from "./logs/epoch-start-compacted.ts";
 import { GAP_BETWEEN_SEGMENTS } from "./logs/gap-between-segments.ts";
 import { HIGH_WATERMARK_OF_LONGER_LOG } from "./logs/high-watermark-of-longer-log.ts";
 import { LOG_START_FORGOTTEN } from "./logs/log-start-forgotten.ts";
+import { LOG_TAKEN_FOR_STRAY } from "./logs/log-taken-for-stray.ts";
 import { OFFSETS_REOPENED } from "./logs/offsets-reopened.ts";
 import { RESTARTED_LOG } from "./logs/restarted-log.ts";
 import { STALE_LOG_START_CHECKPOINT } from "./logs/stale-log-start-checkpoint.ts";
@@ -137,6 +138,7 @@ import { ZOOKEEPER_UNSYNCED_TAIL } from "./zookeeper/zookeeper-unsynced-tail.ts"
 /** If several causes cover a finding, the first is reported. The order never decides whether it is waived. */
 export const CAUSES = [
   UNCLEAN_ELECTION,
+  LOG_TAKEN_FOR_STRAY,
   ONLY_COPY_LOST,
   ALL_REPLICAS_LOST_RECORDS,
   LAST_KNOWN_LEADER,

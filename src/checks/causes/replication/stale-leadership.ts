@@ -133,7 +133,7 @@ function watchForgottenEpochs({ observers, shadow, use, waive }: Watch): void {
     if (lost === null) return;
     const partition = shadow.partition(step.topic, step.partition);
     const because =
-      `${lost}; at ${time(at)} it replayed old metadata and led ${partition.name} in epoch ${epoch} again, ` +
+      `${lost.because}; at ${time(at)} it replayed old metadata and led ${partition.name} in epoch ${epoch} again, ` +
       `so its leader epoch cache forgot the epochs of offsets ${from} to ${to - 1}`;
     const extent = { at, because, partition, isUnconfirmedForm: true };
     waive({ ...extent, from, to, checks: [...LACKS, ...LOGS_DIFFER] });

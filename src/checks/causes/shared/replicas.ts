@@ -9,6 +9,7 @@ import type {
   ClusterFacts,
   Context,
   Micros,
+  Occurrence,
   OffsetsReached,
   PartitionShadow,
   Shortening,
@@ -16,10 +17,11 @@ import type {
   Waiver,
   WaiverRegistry,
 } from "../cause.ts";
-import { getOrCreate, Signal, time, usesZooKeeper } from "../cause.ts";
+import { getOrCreate, Signal, time, topicCreatedAt, usesZooKeeper } from "../cause.ts";
 import { Disks } from "./disks.ts";
 import { isInSync } from "./divergence.ts";
 import { Flushes } from "./flushes.ts";
+import { MetadataSetbacks } from "./metadata-setbacks.ts";
 import { Restarts } from "./restarts.ts";
 
 /** Offsets [from, to) that a broker lost in a failure. */
@@ -65,6 +67,8 @@ interface ReplicaTrouble {
 export class Replicas {
   /** A broker has loaded a log from which a disk failure removed records. */
   readonly damaged = new Signal<[PartitionShadow, Shortening, DiskFailure]>();
+  /** A broker whose metadata went back has removed the log of one of its replicas. */
+  readonly discarded = new Signal<[PartitionShadow, Lost]>();
   /** A broker with a loss is outside the ISR. */
   readonly left = new Signal<[Lost, at: Micros]>();
   /** A broker has joined the ISR on a proposal from before it registered again. */
@@ -74,6 +78,7 @@ export class Replicas {
   readonly #registry: WaiverRegistry;
   readonly #disks: Disks;
   readonly #flushes: Flushes;
+  readonly #setbacks: MetadataSetbacks;
   readonly #troubles = new Map<PartitionShadow, ReplicaTrouble>();
   readonly #listeners: LossListener[] = [];
 
@@ -81,6 +86,7 @@ export class Replicas {
     this.#facts = facts;
     this.#registry = registry;
     this.#disks = use(Disks);
+    this.#setbacks = use(MetadataSetbacks);
     this.#flushes = new Flushes(observers, facts);
     this.restarts = new Restarts(observers, shadow, (broker, at) => {
       for (const [partition, { lost }] of this.#troubles) {
@@ -106,6 +112,11 @@ export class Replicas {
       const { shortened } = this.trouble(shadow.partition(o.topic, o.partition));
       const cause = `broker ${o.broker} had no leader epochs and truncated its log to its high watermark at ${time(at)}`;
       shortened.set(o.broker, { from: o.to, cause });
+    });
+    observers.on("ReplicaStopped", ({ topic, partition, broker, deleted }, _node, at) => {
+      const setback = deleted ? this.#setbacks.of(broker) : null;
+      if (setback !== null)
+        this.#discarded(shadow.partition(topic, partition), broker, setback, at);
     });
     shadow.onStateWritten((partition, write) => this.#written(partition, write));
   }
@@ -145,6 +156,10 @@ export class Replicas {
       const replica = { broker, topic: partition.topic, partition: partition.partition };
       const wasFlushed = this.#flushes.hasFlushed(replica, loss.from);
       const cause = this.#disks.ofBroker(broker, node, loss, wasFlushed);
+      // A real broker's log is first seen when it gets a role, and has been replaced by then.
+      const setback =
+        cause === null && loss.from === 0 ? this.#setbacks.sinceStartOf(broker) : null;
+      if (setback !== null && loss.kind === "lost") this.#discarded(partition, broker, setback, at);
       if (cause === null) continue;
       // An eligible replica whose disk was removed has its own waiver [ELR-3].
       const isEligible = partition.state?.eligible?.includes(broker) === true;
@@ -159,6 +174,21 @@ export class Replicas {
       const lost = { broker, at, ...records, cause, reported: new Map(), left };
       this.trouble(partition).lost.push(lost);
     }
+    this.#openForLosses(partition, at);
+  }
+
+  /** The effects are those of a disk that has lost the whole log. */
+  #discarded(partition: PartitionShadow, broker: number, setback: Occurrence, at: Micros): void {
+    const { assigned, state, committed } = partition;
+    if (!assigned?.includes(broker) || state === null) return;
+    if (topicCreatedAt(partition, at) > setback.at) return;
+    const cause = `${setback.because}, and discarded its log as a stray at ${time(at)}`;
+    const records = { from: 0, to: committed.end, epochs: state.leaderEpoch };
+    const left = !state.isr.includes(broker);
+    const lost = { broker, at, ...records, cause, reported: new Map(), left };
+    this.trouble(partition).shortened.set(broker, { from: 0, cause });
+    this.trouble(partition).lost.push(lost);
+    this.discarded.emit(partition, lost);
     this.#openForLosses(partition, at);
   }
 

@@ -80,15 +80,19 @@ function staleWriter(losesPower: boolean): Stream {
   return crash(stream, 1, losesPower).restart(1, 1).lead(1, 0).write(1, "x").lead(2, 1, [2, 3]);
 }
 
-/** Broker 1 has applied metadata up to offset 9, restarts with `offset`, and forgets the epoch of offset 0. */
-function forgotEpochs(losesMetadata: boolean, offset: number): string | null {
+/** Broker 1 has applied metadata up to offset 9, and restarts with `offset`. */
+function restartedAt(losesMetadata: boolean, offset: number): Stream {
   const { stream } = cluster();
   const node = stream.invariants.shadow.nodes.get(1);
   const losses = losesMetadata ? [{ path: "metadata/__cluster_metadata-0/log" }] : [];
   emit(stream, "MetadataApplied", { broker: 1, offset: 9 }, node);
   emit(stream, "NodePoweredOff", { losses }, node).restart(1, 2);
-  emit(stream, "MetadataApplied", { broker: 1, offset }, node);
-  emitStep(stream, "EpochsForgotten", { epoch: 0, from: 0, to: 1 });
+  return emit(stream, "MetadataApplied", { broker: 1, offset }, node);
+}
+
+function forgotEpochs(losesMetadata: boolean, offset: number): string | null {
+  const step = { epoch: 0, from: 0, to: 1 };
+  const stream = emitStep(restartedAt(losesMetadata, offset), "EpochsForgotten", step);
   return waiverOf(stream, "EpochCacheMatchesLog", { brokers: [1] });
 }
 
@@ -316,6 +320,13 @@ export const KRAFT_PREMISES: PremiseCases = {
       stream.observers.emitStep(step, 0, stream.at);
       return waiverOf(stream.wait(), "EverybodyGoesOn");
     },
+  },
+  "log-taken-for-stray": {
+    "the broker had lost metadata": (premise) => loss(restartedAt(premise, 5).delete(1), 1, 0),
+    "it is still behind the metadata that it had": (premise) =>
+      loss(restartedAt(true, premise ? 5 : 9).delete(1), 1, 0),
+    "that broker lacks the records": (premise) =>
+      loss(restartedAt(true, 5).delete(1), premise ? 1 : 2, 0),
   },
   "voters-without-disks": {
     "a majority lost their disks": (premise) => {
