@@ -118,7 +118,9 @@ test.each([
         if (kind in MUST_TELL && at > phases[0].to && at <= virtualMicros)
           expect(narrative).toContainEqual(expect.objectContaining({ at, kind: MUST_TELL[kind] }));
       }
-      for (const name of [/ immutable/, /order (per|of) /, /(write|record) lost|writes on every/])
+      // Next to a broken guarantee, a full screen leaves out those that held.
+      const names = [/ immutable/, /order (per|of) /, /(write|record) lost|writes on every/];
+      for (const name of screen.includes("Not held") ? [] : names)
         expect(oneLine(screen)).toMatch(name);
       expect(/Not held .*no (acknowledged|sent)/.test(screen)).toBe(outcome.lost > 0);
     });

@@ -8,6 +8,7 @@ import { brokerName } from "../../observe/state/roles.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
+import { HELD_UP_FROM } from "../outcome/actions/action-results.ts";
 import { blame, isSlight } from "../outcome/blame.ts";
 import type { TrialResult } from "../result.ts";
 import { describeFault, formatFaultDuration } from "./format-fault.ts";
@@ -20,7 +21,7 @@ const GROUP_NAMES = {
   controller: "controllers",
 };
 
-/** Up to this many faults are all told if none is blamed. */
+/** A trial with more faults than this has only those told that are blamed. */
 const FEW_FAULTS = 3;
 
 /** A trigger can fire very often. Further firings are told as far as there is room. */
@@ -39,6 +40,12 @@ export function faultSentences(
   const keyOf = ({ at, end, fault }: AppliedFault): string =>
     `${at} ${end} ${describeFault({ ...fault, target: "" })}`;
   const groups = groupBy(fired, keyOf);
+  // Only losses and outages blame faults, so any of a few faults may be behind something else.
+  const { actions = [], outcome } = result;
+  const hasUnblamed =
+    subject.blamed.length === 0 ||
+    actions.some(({ duration }) => duration >= HELD_UP_FROM) ||
+    outcome.duplicated + outcome.outOfOrder + outcome.skipped + outcome.reprocessed > 0;
   const sentences = [...groups.values()].flatMap((group): Sentence[] => {
     const [first] = group;
     const { at, end, fault } = first;
@@ -61,9 +68,7 @@ export function faultSentences(
       `${describeStart({ ...fault, target: nodes }, targets, sources)}${healed}${wiped}${isIdle ? ", with no effect" : ""}`;
     const few = target.startsWith("all ") ? null : fewNames(targets);
     const isWritten = group.some((applied) => written.includes(applied));
-    // Nothing connects a fault with some kinds of harm, so any of a few faults may matter then.
-    const mayMatter =
-      isWritten && subject.blamed.length === 0 && groups.size <= FEW_FAULTS && !isSlight(first);
+    const mayMatter = isWritten && hasUnblamed && groups.size <= FEW_FAULTS && !isSlight(first);
     const start: Sentence = {
       at,
       kind: "fault",

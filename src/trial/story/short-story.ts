@@ -5,6 +5,9 @@ import { mostImportant } from "./budget.ts";
 /** A trial with more faults than this has many. */
 const FEW_FAULTS = 3;
 
+/** Up to this many actions of the operator are all told. */
+const FEW_OPERATIONS = 2;
+
 /** Further events would be an arbitrary sample of a trial with more faults. */
 const AMONG_MANY_FAULTS = 5;
 
@@ -16,7 +19,9 @@ export function shortStory(narrative: readonly NarratedEvent[], budget: number):
   const events = narrative.filter(({ brief }) => brief !== "");
   const faults = events.filter(({ kind }) => kind === "fault");
   const essential = events.filter(({ isEssential }) => isEssential);
+  const operations = events.filter(({ kind, isMinor }) => kind === "operation" && !isMinor);
   const kept = new Set([
+    ...(operations.length <= FEW_OPERATIONS ? operations : []),
     ...events.filter(({ isRelevant }) => isRelevant),
     ...mostImportant(essential, Math.max(budget, MOST_ESSENTIAL)),
   ]);

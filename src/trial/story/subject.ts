@@ -9,6 +9,7 @@ import { distinctBy } from "../../util/group-by.ts";
 import { findingsOf, harmFindings, type TrialFinding } from "../failure/findings.ts";
 import { causeOf } from "../judge/losses.ts";
 import type { RecordAccount } from "../judge/record-account.ts";
+import { blame } from "../outcome/blame.ts";
 import type { Outage } from "../outcome/outcome.ts";
 import type { Recorded } from "../outcome/past-state.ts";
 import type { BlamedFault } from "../outcome/root-causes.ts";
@@ -133,11 +134,14 @@ function otherBlamed(
     .filter(({ from, to }) => to - from >= NOTABLE_SHARE * longestOutage)
     .sort((a, b) => b.to - b.from - (a.to - a.from))
     .flatMap(({ causes }) => causes.flatMap(({ root }) => root?.faults ?? []));
-  const firstOf = (faults: readonly BlamedFault[], most: number): BlamedFault[] =>
-    distinctBy(
-      faults.filter(({ index }) => !told.includes(index)),
-      ({ at }) => at,
-    ).slice(0, most);
+  // The same fault again says nothing new.
+  const keyOf = ({ kind, target }: BlamedFault): string => `${kind} ${target}`;
+  const all = sources.faults.map((applied) => blame(applied, sources.faults));
+  const known = new Set(all.filter(({ index }) => told.includes(index)).map(keyOf));
+  const firstOf = (faults: readonly BlamedFault[], most: number): BlamedFault[] => {
+    const unknown = distinctBy(faults, keyOf).filter((fault) => !known.has(keyOf(fault)));
+    return distinctBy(unknown, ({ at }) => at).slice(0, most);
+  };
   const first = firstOf(ofLosses, FURTHER_FAULTS.ofLosses);
   const room = Math.max(first.length, FURTHER_FAULTS.ofOutages);
   return firstOf([...first, ...ofOutages], room).map(({ index }) => index);

@@ -143,8 +143,6 @@ function otherWaits(
 ): { readonly listed: readonly Wait[]; readonly states: readonly string[] } {
   const keyOf = ({ description }: Wait): string => shapeOf(description, names);
   const known = new Set(shown.map(keyOf));
-  const causesOf = (outages: readonly Outage[]): Wait[] =>
-    outages.flatMap((outage) => waitsOf(outage, SHARES.cause)).sort((a, b) => b.time - a.time);
   const firsts = distinctBy(longestFirst, kindOf);
   const limit = NOTABLE_SHARE * lengthOf(longestFirst[0] as Outage);
   const isOfOtherEvent = (outage: Outage): boolean =>
@@ -153,11 +151,16 @@ function otherWaits(
     ...longestFirst.filter((outage) => lengthOf(outage) >= limit && isOfOtherEvent(outage)),
     ...distinctBy(longestFirst, (outage) => `${outage.of} ${topicOfKey(outage.partition)}`),
   ];
-  const listed = distinctBy(causesOf(notable), keyOf)
-    .filter((wait) => !known.has(keyOf(wait)))
-    .slice(0, WAITS_SHOWN.others);
+  // Another form of a state that is shown already counts only as the main cause of its outage.
+  const isNew = (wait: Wait, i: number): boolean =>
+    !known.has(keyOf(wait)) && (i === 0 || shown.every(({ state }) => state !== wait.state));
+  const candidates = notable
+    .flatMap((outage) => waitsOf(outage, SHARES.cause).filter(isNew))
+    .sort((a, b) => b.time - a.time);
+  const listed = distinctBy(candidates, ({ state }) => state).slice(0, WAITS_SHOWN.others);
   const told = new Set([...shown, ...listed].map(({ state }) => state));
-  const states = new Set(causesOf(longestFirst).map(({ state }) => state));
+  const causes = longestFirst.flatMap((outage) => waitsOf(outage, SHARES.cause));
+  const states = new Set(causes.map(({ state }) => state));
   return {
     listed,
     states: [...states].filter((state) => !told.has(state)).map((state) => STATE_NAMES[state]),

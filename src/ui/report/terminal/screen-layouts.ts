@@ -12,14 +12,14 @@ export interface Layout {
 }
 
 /** The fewest events that are still a story. */
-const FEWEST_EVENTS = 4;
+const FEWEST_EVENTS = 3;
 
 /** Returns the layouts from the fullest to the tightest. A screen that fits none of them gets the last. */
 export function layouts(): Layout[] {
   const stories = (most: number, fewest: number): number[] =>
     Array.from({ length: most - fewest + 1 }, (_, i) => most - i);
   return [
-    ...stories(STORY_EVENTS, FEWEST_EVENTS + 2).map((events) => ({ events, isBrief: false })),
+    ...stories(STORY_EVENTS, FEWEST_EVENTS + 3).map((events) => ({ events, isBrief: false })),
     ...stories(STORY_EVENTS, FEWEST_EVENTS).map((events) => ({ events, isBrief: true })),
   ];
 }
