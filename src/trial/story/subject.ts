@@ -137,7 +137,8 @@ function otherBlamed(
   // The same fault again says nothing new.
   const keyOf = ({ kind, target }: BlamedFault): string => `${kind} ${target}`;
   const all = sources.faults.map((applied) => blame(applied, sources.faults));
-  const known = new Set(all.filter(({ index }) => told.includes(index)).map(keyOf));
+  const times = all.filter(({ index }) => told.includes(index)).map(({ at }) => at);
+  const known = new Set(all.filter(({ at }) => times.includes(at)).map(keyOf));
   const firstOf = (faults: readonly BlamedFault[], most: number): BlamedFault[] => {
     const unknown = distinctBy(faults, keyOf).filter((fault) => !known.has(keyOf(fault)));
     return distinctBy(unknown, ({ at }) => at).slice(0, most);
