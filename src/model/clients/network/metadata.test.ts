@@ -54,6 +54,31 @@ describe("leader epochs [CLI-4]", () => {
     expect(metadata.update(response("z", 1, 0)).changed).toBe(true);
   });
 
+  test.each([0, 1])(
+    "partition %i of a recreated topic is found after a response lacked it",
+    (lacked) => {
+      const listing = (
+        topicId: string,
+        leaderEpoch: number,
+        indexes: number[],
+      ): MetadataResponse => {
+        const { topics, ...cluster } = response(topicId, 1, leaderEpoch);
+        const partitions = indexes.map((partitionIndex) => ({
+          ...topics[0].partitions[0],
+          partitionIndex,
+        }));
+        return { ...cluster, topics: [{ ...topics[0], partitions }] };
+      };
+      const metadata = new Metadata();
+      metadata.update(listing("x", 3, [0, 1]));
+      const held = [metadata.partition("t", 0), metadata.partition("t", 1)];
+      metadata.update(listing("y", 0, [1 - lacked]));
+      expect([held[lacked]?.leaderId, held[1 - lacked]?.leaderId]).toEqual([-1, 1]);
+      metadata.update(listing("y", 0, [0, 1]));
+      expect(held[lacked]).toMatchObject({ leaderId: 1, leaderEpoch: 0 });
+    },
+  );
+
   test("a hint counts only if it is newer (KIP-951)", () => {
     const metadata = new Metadata();
     metadata.update(response("x", 0, 3));

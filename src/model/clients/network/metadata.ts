@@ -36,6 +36,8 @@ export class TopicMetadata {
   known = false;
   /** Index is the partition number. */
   readonly partitions: PartitionMetadata[] = [];
+  /** Those that a recreated topic lacked, in order. Clients still refer to them, and they may return. */
+  readonly removed: PartitionMetadata[] = [];
 
   constructor(name: string) {
     this.name = name;
@@ -150,7 +152,9 @@ function updateTopic(
   const { partitions } = topic;
   for (const entry of response.partitions) {
     while (partitions.length <= entry.partitionIndex) {
-      partitions.push(new PartitionMetadata(topic.name, partitions.length));
+      partitions.push(
+        topic.removed.shift() ?? new PartitionMetadata(topic.name, partitions.length),
+      );
       changed = true;
     }
     const partition = partitions[entry.partitionIndex] as PartitionMetadata;
@@ -168,8 +172,18 @@ function updateTopic(
     const place = { topic: topic.name, partition: partition.partition };
     report({ ...place, isRecreated, known, received, cached: partition.leaderEpoch });
   }
-  if (recreated && partitions.length > response.partitions.length) {
-    for (const gone of partitions.splice(response.partitions.length)) gone.leaderId = NO_LEADER;
-  }
+  if (recreated) forgetUnlisted(topic, response);
   return changed;
+}
+
+/** A broker's cache may lack any partition of a recreated topic, and not just the last ones. */
+function forgetUnlisted({ partitions, removed }: TopicMetadata, response: MetadataTopic): void {
+  const listed = new Set(response.partitions.map(({ partitionIndex }) => partitionIndex));
+  for (const partition of partitions) {
+    if (listed.has(partition.partition)) continue;
+    partition.leaderId = NO_LEADER;
+    partition.leaderEpoch = NO_EPOCH;
+  }
+  const count = partitions.findLastIndex(({ partition }) => listed.has(partition)) + 1;
+  removed.unshift(...partitions.splice(count));
 }
