@@ -16,6 +16,8 @@ import { findRemedies, type Remedies, type Target } from "./remedies/prevention.
 
 export interface Question extends Omit<Target, "whyBoundToRelease" | "resizedFaults"> {
   readonly result: TrialResult;
+  /** What the trial itself shows about the cause, in words. */
+  readonly cause?: string | undefined;
   /** True if the clients wrote or read nothing, as in many shrunk trials. */
   readonly isIdle: boolean;
   readonly disturbances: readonly Disturbance[];
@@ -25,6 +27,7 @@ export interface Question extends Omit<Target, "whyBoundToRelease" | "resizedFau
 
 export interface Explanation extends NeededFaults, Remedies {
   readonly harm: Sought;
+  readonly cause?: string;
   /** How often the unchanged trial has the harm under other timings. Null if time ran out. */
   baseline: Count | null;
   /** The trial's faults and operations. `enough` and `leftOut` refer to positions in this list. */
@@ -41,7 +44,7 @@ export interface Explanation extends NeededFaults, Remedies {
 /** Each experiment gets an equal share of the time that is left. Spare time goes to those that ran out. */
 export async function explainHarm(
   runner: TwinRunner,
-  { result, isIdle, disturbances, events, ...known }: Question,
+  { result, isIdle, disturbances, events, cause, ...known }: Question,
   budgetMs: number,
 ): Promise<Explanation> {
   const { seed, variant, phases } = result;
@@ -62,6 +65,7 @@ export async function explainHarm(
   const pass = async (isShared: boolean): Promise<Explanation> => {
     const found: Explanation = {
       harm,
+      ...(cause && { cause }),
       baseline: null,
       faults: disturbances.map(({ at, description }) => ({ at, description })),
       ...((scenario.steps ?? scenario.quorumSteps) && { hasSteps: true }),

@@ -80,6 +80,7 @@ test("an outage is blamed on its own fault, not on that of a shorter one", async
   const found = await why({ faults });
   expect(found.harm.kind).toBe("outage");
   expect(roles(found)).toEqual({ 1: "needed" });
+  expect(found.err.replace(/\s+/g, " ")).toMatch(/could not write orders-0 for .* Cause .*b2/);
   // Half of the outage is certain some time into the fault, although no event marks that time.
   const { before, after } = found.curves[1].jumps.at(-1);
   expect(after.at - before.at).toBeLessThan(1_500_000);
@@ -155,6 +156,23 @@ test("a change that ends an outage at the price of records is not recommended, a
   const lowered = remedies.find(({ settings }) => settings[0].setting === "min.insync.replicas");
   expect(lowered).toMatchObject({ effect: "fails", objection: "loses-records" });
   expect(err).toMatch(/but\s+it\s+loses\s+more\s+acknowledged\s+records/);
+});
+
+test("a longer session only outlasts a pause, and the last command prevents the loss", async () => {
+  const { remedies, err } = await why({
+    duration: "8s",
+    cluster: { zookeeper: 1, brokers: 2 },
+    topics: [{ name: "orders", replicas: [[1, 2]] }],
+    producers: [
+      { config: { acks: 1 }, sends: ["4s", "5s", "5s"].map((at) => ({ at, to: "orders-0" })) },
+    ],
+    faults: [{ pause: "b1", at: "5s", for: "2s" }],
+  });
+  const outlasting = remedies.filter(({ longerFaults }) => longerFaults?.isHarmBack);
+  expect(cures({ remedies: outlasting })).toEqual([expect.stringContaining("session.timeout")]);
+  const [, command] = /Try A +npx trial (.*)/.exec(err);
+  const { out } = await folder.trial(...command.replace(/["']/g, "").split(" "), "--json");
+  expect(JSON.parse(out).outcome.lost).toBe(0);
 });
 
 test("a budget that runs out gives no conclusion", async () => {
@@ -266,7 +284,7 @@ test("ZooKeeper's limit is tried if it keeps a broker from getting its session t
   expect(effect).toBe("reduces");
   expect(harm.after).toBeGreaterThan(0);
   expect(err).toMatch(
-    /Recommended +\w: tickTime=750 \(zookeeper\).*outage, at worst +[\d.]+s +[\d.]+s/s,
+    /Recommended +\w: tickTime=750 \(zookeeper\).*outage, worst rerun +[\d.]+s +[\d.]+s/s,
   );
 });
 

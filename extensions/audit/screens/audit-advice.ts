@@ -75,7 +75,7 @@ export function adviceOf(audit: Audit, commands: readonly string[] = []): Advice
     commands,
     needs: recommended?.needs ?? [],
     gains: recommended === null ? [] : differenceLines(gainsOf(recommended), recommended),
-    contributions: contributions.map(formatContribution),
+    contributions: contributions.map((one) => formatContribution(one, recommended?.edits ?? [])),
     comparison: recommended === null ? [] : comparisonOf(recommended),
     price: recommended === null ? [] : priceOf(recommended),
     remaining: [
@@ -101,15 +101,17 @@ function whyNoChange(rejected: Audit["rejected"]): string {
   return `No change is recommended. The audit tried ${tried}, which prevented no loss and no lasting outage in these incidents.`;
 }
 
-function formatContribution(contribution: Contribution): string {
+function formatContribution(contribution: Contribution, all: readonly Edit[]): string {
   const { change, edits, enables, after } = contribution;
   const { gains, costs } = effectsOf(contribution);
   const [incident] = after.keys();
-  const figures = [gains, costs && `at the price of ${costs}`].filter(Boolean).join(", ");
+  const figures = costs === "" ? gains : `${gains || "no gain"}, at the price of ${costs}`;
+  const baseline =
+    all.length > edits.length + enables.length ? ", on top of the other changes" : "";
   const dependents =
     enables.length > 0 ? ` (with ${formatSettings(enables)}, which it makes possible)` : "";
   return [
-    `${formatSettings(edits)}${dependents}: ${figures || "no difference"}${incident ? ` (${incident.title})` : ""}`,
+    `${formatSettings(edits)}${dependents}${baseline}: ${figures || "no difference"}${incident ? ` (${incident.title})` : ""}`,
     ...(gains === "" && change.guardsAgainst ? [`It guards against ${change.guardsAgainst}`] : []),
   ].join(". ");
 }

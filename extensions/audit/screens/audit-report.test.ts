@@ -83,3 +83,26 @@ test("the headline does not call records lost that the table has as unreadable",
   expect(reportOf([unreadable]).headline).toContain("were unreadable in 1 of 1");
   expect(reportOf([unreadable, lost]).headline).toContain("were lost or unreadable in 2 of 2");
 });
+
+test("the headline has each kind of harm that the table has", () => {
+  const words = {
+    lost: "were lost",
+    skipped: "skipped",
+    duplicated: "duplicated",
+    outOfOrder: "reordered",
+    reprocessed: "reprocessed",
+    refused: "sends failed",
+  };
+  const incidents = fc.array(fc.subarray(Object.keys(words)), { minLength: 1, maxLength: 4 });
+  fc.assert(
+    fc.property(incidents, (harms) => {
+      const downtime = { writes: 9e6, reads: 20e6 };
+      const runs = harms.map((own) =>
+        run("b1", 9, { downtime, ...Object.fromEntries(own.map((harm) => [harm, 3])) }),
+      );
+      const { headline } = reportOf(runs);
+      const expected = [...harms.flat().map((harm) => words[harm]), "writes", "reads"];
+      expect(expected.filter((word) => !headline.includes(word))).toEqual([]);
+    }),
+  );
+});

@@ -212,11 +212,13 @@ function targetsOf({ runs }: Impact): IncidentReport["targets"] {
   });
 }
 
+/** Has each kind of harm that the table has. */
 function headlineOf({ impacts }: Audit): string {
   const ran = [...impacts].map(([{ title }, impact]) => ({ title, impact }));
-  const where = (test: (impact: Impact) => boolean, phrase: string) => {
+  const where = (test: (impact: Impact) => boolean, phrase: string, isBrief = false) => {
     const titles = ran.filter(({ impact }) => test(impact)).map(({ title }) => title);
     if (titles.length === 0) return "";
+    if (isBrief) return `${phrase} in ${plural(titles.length, "incident")}`;
     const which = titles.length > 2 ? "" : ` (${titles.join(", ")})`;
     return `${phrase} in ${titles.length} of ${plural(ran.length, "incident")}${which}`;
   };
@@ -233,23 +235,34 @@ function headlineOf({ impacts }: Audit): string {
     ({ lost, unreadable }) => lost + unreadable > 0,
     `acknowledged records were ${fates.join(" or ")}`,
   );
-  const [otherDamage = ""] = (["skipped", "duplicated", "outOfOrder"] as const)
-    .map((name) => where((impact) => impact[name] > 0, `records were ${LABELS[name]}`))
-    .filter((phrase) => phrase !== "");
+  const hasLoss = loss !== "";
+  const damage = (["skipped", "duplicated", "outOfOrder", "reprocessed"] as const)
+    .filter((name) => ran.some(({ impact }) => impact[name] > 0))
+    .map((name, i) => {
+      const phrase = i === 0 ? `records were ${LABELS[name]}` : LABELS[name];
+      return where((impact) => impact[name] > 0, phrase, hasLoss || i > 0);
+    });
   const isChecked = failed[0] === "" && failed[1] === "";
-  const stopped = where(
-    ({ untilRepair }) => untilRepair.includes("noWrites"),
-    "writes stopped until the repair",
-  );
-  const [slowest] = ran.toSorted((a, b) => b.impact.noWrites - a.impact.noWrites);
-  const { noWrites = 0 } = slowest?.impact ?? {};
+  const outage = (name: "noWrites" | "noReads", noun: string): string => {
+    const [slowest] = ran.toSorted((a, b) => b.impact[name] - a.impact[name]);
+    const time = slowest?.impact[name] ?? 0;
+    return (
+      where(
+        ({ untilRepair }) => untilRepair.includes(name),
+        `${noun} stopped until the repair`,
+        name === "noReads",
+      ) || (time === 0 ? "" : `no ${noun} for up to ${briefly(time)} (${slowest?.title})`)
+    );
+  };
   return joined([
     ...failed,
-    loss || otherDamage,
-    loss === "" && isChecked
+    loss,
+    damage.join(", "),
+    !hasLoss && isChecked
       ? `no acknowledged record was lost in ${plural(ran.length, "incident")}`
       : "",
-    stopped ||
-      (noWrites === 0 ? "" : `no writes for up to ${briefly(noWrites)} (${slowest?.title})`),
+    where(({ failedSends }) => failedSends > 0, "sends failed", true),
+    outage("noWrites", "writes"),
+    outage("noReads", "reads"),
   ]);
 }

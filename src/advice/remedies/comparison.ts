@@ -8,19 +8,20 @@ import {
 } from "../../campaign/twins/counts.ts";
 import type { TwinResult } from "../../campaign/twins/twin-job.ts";
 import { unitOf, type Work } from "../../trial/failure/amounts.ts";
-import { healthOf } from "../../trial/failure/health.ts";
 import { formatLatencyAmount } from "../../trial/failure/latency.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { withDisturbances } from "../../trial/twins/disturbances.ts";
-import { isDuration, MEASURES } from "../measures.ts";
+import { isDuration, MEASURES, type Measure } from "../measures.ts";
 import { type Escape, escapesOf } from "./escape.ts";
 
 const PRICES = {
   ...MEASURES,
   latency: (outcome: Outcome): number => outcome.latency.p50,
-  underReplicated: (outcome: Outcome): number => healthOf(outcome)?.underReplicated ?? 0,
+  underReplicated: ({ topicHealth }: Outcome): number => topicHealth?.user.underReplicated ?? 0,
+  internalUnderReplicated: ({ topicHealth }: Outcome): number =>
+    topicHealth?.internal.underReplicated ?? 0,
 };
 
 /** With fewer, as in a shrunk trial, the median latency is that of the sends that met the fault. */
@@ -186,7 +187,7 @@ function pricesOf(old: readonly TwinResult[], fresh: readonly TwinResult[]): Pri
   const hasMedian = [...old, ...fresh].every(({ outcome }) => outcome.acknowledged >= FEWEST_SENDS);
   return (Object.keys(PRICES) as Price["measure"][]).flatMap((measure) => {
     if (measure === "latency" && !hasMedian) return [];
-    const isTime = measure === "latency" || measure === "underReplicated" || isDuration(measure);
+    const isTime = !(measure in MEASURES) || isDuration(measure as Measure);
     const figures = increase(old, fresh, ({ outcome }) => PRICES[measure](outcome), isTime);
     return figures === null ? [] : [{ measure, ...figures }];
   });

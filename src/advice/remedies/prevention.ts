@@ -6,14 +6,17 @@ import { contradictions } from "../../scenario/validation/contradictions.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
 import { changesNamed, generalRemedies, PATIENT_PRODUCER } from "./catalog.ts";
 import type { ChangedScenario, ScenarioChange, Setting } from "./change.ts";
-import { compareRemedy, type RemedyComparison } from "./comparison.ts";
+import { compareRemedy, isVisiblyLess, type RemedyComparison } from "./comparison.ts";
 import { type Exposure, withSameExposure } from "./counts.ts";
+import { type LongerFaults, timesToOutlast, tryLongerFaults } from "./longer-faults.ts";
 import { resetsOf } from "./settings.ts";
 
 export interface Remedy extends RemedyComparison {
   readonly settings: readonly Setting[];
   /** The costs that this trial may not show. */
   readonly risks: readonly string[];
+  /** Present if the change raises a timeout, and left less of the harm. */
+  readonly longerFaults?: LongerFaults;
 }
 
 /** It is filled in as the experiment goes. */
@@ -36,6 +39,7 @@ export interface Target extends Exposure {
  * Tries each declared remedy alone, and then the general ones unless the harm has been halved. It goes on
  * with a more patient producer for those that make sends fail, looks for a smallest combination, and at last
  * undoes the scenario's own settings one by one. Each step runs only if the earlier ones prevented nothing.
+ * A change that has helped with a longer timeout then meets faults that outlast it.
  */
 export async function findRemedies(
   runner: Runner,
@@ -44,7 +48,12 @@ export async function findRemedies(
   { remedies, untried }: Remedies,
 ): Promise<void> {
   const { scenario } = base.twin;
-  const attempt: Attempt = (changes) => tryChanges(runner, base, target, changes);
+  const arms = new Map<Remedy, Arm>();
+  const attempt: Attempt = async (changes) => {
+    const tried = await tryChanges(runner, base, target, changes);
+    if (tried !== null) arms.set(tried.remedy, tried.arm);
+    return tried?.remedy ?? null;
+  };
   const alone = new Map<ScenarioChange, Remedy | null>();
   const tryEach = async (changes: readonly ScenarioChange[]): Promise<void> => {
     for (const change of changes.filter((one) => !alone.has(one))) {
@@ -68,6 +77,13 @@ export async function findRemedies(
   const parts = withoutOpposites(changesNamed([...target.declared, ...general]), alone);
   if (!isPrevented()) await combine(attempt, applyAll(scenario, parts, target).applied, remedies);
   if (!isPrevented()) await tryEach(resetsOf(scenario));
+  for (const [i, remedy] of remedies.entries()) {
+    if (remedy.longerFaults === undefined) continue;
+    const arm = arms.get(remedy) as Arm;
+    const times = timesToOutlast(scenario, arm.twin.scenario);
+    const longerFaults = await tryLongerFaults(runner, arm, target.harm, times, remedy);
+    remedies[i] = { ...remedy, longerFaults };
+  }
 }
 
 function preventsBySettings({ effect, settings }: Remedy): boolean {
@@ -165,6 +181,11 @@ export function isHelpful({ effect }: Pick<Remedy, "effect">): boolean {
   return effect === "prevents" || effect === "reduces";
 }
 
+/** True if a change lessens the harm, but costs work under the faults, or records. */
+export function isTradeOff({ objection, harm }: RemedyComparison): boolean {
+  return (objection === "less-work" || objection === "loses-records") && isVisiblyLess(harm);
+}
+
 /** Adds the smallest combination that does as well as all changes together, unless one alone does. */
 async function combine(
   attempt: Attempt,
@@ -208,13 +229,18 @@ async function tryChanges(
   base: Arm,
   target: Target,
   changes: readonly ScenarioChange[],
-): Promise<Remedy | null> {
+): Promise<{ readonly remedy: Remedy; readonly arm: Arm } | null> {
   const { scenario, settings, applied } = applyAll(base.twin.scenario, changes, target);
   if (applied.length === 0) return null;
   const arm = { ...base, twin: { ...base.twin, scenario } };
-  return {
+  const compared = await compareRemedy(runner, base, arm, target.harm);
+  const isAdvised = isHelpful(compared) || isTradeOff(compared);
+  const [by] = isAdvised ? timesToOutlast(base.twin.scenario, scenario) : [];
+  const remedy = {
     settings,
-    ...(await compareRemedy(runner, base, arm, target.harm)),
+    ...compared,
     risks: applied.flatMap(({ risk }) => risk ?? []),
+    ...(by !== undefined && { longerFaults: { by, count: null, isHarmBack: false } }),
   };
+  return { remedy, arm };
 }

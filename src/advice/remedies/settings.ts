@@ -123,7 +123,7 @@ export function ofTopics({
 }
 
 /** The values that a trial uses where its scenario has none. */
-function unwrittenSettings(
+export function unwrittenSettings(
   owner: OwnerName,
   scenario: Scenario,
 ): { readonly [key: string]: unknown } {

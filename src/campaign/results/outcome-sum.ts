@@ -39,8 +39,10 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   /** The same for the shares that screens show. Absent if a journal lacks them. */
   readonly actuallyAvailable?: Outcome["available"];
   readonly longestOutage: number;
-  /** The largest consumer lag in any trial, in records. */
+  /** The largest consumer lag in one partition of any trial, in records. */
   readonly largestLag: number;
+  /** The same over all partitions of a consumer or group. Absent if none fell behind. */
+  readonly largestBacklog?: number;
   readonly failover: Outcome["failover"];
   readonly latency: Latency;
   /** The highest median and the highest p99 of any one trial. Absent if no trial measured a load. */
@@ -95,6 +97,7 @@ export class OutcomeSum {
   #trialsWithStuckClient = 0;
   #longestOutage = 0;
   #largestLag = 0;
+  #largestBacklog = 0;
   #failovers = { count: 0, longest: 0 };
 
   add(outcome: Outcome): void {
@@ -103,6 +106,8 @@ export class OutcomeSum {
     for (const name of COUNTS)
       this.#counts.set(name, (this.#counts.get(name) ?? 0) + (outcome[name] ?? 0));
     this.#largestLag = Math.max(this.#largestLag, outcome.lag?.records ?? 0);
+    for (const { records } of outcome.backlogs ?? [])
+      this.#largestBacklog = Math.max(this.#largestBacklog, records);
     this.#trials++;
     if (lost > 0) this.#trialsWithLoss++;
     if (outcome.duplicated > 0) this.#trialsWithDuplicates++;
@@ -146,6 +151,7 @@ export class OutcomeSum {
       }),
       longestOutage: this.#longestOutage,
       largestLag: this.#largestLag,
+      ...(this.#largestBacklog > 0 && { largestBacklog: this.#largestBacklog }),
       failover: this.#failovers,
       latency: this.#latencies.summary(),
       ...(this.#load && { load: this.#load }),

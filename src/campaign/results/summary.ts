@@ -21,7 +21,13 @@ import type { GridResults } from "../overlaps/grid-results.ts";
 import type { SkippedFailure } from "../planning/plan-reruns.ts";
 import type { Canary } from "../variants/canary.ts";
 import { ComparisonSum } from "../variants/comparison.ts";
-import { isFailure, isNondeterministic, type Rerun, type TrialSummary } from "../workers/task.ts";
+import {
+  type HarmShare,
+  isFailure,
+  isNondeterministic,
+  type Rerun,
+  type TrialSummary,
+} from "../workers/task.ts";
 import { CoverageSum } from "./coverage-sum.ts";
 import { OutcomeSum } from "./outcome-sum.ts";
 import { type ChangeTally, type CrashTally, NO_CRASHES } from "./targets.ts";
@@ -132,6 +138,8 @@ export class CampaignSummary {
   grid: GridResults | null = null;
   /** Lost records by cause. They add up to the outcome's total. */
   readonly losses = new Map<string, LossTotal>();
+  /** The other harm to records and sends, by kind, cause and reason. */
+  readonly harms = new Map<string, HarmShare>();
   readonly #outsideByCause = new Map<string, OutsideCount>();
   readonly knownBugs = new Map<string, Occurrences & KnownBug>();
   readonly warnings = new Map<string, Occurrences & { readonly warning: string }>();
@@ -244,6 +252,10 @@ export class CampaignSummary {
     if (trial.followed) this.followed = addFollowed(this.followed, trial.followed);
     for (const loss of trial.losses) {
       this.#count(this.losses, loss.cause, { ...loss, records: 0 }, trial).records += loss.records;
+    }
+    for (const harm of trial.harms ?? []) {
+      const key = `${harm.figure} ${harm.cause} ${harm.reason}`;
+      this.harms.set(key, { ...harm, records: harm.records + (this.harms.get(key)?.records ?? 0) });
     }
     for (const bug of knownBugsOf(trial)) {
       const entry = this.#count(this.knownBugs, bug.name, bug, trial);

@@ -1,7 +1,7 @@
 /** Compares a user's variant with Kafka on the same seeds. */
-import type { Health } from "../../observe/state/health.ts";
+import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { Micros } from "../../sim/index.ts";
-import { HEALTH_MEASURES, type HealthMeasure } from "../../trial/failure/health.ts";
+import { HEALTH_MEASURES, type HealthMeasure, isOfPartitions } from "../../trial/failure/health.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import { type DecisionCount, hasDiffered, type VariantReport } from "../../trial/variant/report.ts";
@@ -13,9 +13,10 @@ interface Figures extends Partial<Pick<Health, HealthMeasure["field"]>> {
   readonly longestOutage: Micros;
   readonly latencyP50: Micros | null;
   readonly latencyP99: Micros | null;
+  readonly topicHealth?: TopicHealth | undefined;
 }
 
-export type Measure = keyof Figures;
+export type Measure = Exclude<keyof Figures, "topicHealth">;
 
 const MEASURES: readonly Measure[] = [
   "lost",
@@ -55,7 +56,10 @@ export interface Comparison extends Pick<VariantReport, "decisions" | "assumptio
   readonly trialsCompared: number;
   /** The violated trials whose violation does not need the variant. */
   readonly violationsOfKafka: number;
+  /** Those about partitions count all topics. */
   readonly measures: readonly ComparedMeasure[];
+  /** The measures about partitions, for each kind of topic. Absent if a journal lacks them. */
+  readonly topicMeasures?: { readonly [Topics in keyof TopicHealth]: readonly ComparedMeasure[] };
 }
 
 /** Runs the trial on Kafka too, unless that is the same run. Returns no field without a user's variant. */
@@ -73,11 +77,11 @@ export function compareWithKafka(
 
 function figuresOf({ outcome, phases }: TrialResult): Figures | null {
   if (!phases.some(({ name }) => name === "final reads")) return null;
-  const { acknowledged, lost, longestOutage, latency, health } = outcome;
+  const { acknowledged, lost, longestOutage, latency, health, topicHealth } = outcome;
   const latencyP50 = latency.count === 0 ? null : latency.p50;
   const latencyP99 = latency.count === 0 ? null : latency.p99;
   const ofHealth = Object.fromEntries(HEALTH_MEASURES.map(({ field }) => [field, health?.[field]]));
-  return { acknowledged, lost, longestOutage, latencyP50, latencyP99, ...ofHealth };
+  return { acknowledged, lost, longestOutage, latencyP50, latencyP99, ...ofHealth, topicHealth };
 }
 
 export class ComparisonSum {
@@ -117,6 +121,11 @@ export class ComparisonSum {
   }
 
   summary(): Comparison {
+    const ofTopics = (topics: keyof TopicHealth): ComparedMeasure[] =>
+      MEASURES.filter(isOfPartitions).flatMap(
+        (measure) => this.#compare(measure, (own) => own.topicHealth?.[topics][measure]) ?? [],
+      );
+    const isSplit = this.#pairs.every(({ kafka }) => kafka.topicHealth !== undefined);
     return {
       trials: this.#trials,
       trialsThatDiffered: this.trialsThatDiffered,
@@ -124,15 +133,19 @@ export class ComparisonSum {
       violationsOfKafka: this.#violationsOfKafka,
       decisions: [...this.#decisions.values()],
       assumptions: [...this.#assumptions].sort(),
-      measures: MEASURES.flatMap((measure) => this.#compare(measure) ?? []),
+      measures: MEASURES.flatMap((measure) => this.#compare(measure, (own) => own[measure]) ?? []),
+      ...(isSplit && { topicMeasures: { user: ofTopics("user"), internal: ofTopics("internal") } }),
     };
   }
 
-  #compare(measure: Measure): ComparedMeasure | null {
-    const pairs = this.#pairs.flatMap(
-      ({ kafka: { [measure]: kafka }, variant: { [measure]: variant } }) =>
-        kafka == null || variant == null ? [] : { kafka, variant },
-    );
+  #compare(
+    measure: Measure,
+    figureOf: (figures: Figures) => number | null | undefined,
+  ): ComparedMeasure | null {
+    const pairs = this.#pairs.flatMap((pair) => {
+      const [kafka, variant] = [figureOf(pair.kafka), figureOf(pair.variant)];
+      return kafka == null || variant == null ? [] : { kafka, variant };
+    });
     if (pairs.length === 0) return null;
     return {
       measure,

@@ -13,8 +13,9 @@ import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { expectedOfEach, unmetDemands } from "../../trial/failure/requirements.ts";
 import { otherTrialOf } from "../../trial/judge/change-coverage.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
-import { lossesOf } from "../../trial/judge/losses.ts";
+import { lossesOf, releasedCause } from "../../trial/judge/losses.ts";
 import { possibleBugsOf } from "../../trial/judge/possible-bugs.ts";
+import { RECORD_FIGURES } from "../../trial/outcome/harm-names.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import {
   failureFile,
@@ -32,6 +33,7 @@ import {
 } from "../../trial/summary/format-real.ts";
 import { notRehearsedLines, requiredEditLines } from "../../trial/summary/format-runbook.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
+import { groupBy } from "../../util/group-by.ts";
 import type { Extension } from "../extension.ts";
 import { originOf } from "../files/scenario-digest.ts";
 import { parseOnce } from "../library.ts";
@@ -41,6 +43,7 @@ import { compareWithKafka } from "../variants/comparison.ts";
 import { TOOL } from "../version.ts";
 import {
   type Batch,
+  type HarmShare,
   isFailure,
   type Rerun,
   type SeedTask,
@@ -236,12 +239,32 @@ function warningsOf(result: TrialResult, failed: boolean): string[] {
   ];
 }
 
-function damageByCause(result: TrialResult): Pick<TrialSummary, "losses" | "damagedRecords"> {
+function damageByCause(
+  result: TrialResult,
+): Pick<TrialSummary, "losses" | "damagedRecords" | "harms"> {
   const { skipped, duplicated } = result.outcome;
-  const losses = lossesOf(result);
-  return skipped + duplicated > 0
-    ? { losses, damagedRecords: result.damagedRecords ?? [] }
-    : { losses };
+  const harms = harmSharesOf(result);
+  return {
+    losses: lossesOf(result),
+    ...(skipped + duplicated > 0 && { damagedRecords: result.damagedRecords ?? [] }),
+    ...(harms.length > 0 && { harms }),
+  };
+}
+
+function harmSharesOf(result: TrialResult): HarmShare[] {
+  const figures = RECORD_FIGURES.filter((figure) => figure !== "lost" && figure !== "unsent");
+  // Finding the causes takes time.
+  if (!figures.some((figure) => result.outcome[figure])) return [];
+  const parts = (result.harmedRecords ?? []).flatMap(({ figure, cause, records }) =>
+    cause && figures.some((own) => own === figure)
+      ? { figure, ...releasedCause(cause), records }
+      : [],
+  );
+  const alike = groupBy(parts, ({ figure, cause, reason }) => `${figure} ${cause} ${reason}`);
+  return [...alike.values()].map((same) => ({
+    ...same[0],
+    records: same.reduce((sum, { records }) => sum + records, 0),
+  }));
 }
 
 function inShort(outcome: Outcome): Outcome {

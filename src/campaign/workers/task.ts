@@ -13,6 +13,7 @@ import type { Followed } from "../../trial/applications/followed.ts";
 import type { ApplicationWork } from "../../trial/applications/work.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
 import type { DamagedRecords, Loss } from "../../trial/judge/lost-records.ts";
+import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import type {
   OutsideFinding,
@@ -78,6 +79,11 @@ export interface Batch extends Omit<TrialRequest, "notes" | "implied">, KafkaCha
   readonly jvmStart?: JvmStart;
 }
 
+/** The records that one cause harmed in one way, for one reason. */
+export interface HarmShare extends Loss {
+  readonly figure: RecordFigure;
+}
+
 export interface TrialSummary {
   readonly scenario: string;
   readonly seed: string;
@@ -93,6 +99,8 @@ export interface TrialSummary {
   readonly losses: readonly Loss[];
   /** Skipped and duplicated records by cause. Absent if there are none, and in journals. */
   readonly damagedRecords?: readonly DamagedRecords[];
+  /** The other harm to records and sends, by cause. Absent if none has a cause, and in earlier journals. */
+  readonly harms?: readonly HarmShare[];
   readonly why: string | null;
   /**
    * The outcome without per-partition details and with only the longest outage. Null if the trial

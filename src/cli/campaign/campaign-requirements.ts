@@ -21,6 +21,7 @@ import {
 import { unsentByUser } from "../../trial/outcome/load.ts";
 import type { Verdict } from "../../trial/result.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
+import { formatTrials } from "../../ui/report/campaign-outcome.ts";
 import { type Commands, replayCommand, runCommand } from "../../ui/report/terminal/commands.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import { grouped, plural } from "../../util/numbers.ts";
@@ -65,6 +66,8 @@ export class CampaignRequirements {
   /** By requirement, the trials that did not meet it, and what was observed in each. */
   readonly #missed = new Map<string, Map<Case, string>>();
   #unmet = 0;
+  /** The stored failures that ran in addition to the seeds. */
+  #stored = 0;
   /** The records that the user's `maxOpen` skipped. */
   #unsent = 0;
 
@@ -150,6 +153,7 @@ export class CampaignRequirements {
       failOn: failures.length > 0 ? this.failOn : [],
     };
     const stored = trial.rerun?.isExtra ? trial.rerun.file : null;
+    if (stored !== null) this.#stored++;
     const own: Case = {
       name: stored ?? `${scenario} seed ${seed}`,
       file: source.file,
@@ -196,7 +200,7 @@ export class CampaignRequirements {
       const first = cases.find((one) => trials.has(one)) as Case;
       const example = `${first.name}: ${trials.get(first)}`;
       if (trials.size === 1) return example;
-      return `${grouped(trials.size)} of ${plural(cases.length, "trial")} failed because of ${check}, such as ${example}`;
+      return `${grouped(trials.size)} of ${formatTrials(cases.length, this.#stored)} failed because of ${check}, such as ${example}`;
     });
     return [...sums, ...this.#missing("expected")];
   }

@@ -58,7 +58,7 @@ test("failures are stored, rerun first by the next campaign, and set the exit co
   const second = await folder.trial(...line.split(" "), "8");
   const seeds = (JSON.parse(second.out) as { failures: { seed: string }[] }).failures;
   expect(seeds.map(({ seed }) => seed)).toContain("7");
-  expect(second.err).toMatch(/Reran +1 stored failure, of which 1 failed again/);
+  expect(second.err).toMatch(/\(including 1 stored failure\).*Still fails +1 stored failure/s);
 });
 
 test("an interrupt gives the partial summary and exit code 130", async () => {

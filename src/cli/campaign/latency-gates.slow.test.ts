@@ -76,7 +76,7 @@ test("--why takes a condition on latency, and measures its remedies by it", asyn
   expect(code).toBe(0);
   expect(screen).toMatch(/Needed kill b\d/);
   expect(screen).toMatch(
-    /Recommended A: zookeeper.session.timeout.ms=\d+ \(cluster\) .* at worst \d\.\ds in limit/,
+    /Recommended A: zookeeper.session.timeout.ms=\d+ \(cluster\) .* worst rerun \d\.\ds in limit/,
   );
   const quick = await trial(`${why} p50>1m`);
   expect(quick.code).toBe(64);

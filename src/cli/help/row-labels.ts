@@ -34,8 +34,6 @@ const OF_TRIALS: Labels = {
   file: "The failure file of the first trial that failed in this way.",
   causes:
     "In a campaign over all shipped scenarios, the causes of their harm. --verbose describes each.",
-  "other causes":
-    "The causes for which a campaign's table has no room. --verbose describes each of them.",
   "still fails": "A stored failure that failed again, although its seed now gives another trial.",
   "not rerun": "A stored failure that the campaign could not repeat.",
   unchanged: "With --with, the figures that were the same under all settings.",
@@ -128,6 +126,8 @@ const OF_REPLAYS: Labels = {
   risk: "A cost of a recommended change that this trial may not show.",
   "also tried": "A change that left less of the harm, but cannot be recommended.",
   "no gain": "The settings of the changes that left as much of the harm as there was.",
+  "try A": "The command that runs the trial with the best change.",
+  finish: "The command that runs the same experiments with a larger budget.",
   enough: "A subset of the faults that does the harm without the others.",
   "also enough": "Another subset of the faults that does the harm without the others.",
   unfinished: "The budget ended before this part of the answer was complete.",

@@ -5,6 +5,7 @@ import { remediesInJson } from "../../advice/remedies/prevention.ts";
 import { type Explanation, explainHarm, type Question } from "../../advice/why.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import { TOOL } from "../../campaign/version.ts";
+import { waiversOf } from "../../checks/waivers/table.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { declaredRemedies } from "../../trial/failure/declared-remedies.ts";
 import { ofDemand, type TrialFinding } from "../../trial/failure/findings.ts";
@@ -12,6 +13,7 @@ import { percentileIn, unmetDemands } from "../../trial/failure/requirements.ts"
 import { type Sought, soughtOf } from "../../trial/failure/sought.ts";
 import { HARM_NAMES } from "../../trial/outcome/harm-names.ts";
 import { unsentByUser } from "../../trial/outcome/load.ts";
+import { mainWaitOf } from "../../trial/outcome/outages.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { formatLoad } from "../../trial/summary/format-load.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
@@ -22,6 +24,7 @@ import { whyReport } from "../../ui/report/files/why-report.ts";
 import { commandLines } from "../../ui/report/terminal/commands.ts";
 import { landmarksOf, watchLandmarks } from "../../ui/report/terminal/landmarks.ts";
 import { headlineLine, rowLines } from "../../ui/report/terminal/summary-lines.ts";
+import { whyCommands } from "../../ui/report/terminal/why-commands.ts";
 import { whyRows } from "../../ui/report/terminal/why-rows.ts";
 import { plural } from "../../util/numbers.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -73,10 +76,14 @@ export async function whyCommand(
   io: Io,
 ): Promise<ExitCode> {
   const file = readFailureArgument(argument, options, io);
-  const viewed =
+  const named =
     file === null
-      ? viewedScenario(await readScenarioArgument(argument, options, "of the run", io))
-      : { ...viewedFailure(file, argument, io), options: await trialOfFile(file, io) };
+      ? await readScenarioArgument(argument, options, "of the run", io)
+      : { file, name: null };
+  const viewed =
+    named.name === null
+      ? { ...viewedFailure(named.file, argument, io), options: await trialOfFile(named.file, io) }
+      : viewedScenario(named);
   const { say, colors } = outputOf(options, io);
   const { why = true } = options;
   const limits = readTwinLimits(options);
@@ -104,6 +111,10 @@ export async function whyCommand(
       { label: "Property", lines: why === true && note !== undefined ? [note] : [] },
       ...whyRows(explanation, options.verbose === true),
     ]),
+    "",
+    ...commandLines(
+      whyCommands(explanation, { trial: named.name ?? argument, why, budgetMs: limits.budgetMs }),
+    ),
   ]);
   const report =
     options.report === true ? `${scenario.name}-${folderName(seed, variant)}.html` : options.report;
@@ -114,7 +125,7 @@ export async function whyCommand(
       whyReport(explanation, reruns),
     );
     writeReport(resolve(io.cwd, report), report, html);
-    say(["", ...commandLines([["Report", report]])]);
+    say(commandLines([["Report", report]]));
   }
   if (options.json === true) {
     io.out(
@@ -174,6 +185,15 @@ function chooseFinding(
   );
 }
 
+/** Has the words of the trial's own screen. */
+function causeOf({ cause, outage, stuck }: TrialFinding): string | undefined {
+  const waived = cause && waiversOf(cause.name)[0]?.reason;
+  if (waived !== undefined) return waived;
+  if (stuck?.reason) return stuck.reason;
+  if (outage !== undefined) return mainWaitOf(outage);
+  return cause?.status === "violated" ? undefined : cause?.reason;
+}
+
 function runExperiments(
   trial: TrialOptions,
   { result, demands, main, code, finding }: NamedFailure & { readonly finding: TrialFinding },
@@ -184,6 +204,7 @@ function runExperiments(
   const question = {
     ...factsOf(trial, result, sought),
     declared: declaredRemedies(finding, result),
+    cause: causeOf(finding),
   };
   return withTwinRunner(
     { ...limits, kafka: realKafkaOf(result), sought, code: finding === main ? code : undefined },

@@ -31,7 +31,7 @@ export function quorumSummary(answer: QuorumAnswer, isVerbose: boolean): AnswerS
   const kills =
     answer.outageScope === null ? "" : ". In the search for outages, each kill is a fault too";
   const faults = QUORUM_FAULTS[mode] + kills;
-  const bound = reachRows(answer, quorumLeftOutBriefly(answer), isVerbose);
+  const bound = reachRows(answer, isVerbose, quorumLeftOutBriefly(answer));
   const headline = quorumHeadline(answer);
   const leading = main ?? leadingTrial(answer, headline);
   // The headline of a pass has the bound of its row.

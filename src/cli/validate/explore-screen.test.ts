@@ -80,3 +80,11 @@ test("trials that prove nothing are not said to agree", () => {
     "found no counterexample, but left an outage undecided",
   );
 });
+
+test("a pass that allows power loss says which harm has one, and ends with one command", () => {
+  const needsPower = found("duplicate", "renumbered-after-timeout", "power-off b1");
+  const rows = [rowOf("none"), { ...rowOf("power-off", [needsPower]), decides: true }];
+  const text = textOf(screenOf(1, { rows }));
+  expect(text).toMatch(/With or without power loss .* Reordering 1: .* 1, with power loss: /);
+  expect(text.match(/npx trial/g)).toHaveLength(1);
+});

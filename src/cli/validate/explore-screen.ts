@@ -28,7 +28,6 @@ import {
   violationOf,
 } from "../../explore/partition/partition-text.ts";
 import { assumptionsOf } from "../../explore/partition/premise-text.ts";
-import { leftOutBriefly } from "../../explore/partition/reach.ts";
 import { stepTable } from "../../trial/steps/step-table.ts";
 import { warningRow } from "../../trial/summary/row.ts";
 import type { Summary, SummaryRow } from "../../trial/summary/summary.ts";
@@ -49,7 +48,7 @@ export interface AnswerSummary extends Summary {
 }
 
 /** Without `--verbose`: the most commands, and the most bugs to name unless they are near the search. */
-const BRIEF = { commands: 3, bugs: 3 };
+const BRIEF = { commands: 3, bugs: 2 };
 
 /** The rows that all answers share come once, after the last of them. */
 export function answerLines(
@@ -69,18 +68,37 @@ export function answerLines(
       ...summaries.flatMap((one) => one.commands),
     ],
     ([, command]) => command,
-  );
+  )
+    .filter(([, , use]) => isVerbose || use !== "verbose")
+    .slice(0, isVerbose ? Infinity : BRIEF.commands);
+  const ownRows = ({ rows }: AnswerSummary, i: number): SummaryRow[] =>
+    rows
+      .filter((row) => !isShared(row))
+      .map((row) => (i === 0 || isVerbose ? row : asDifference(row, summaries[0]?.rows ?? [])));
   return paragraphs([
     ...summaries.flatMap((summary, i) => [
       [headlineLine(summary, colors)],
       i === 0 || isVerbose ? summary.steps.map((line) => ` ${line}`.trimEnd()) : [],
-      rowLines(summary.rows.filter((row) => !isShared(row))),
+      rowLines(ownRows(summary, i)),
     ]),
     shared.some(({ lines }) => lines.length > 0)
       ? [colors.bold("For each answer"), ...rowLines(shared)]
       : [],
-    commandLines(commands.slice(0, isVerbose ? Infinity : BRIEF.commands)),
+    commandLines(
+      commands.map(([label, command], i) => [label === commands[i - 1]?.[0] ? "" : label, command]),
+    ),
   ]);
+}
+
+/** A later answer's question has only the clauses in which it differs from the first one. */
+function asDifference(row: SummaryRow, first: readonly SummaryRow[]): SummaryRow {
+  if (row.label !== "Question") return row;
+  const [own = [], theirs = []] = [row, first.find(({ label }) => label === row.label)].map((one) =>
+    one?.lines.join().split(", "),
+  );
+  const differing = own.filter((clause, i) => clause !== theirs[i]);
+  const isAlike = own.length === theirs.length && differing.length > 0;
+  return isAlike ? { ...row, lines: [`like the first, but ${differing.join(", ")}`] } : row;
 }
 
 export function openingOf(
@@ -120,9 +138,7 @@ export function partitionSummary(
       { label: "Assumed", lines: [assumptionsOf(answer)] },
       { label: "Searched", lines: isVerbose ? [searchedSentence(answer, scope)] : [] },
       { label: "Faults", lines: isVerbose ? [faultList(answer)] : [] },
-      ...(statesBound || isVerbose
-        ? reachRows(answer, leftOutBriefly(answer.premise), isVerbose)
-        : []),
+      ...(statesBound || isVerbose ? reachRows(answer, isVerbose) : []),
     ],
     commands: commandsOf(
       [...rows, timeouts, ...(outages ? [outages] : []), { counterexamples: sample?.harms ?? [] }],
@@ -182,11 +198,11 @@ export function leadingTrial({ sample }: CommonAnswer, headline: string): Sample
   return sample?.harms.find((harm) => headline.includes(sampledClause(harm)));
 }
 
-/** `briefly` has the main things that are left out. */
+/** `briefly` has the main things that are left out, if the first line does not give the scope. */
 export function reachRows(
   { leftOut, knownBugs }: CommonAnswer,
-  briefly: string,
   isVerbose: boolean,
+  briefly?: string,
 ): SummaryRow[] {
   // A bug that is near the search says in parentheses what it needs. The others are of the whole catalog.
   const near = knownBugs.filter((bug) => bug.endsWith(")"));
@@ -196,7 +212,10 @@ export function reachRows(
   const others = more === 0 ? "" : `, and ${more} more from the catalog (see --verbose)`;
   const beyond = `known bugs can do such harm outside this search: ${bugs.join(", ")}${others}`;
   return [
-    { label: "Left out", lines: isVerbose ? leftOut : [`${briefly} (see --verbose)`] },
+    {
+      label: "Left out",
+      lines: isVerbose ? leftOut : briefly ? [`${briefly} (see --verbose)`] : [],
+    },
     { label: "Beyond", lines: bugs.length === 0 ? [] : [beyond] },
   ];
 }
@@ -209,8 +228,13 @@ export function commandsOf(
 ): Commands {
   const replays = rows
     .flatMap((row) => row.counterexamples)
-    .flatMap(({ file }) => (file === null ? [] : [["Replay", replayCommand(file)] as const]));
-  if (main?.file == null) return replays;
+    .flatMap(({ file }) =>
+      file === null ? [] : [["Replay", replayCommand(file), "verbose"] as const],
+    );
+  if (main?.file == null)
+    return replays.map(([label, command, use], i) =>
+      i === 0 ? [label, command] : [label, command, use],
+    );
   return [
     ["Replay", replayCommand(main.file)],
     ["View", `npx trial view ${shellWord(main.file)}`],

@@ -33,7 +33,7 @@ export function faultTable(answer: Answer): SummaryRow {
   const namesOf = (rows: Answer["rows"]): string =>
     rows.map(({ damage }) => ROW_LABELS[damage].toLowerCase()).join(" or ");
   const headings = [
-    deciding.length === 0 ? ROW_LABELS.none : `Also with ${namesOf(deciding)}`,
+    deciding.length === 0 ? ROW_LABELS.none : `With or without ${namesOf(deciding)}`,
     ...(others.length > 0 && hasNews
       ? [`With ${namesOf(others)} (not\u00a0in\u00a0the\u00a0verdict)`]
       : []),
@@ -58,12 +58,22 @@ function withinQuestion(answer: Answer, harm: string): string[] {
     .filter((one) => one.harm === harm)
     .sort((a, b) => a.faults - b.faults);
   if (found.length > 0)
-    return distinctBy(found, ({ cause }) => cause).map((one) => `${countOf(one)}: ${causeOf(one)}`);
+    return distinctBy(found, ({ cause }) => cause).map(
+      (one) => `${countOf(one)}${damageIn(one, answer)}: ${causeOf(one)}`,
+    );
   // A sequence ends at its first harm, and a search at its worst.
   if (violationOf(answer) || (sample?.found?.decides && !isOutage(sample.found)))
     return [`not found; --fail-on\u00a0${harm} searches for it alone`];
   if (exhaustedIn([...decidingRows(answer), timeouts]) < 0) return ["not known"];
   return [`none${variant === null ? "" : " from your variant"} with ${overallBound(answer)}`];
+}
+
+/** The heading says that damage to disks is optional, so a counterexample that has some says so. */
+function damageIn({ steps = [] }: Found, answer: Answer): string {
+  const names = decidingRows(answer)
+    .filter(({ damage }) => damage !== "none" && steps.some(({ step }) => step.startsWith(damage)))
+    .map(({ damage }) => ROW_LABELS[damage].toLowerCase());
+  return names.length === 0 ? "" : `, with ${names.join(" and ")}`;
 }
 
 /** The counterexamples that need damage which is outside the question. */

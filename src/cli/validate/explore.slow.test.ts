@@ -20,7 +20,7 @@ describe("settings", { timeout: 300_000 }, () => {
   it("are judged by the first row, unless --also names another", async () => {
     const { code, screen, answers } = await explore("--faults 2");
     expect([code, faultsOf(answers[0])]).toEqual([0, [null, 2, 2]]);
-    expect(screen).toMatch(/^HOLDS .* up to 2 faults.* 3 records.* 3 replicas.* Left out /);
+    expect(screen).toMatch(/^HOLDS .* up to 2 faults.* 3 records.* 3 replicas.* Beyond /);
     expect(screen).toContain("missed-deposition");
     expect(screen).not.toMatch(/safe|prove/i);
     expect((await explore("--faults 2 --also wipe-disk")).code).toBe(1);

@@ -33,10 +33,6 @@ export function leftOut(premise: Premise): string[] {
   ];
 }
 
-export function leftOutBriefly(premise: Premise): string {
-  return `faults of the quorum, ${unsearchedReassignments(premise)}transactions, longer logs and more`;
-}
-
 function unsearchedReassignments(premise: Premise): string {
   return mostReassignments(premise) > 0 ? "" : "reassignments, ";
 }

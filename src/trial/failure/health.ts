@@ -173,3 +173,11 @@ function summedAbsences(voters: readonly AbsentVoter[]): string {
   const exceeded = limits.length === 0 ? "" : ` (${limits.join(" and ")} exceeded)`;
   return `${servers.join(", ")} out of the quorum for up to ${longest}${exceeded}`;
 }
+
+/** True for a measure that is about partitions, and so has a figure for each kind of topic. */
+export function isOfPartitions(
+  field: string,
+): field is keyof PartitionHealth & HealthMeasure["field"] {
+  const isMeasure = HEALTH_MEASURES.some((measure) => measure.field === field);
+  return isMeasure && field !== "noQuorum" && field !== "noController";
+}

@@ -74,3 +74,10 @@ export function outagesAt({ outages }: Pick<Outcome, "outages">, at: Micros): Ou
       return { ...outage, spans, causes: cause === undefined ? [] : [cause] };
     });
 }
+
+/** Describes the wait that took most of an outage, in the words of its spans. */
+export function mainWaitOf(outage: Outage): string | undefined {
+  const spans = spansOf(outage);
+  const [longest] = spans.toSorted((a, b) => b.to - b.from - (a.to - a.from));
+  return mainState(spans, outage) ?? longest?.description;
+}

@@ -8,12 +8,13 @@ import { isCustomCheck } from "../../checks/catalogue.ts";
 import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
 import { formatFollowed } from "../../trial/applications/followed.ts";
 import { formatWork } from "../../trial/applications/work.ts";
-import { FATES, failedSends, successOf } from "../../trial/failure/harms.ts";
+import { FATES, failedSends, formatInability, successOf } from "../../trial/failure/harms.ts";
 import { formatHealth } from "../../trial/failure/health.ts";
 import { latencyAmount, NEVER } from "../../trial/failure/latency.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { unsentByUser } from "../../trial/outcome/load.ts";
+import { mainWaitOf } from "../../trial/outcome/outages.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { formatCoverage, formatExemptions } from "../../trial/summary/format-coverage.ts";
@@ -56,6 +57,25 @@ export function campaignOutcome(summary: CampaignSummary, verbose = false): Camp
   };
 }
 
+/** The part of the headline that no row of harms repeats. */
+export function headlineBesideRows(summary: CampaignSummary): string {
+  const sum = summary.outcomes.summary();
+  const intact = sum.lost === 0 && sum.acknowledged > 0 && summary.statuses.inconclusive === 0;
+  return joined([
+    missingPhrase(summary),
+    statusPhrase(summary),
+    summary.followed ? formatFollowed(summary.followed) : intact ? "no records were lost" : "",
+    ...stuckPhrases(sum),
+    lagPhrase(sum),
+  ]);
+}
+
+/** A stored failure runs in addition to the seeds, unless it is one of their trials. */
+export function formatTrials(trials: number, stored: number): string {
+  const extra = stored === 0 ? "" : ` (including ${plural(stored, "stored failure")})`;
+  return plural(trials, "trial") + extra;
+}
+
 function byFrequency<Entry extends Occurrences>(entries: ReadonlyMap<string, Entry>): Entry[] {
   const sorted = [...entries].sort(([a, x], [b, y]) => y.trials - x.trials || (a < b ? -1 : 1));
   return sorted.map(([, entry]) => entry);
@@ -71,7 +91,8 @@ function missingPhrase({ missingShards: missing }: CampaignSummary): string {
 function statusPhrase(summary: CampaignSummary): string {
   const { status, statuses, trials, nondeterministic, canary } = summary;
   if (trials === 0) return "no trial finished";
-  const share = (count: number) => `${grouped(count)} of ${plural(trials, "trial")}`;
+  const all = formatTrials(trials, summary.reruns.filter(({ isExtra }) => isExtra).length);
+  const share = (count: number) => `${grouped(count)} of ${all}`;
   if (status === "violated")
     return violationPhrase(summary) ?? `${share(statuses.violated)} violated a guarantee`;
   if (nondeterministic > 0)
@@ -94,7 +115,7 @@ function statusPhrase(summary: CampaignSummary): string {
   if (summary.demonstrations > 0) {
     return `no guarantee was violated in ${plural(trials, "trial")}, except by old bugs that scenarios show on purpose`;
   }
-  return `no guarantee was violated in ${plural(trials, "trial")}`;
+  return `no guarantee was violated in ${all}`;
 }
 
 /** A failure of the user's own check is more specific than a count, so it becomes the headline. */
@@ -114,7 +135,7 @@ function harmPhrases(summary: CampaignSummary): string[] {
   const { outcomes, status, isTour, followed, znodes } = summary;
   const sum = outcomes.summary();
   if (isTour && sum.lost > 0 && status !== "violated") return [];
-  const { trialsWithSilentReader: silent, trialsWithStuckClient: stuck, longestOutage } = sum;
+  const { longestOutage } = sum;
   const damage = damagePhrases(sum, briefFate);
   const failed = failedSends(sum);
   const harms = [
@@ -122,8 +143,7 @@ function harmPhrases(summary: CampaignSummary): string[] {
     damage.length > 2 &&
       `${sum.lost > 0 ? "others" : "records"} ${damage.slice(0, -1).join(", ")} and ${damage.at(-1)}`,
     damage.length > 0 && damage.length <= 2 && damagePhrases(sum).join(", "),
-    stuck > silent && `a client never recovered in ${plural(stuck, "trial")}`,
-    silent > 0 && `a consumer could not read in ${plural(silent, "trial")}`,
+    ...stuckPhrases(sum),
   ].filter((phrase) => phrase !== false);
   const delays = [
     failed > 0 ? `${plural(failed, "send")} failed` : "",
@@ -136,6 +156,14 @@ function harmPhrases(summary: CampaignSummary): string[] {
   if (sum.acknowledged === 0)
     return [znodes ? formatZnodeWrites(znodes) : "no records were written", ...harms, ...delays];
   return [...(harms.length > 0 ? harms : ["no records were lost"]), ...delays];
+}
+
+function stuckPhrases(sum: OutcomeSummary): string[] {
+  const { trialsWithSilentReader: silent, trialsWithStuckClient: stuck } = sum;
+  return [
+    stuck > silent && `a client never recovered in ${plural(stuck, "trial")}`,
+    silent > 0 && `a consumer could not read in ${plural(silent, "trial")}`,
+  ].filter((phrase) => phrase !== false);
 }
 
 /** A loss must not seem to be the work of a violation or a bug that did not cause it. */
@@ -231,12 +259,16 @@ function outagePhrase({ outcomes, worstOutage }: CampaignSummary): string {
   const longest = `at worst ${briefly(longestOutage)}`;
   if (worstOutage === undefined) return longest;
   const { scenario, seed, outage } = worstOutage;
-  return `${longest}: no ${outage.of} for ${outage.partition} (${scenario} seed ${seed})`;
+  const wait = mainWaitOf(outage);
+  const who = `${outage.client} ${formatInability(outage.of, outage.partition)}`;
+  return `${who} for ${briefly(longestOutage)} (the longest, ${scenario} seed ${seed})${wait ? `: ${wait}` : ""}`;
 }
 
 /** Without an outage, a lag is only that of the records in flight. */
-function lagPhrase({ longestOutage, largestLag }: OutcomeSummary): string {
-  return longestOutage > 0 && largestLag > 0 ? `lag of up to ${plural(largestLag, "record")}` : "";
+function lagPhrase({ longestOutage, largestLag, largestBacklog }: OutcomeSummary): string {
+  if (longestOutage === 0 || largestLag === 0) return "";
+  const lag = `lag of up to ${plural(largestBacklog ?? largestLag, "record")}`;
+  return largestBacklog === undefined ? `${lag} in one partition` : lag;
 }
 
 function availabilityPhrase(sum: OutcomeSummary): string {

@@ -1,11 +1,11 @@
-/** Builds the table that compares settings (`--with`), for the terminal, the HTML page and `--json`. */
+/** Builds the table that compares settings (`--with`), for the terminal and the HTML page. */
 
 import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import type { Alternative, SweepSums } from "../../campaign/sweep.ts";
 import { formatFault } from "../../faults/written.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, parseDuration } from "../../sim/index.ts";
-import { HEALTH_MEASURES, healthOf } from "../../trial/failure/health.ts";
+import { HEALTH_MEASURES, healthOf, isOfPartitions } from "../../trial/failure/health.ts";
 import { formatLatencyAmount, latencyAmount } from "../../trial/failure/latency.ts";
 import { unsentByUser } from "../../trial/outcome/load.ts";
 import type { Latency } from "../../trial/outcome/outcome.ts";
@@ -113,14 +113,20 @@ const MEASURES: readonly Measure[] = [
   ),
   { name: "latency p50", amount: ({ latency }) => latency.p50, words: duration },
   { name: "latency p99", amount: ({ latency }) => latency.p99, words: duration },
-  ...HEALTH_MEASURES.map(
-    ({ field, label, isTime }): Measure => ({
-      name: `${label}, worst trial`,
-      amount: (sum) => healthOf(sum)?.[field] ?? 0,
-      words: isTime ? duration : grouped,
-      rare: true,
-    }),
-  ),
+  ...HEALTH_MEASURES.flatMap(({ field, label, isTime }): Measure[] => {
+    const common = { words: isTime ? duration : grouped, rare: true } as const;
+    const name = `${label}, worst trial`;
+    if (!isOfPartitions(field))
+      return [{ ...common, name, amount: (sum) => healthOf(sum)?.[field] ?? 0 }];
+    return [
+      { ...common, name, amount: ({ topicHealth }) => topicHealth?.user[field] ?? 0 },
+      {
+        ...common,
+        name: `${label} in internal topics`,
+        amount: ({ topicHealth }) => topicHealth?.internal[field] ?? 0,
+      },
+    ];
+  }),
 ];
 
 function unavailableShare(available: number | null): number {

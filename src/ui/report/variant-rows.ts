@@ -6,6 +6,7 @@ import type {
   Measure,
   Spread,
 } from "../../campaign/variants/comparison.ts";
+import { isOfPartitions } from "../../trial/failure/health.ts";
 import { briefly } from "../../trial/phrases.ts";
 import type { SummaryRow } from "../../trial/summary/summary.ts";
 import { tableRow } from "../../trial/summary/table.ts";
@@ -32,10 +33,28 @@ function duration(time: number): string {
   return time === 0 ? "0" : briefly(time);
 }
 
+type ShownMeasure = ComparedMeasure & { readonly scope?: string };
+
+/** The figures about partitions are those of the user's topics, unless they have a scope. */
+function byTopics({ measures, topicMeasures }: Comparison): ShownMeasure[] {
+  if (topicMeasures === undefined)
+    return measures.map((one) =>
+      isOfPartitions(one.measure) ? { ...one, scope: "all topics" } : one,
+    );
+  return [
+    ...measures.filter(({ measure }) => !isOfPartitions(measure)),
+    ...topicMeasures.user,
+    ...topicMeasures.internal
+      .filter(({ kafka, variant }) => kafka.max + variant.max > 0)
+      .map((one) => ({ ...one, scope: "internal topics" })),
+  ];
+}
+
 /** Without `verbose`, the table has only the figures that look different from Kafka's. */
 export function variantRows(comparison: Comparison | undefined, verbose: boolean): SummaryRow[] {
   if (comparison === undefined) return [];
-  const { trials, trialsThatDiffered, trialsCompared, violationsOfKafka, measures } = comparison;
+  const { trials, trialsThatDiffered, trialsCompared, violationsOfKafka } = comparison;
+  const measures = byTopics(comparison);
   const lines = [
     `It differed in ${grouped(trialsThatDiffered)} of ${plural(trials, "trial")}`,
     ...decisionLines(comparison),
@@ -71,7 +90,7 @@ export function variantRows(comparison: Comparison | undefined, verbose: boolean
 }
 
 function cellsOf(
-  { measure, kafka, variant, higher, lower }: ComparedMeasure,
+  { measure, kafka, variant, higher, lower, scope }: ShownMeasure,
   verbose: boolean,
 ): string[] {
   const [name, format] = SHOWN[measure];
@@ -80,5 +99,6 @@ function cellsOf(
     if (verbose && lowest !== highest) return `${middle}\n(${lowest} to ${highest})`;
     return middle === highest ? middle : `${middle} (${highest})`;
   };
-  return [name, spread(kafka), spread(variant), plural(higher, "trial"), plural(lower, "trial")];
+  const label = scope === undefined ? name : `${name}\n in ${scope}`;
+  return [label, spread(kafka), spread(variant), plural(higher, "trial"), plural(lower, "trial")];
 }

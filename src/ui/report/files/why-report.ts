@@ -12,7 +12,7 @@ import {
   NOT_TRIED,
   remedyDetails,
 } from "../terminal/remedy-rows.ts";
-import { formatNoFault, ROLES } from "../terminal/why-rows.ts";
+import { formatNoFault, formatSought, ROLES } from "../terminal/why-rows.ts";
 
 export interface WhyAnswer {
   /** For example `Needed` or `Recommended`. */
@@ -34,7 +34,7 @@ export interface WhyReport extends Pick<Explanation, "unfinished"> {
 
 export function whyReport(found: Explanation, reruns: number): WhyReport {
   return {
-    harm: found.harm.description,
+    harm: formatSought(found.harm),
     baseline: found.baseline && formatCount(found.baseline),
     reruns,
     faults: faultAnswers(found),

@@ -1,4 +1,4 @@
-/** What a campaign found, summed by cause: its failures, the known bugs and the expected harm. */
+/** What a campaign found, summed by cause: its failures and the known bugs. */
 
 import type {
   CampaignSummary,
@@ -7,18 +7,16 @@ import type {
   Occurrences,
 } from "../../../campaign/results/summary.ts";
 import { waiversOf } from "../../../checks/waivers/table.ts";
-import type { Status } from "../../../trial/status.ts";
 import { shapeOf } from "../../../trial/summary/alike.ts";
 import { formatBug, formatPossibleBug } from "../../../trial/summary/finding-rows.ts";
 import { shortened } from "../../../trial/summary/format-outcome.ts";
 import type { SummaryRow } from "../../../trial/summary/summary.ts";
-import { tableRow } from "../../../trial/summary/table.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import type { CampaignOutcome } from "../campaign-outcome.ts";
-import { grouped, plural, screenWidth, wrap } from "./text.ts";
+import { plural } from "./text.ts";
 
 /** How many entries get a full description without `--verbose`. The others are still named. */
-const DESCRIBED = { failures: 2, bugs: 2, causes: 4, ofManyCauses: 2 };
+const DESCRIBED = { failures: 2, bugs: 2 };
 
 /** The trials that failed in the same way, in any scenario. */
 export interface DistinctFailure {
@@ -83,13 +81,21 @@ export function formatOccurrences({ trials, scenario, seed }: Occurrences): stri
   return `${plural(trials, "trial")}, such as ${scenario} seed ${seed}`;
 }
 
-export function knownBugRow({ knownBugs }: CampaignOutcome, verbose: boolean): SummaryRow {
-  const described =
-    verbose || knownBugs.length <= DESCRIBED.bugs ? knownBugs : knownBugs.slice(0, 1);
+/** The known bugs that the screen puts into words. */
+export function describedBugs(
+  { knownBugs }: CampaignOutcome,
+  verbose: boolean,
+): CampaignOutcome["knownBugs"] {
+  return verbose || knownBugs.length <= DESCRIBED.bugs ? knownBugs : knownBugs.slice(0, 1);
+}
+
+export function knownBugRow(outcome: CampaignOutcome, verbose: boolean): SummaryRow {
+  const { knownBugs } = outcome;
+  const described = describedBugs(outcome, verbose);
   const byEvidence = groupBy(knownBugs.slice(described.length), (bug) => {
-    if (bug.evidence === "model") return "suspected, seen only in the model:";
-    if (bug.onlyInModelOf !== undefined) return "on the release that ran, seen only in the model:";
-    return bug.isUnconfirmedForm ? "not yet reproduced in this form:" : "also";
+    if (bug.evidence === "model") return " (suspected, seen only in the model)";
+    if (bug.onlyInModelOf !== undefined) return " (reproduced only on another release of Kafka)";
+    return bug.isUnconfirmedForm ? " (not yet reproduced in this form)" : "";
   });
   const lines = [
     ...described.map(
@@ -98,80 +104,7 @@ export function knownBugRow({ knownBugs }: CampaignOutcome, verbose: boolean): S
     ),
     ...[...byEvidence]
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([evidence, bugs]) => `${evidence} ${formatCauses(bugs)}`),
+      .map(([evidence, bugs]) => `also ${bugs.map(({ name }) => name).join(", ")}${evidence}`),
   ];
-  return { label: "Known bugs", lines: byEvidence.size > 0 ? [lines.join("; ")] : lines };
-}
-
-interface Cause extends Occurrences {
-  readonly name: string;
-  readonly reason: string;
-  readonly status: Status;
-  /** The records that it lost. */
-  readonly records: number;
-}
-
-/** The causes of losses, worst first, and then the other expected ones, most frequent first. */
-function causesOf(summary: CampaignSummary, { losses }: CampaignOutcome): Cause[] {
-  const others = summary
-    .sortedOutside("cause")
-    .filter(({ cause }) => !summary.knownBugs.has(cause) && !summary.losses.has(cause));
-  const harmless = [...groupBy(others, ({ cause }) => cause)].map(([name, counts]): Cause => {
-    const [{ scenario, seed, because }] = counts;
-    const trials = counts.reduce((sum, count) => sum + count.trials, 0);
-    const reason = waiversOf(name)[0]?.reason ?? because;
-    return { name, reason, status: "expected", records: 0, trials, scenario, seed };
-  });
-  return [
-    ...losses.map(({ cause, ...loss }) => ({ ...loss, name: cause })),
-    ...harmless.sort((a, b) => b.trials - a.trials),
-  ];
-}
-
-/** The width of the margin and of the table's two figures. */
-const BEFORE_CAUSE = 19;
-
-/** The lost records in these rows add up to the campaign's total. */
-export function causeRows(
-  summary: CampaignSummary,
-  outcome: CampaignOutcome,
-  verbose: boolean,
-): SummaryRow[] {
-  const causes = causesOf(summary, outcome);
-  const most = causes.length > 2 * DESCRIBED.causes ? DESCRIBED.ofManyCauses : DESCRIBED.causes;
-  // The losses of a tour are on purpose.
-  const described = verbose ? causes : causes.slice(0, summary.isTour ? 0 : most);
-  const cells = described.map(({ name, reason, status, records, trials, scenario, seed }) => {
-    const example = verbose ? `, as in ${scenario} seed ${seed}` : "";
-    const text = `${status.replace("-", " ")}: ${reason} (${name})${example}`;
-    return [
-      records === 0 ? "-" : grouped(records),
-      grouped(trials),
-      wrap(text, screenWidth() - BEFORE_CAUSE, 2),
-    ];
-  });
-  const columns = [
-    ["Lost", "right"],
-    ["Trials", "right"],
-    ["Cause", "left"],
-  ] as const;
-  const others = groupBy(causes.slice(described.length), ({ status }) => status);
-  return [
-    tableRow({ columns, cells }),
-    {
-      label: described.length > 0 ? "Other causes" : "Causes",
-      lines: [...others].map(
-        ([status, own]) => `${status.replace("-", " ")}: ${formatCauses(own)}`,
-      ),
-    },
-  ];
-}
-
-/** For example `acks-1 (12 lost), compacted`. */
-function formatCauses(
-  causes: readonly { readonly name: string; readonly records?: number }[],
-): string {
-  return causes
-    .map(({ name, records }) => (records ? `${name} (${grouped(records)} lost)` : name))
-    .join(", ");
+  return { label: "Known bugs", lines };
 }

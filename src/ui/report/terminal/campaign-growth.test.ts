@@ -48,12 +48,30 @@ function trialOf({ waivers, harms, caveats, check }, scenario, n, scale): TrialS
     }),
   );
   const figures = Object.fromEntries(harms.map((harm) => [harm, 7 * scale]));
+  const shares = harms
+    .filter((harm) => harm !== "lost" && harm !== "longestOutage")
+    .map((figure) => {
+      const reason = `b${n} had a reason for ${figure}`;
+      return {
+        figure,
+        cause: `cause-of-${figure}`,
+        status: "expected",
+        reason,
+        records: 7 * scale,
+      };
+    });
+  const span = { from: 0, to: 7 * scale, partition: `topic${n}-${n}` };
+  const spans = [{ ...span, state: "no-leader", description: "a reason for longestOutage" }];
+  const outages = harms.includes("longestOutage")
+    ? [{ ...span, of: "writes", client: `p${n}`, spans, causes: [] }]
+    : [];
   return fakeTrial(
     scenario,
     { seed: String(n) },
     {
       outside,
-      outcome: fakeOutcome({ acknowledged: 100 * scale, ...figures }),
+      outcome: fakeOutcome({ acknowledged: 100 * scale, ...figures, outages }),
+      harms: shares,
       warnings: caveats.map((caveat) => `the fault of ${place} at ${n}.5s ${caveat}`),
       ...(check && { verdict: "violated", violations: [withFormerNames({ ...finding, check })] }),
     },
@@ -100,10 +118,21 @@ test("each kind of harm is in the first line, and each cause and caveat is on th
       ...knownBugs.map(({ name }) => name),
       ...summary.failures.map(({ check }) => check),
       ...kinds.flatMap(({ caveats }) => caveats),
+      ...kinds.flatMap(({ harms }) =>
+        harms.filter((harm) => harm !== "lost").map((harm) => `a reason for ${harm}`),
+      ),
     ];
     expect(names.filter((name) => !screen.includes(name))).toEqual([]);
     if (knownBugs.some(({ evidence }) => evidence === "model"))
       expect(screen).toContain("seen only in the model");
   });
   fc.assert(property, { seed: 2, numRuns: 60 });
+});
+
+test("a campaign gives the lag that its trials' screens give", () => {
+  const summary = new CampaignSummary([{ name: "a", expectedOutside: [] }]);
+  const lags = { lag: { records: 282 }, backlogs: [{ records: 451 }, { records: 405 }] };
+  const outcome = fakeOutcome({ longestOutage: 1e6, ...lags });
+  summary.add(fakeTrial("a", { seed: "1" }, { outcome }), null);
+  expect(campaignOutcome(summary).headline).toContain("lag of up to 451 records");
 });

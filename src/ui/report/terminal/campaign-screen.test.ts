@@ -104,10 +104,10 @@ function screen(summary: CampaignSummary, verbose = false): string {
 
 const sum = (numbers: readonly number[]) => numbers.reduce((a, b) => a + b, 0);
 
-/** Returns the lost records of each cause, in the table and after it. */
+/** Returns the lost records of each cause. */
 function lossColumn(text: string): number[] {
-  const table = /^ +Lost {2}Trials.*?(?=\n\n)/ms.exec(text)?.[0] ?? "";
-  const counts = [...table.matchAll(/^ +([\d,]+) +\d/gm), ...text.matchAll(/([\d,]+)\s+lost\)/g)];
+  const row = /^ {2}Lost {3}.*\n( {15}.*\n)*/m.exec(text)?.[0] ?? "";
+  const counts = [...row.matchAll(/ ([\d,]+) (?:in \d+ trials?:|by )/g)];
   return counts.map(([, count = ""]) => Number(count.replace(",", "")));
 }
 
@@ -124,12 +124,10 @@ test("failures come first, then known bugs, losses, totals and commands", () => 
         Reason     internal error: no
       Known bugs   former-replica-eligible (Kafka 4.1 to 4.4): a removed replica
                    stayed eligible for leadership; 1 trial, such as swarm seed 7
-
-      Lost  Trials  Cause
-         7       1  known bug: unclean leader election is enabled
-                      (former-replica-eligible)
-        80       2  expected: unclean leader election is enabled
-                      (unclean-election)
+      Lost         7 in 1 trial: the known bug former-replica-eligible
+                   80 in 2 trials: unclean leader election is enabled
+                     (unclean-election)
+      Outage       at worst 2.5s
 
       Scenario     Status    Trials  Lost  Outage    p99
       healthy      passed         5     -       -  2.0ms
@@ -141,8 +139,6 @@ test("failures come first, then known bugs, losses, totals and commands", () => 
       Trials       2 violated, 1 inconclusive, 1 with a known bug, 2 with expected
                    damage, 5 passed (1 internal error)
       Records      800 acknowledged: 87 lost; not counted for 3 trials
-      Outage       at worst 2.5s
-      Latency      p50 2.0ms, p99 2.0ms, max 2.0ms, from send to acknowledgment
       Reran        1 stored failure, of which 1 failed again
 
       Replay       npx trial replay store/swarm/8/failure.json
@@ -188,19 +184,15 @@ test("a large campaign fits on one screen, and its losses still add up", () => {
               lost in 30 trials, as these settings and faults allow; outages of up
               to 2.5s
 
-      Lost  Trials  Cause
-       136       4  expected: unclean leader election is enabled (cause-0)
-       136       4  expected: unclean leader election is enabled (cause-2)
-
-      Other causes expected: cause-4 (136 lost), cause-10 (102 lost), cause-12 (102
-                   lost), cause-14 (102 lost), cause-16 (102 lost), cause-6 (102
-                   lost), cause-8 (102 lost)
+      Lost         136 in 4 trials: unclean leader election is enabled (cause-0)
+                   136 in 4 trials: unclean leader election is enabled (cause-2)
+                   also 136 by cause-4, 102 by cause-10, 102 by cause-12,
+                     102 by cause-14, 102 by cause-16, 102 by cause-6,
+                     102 by cause-8 (expected)
+      Outage       at worst 2.5s
       Warning      1 scenario did not run
       Campaign     seeds 1..
       Trials       30 with expected damage, 30 passed
-      Records      6,000 acknowledged: 1,020 lost
-      Outage       at worst 2.5s
-      Latency      p50 2.0ms, p99 2.0ms, max 2.0ms, from send to acknowledgment
 
       Reproduce    npx trial run scenario-1 --seed 1234567890 --fingerprint 0123456789abcdef
       Explain      npx trial explain scenario-1 --seed 1234567890 --why
@@ -211,7 +203,7 @@ test("a large campaign fits on one screen, and its losses still add up", () => {
   expect(lossColumn(screen(summary, true))).toHaveLength(9);
 });
 
-test("the loss table fits in 80 columns with the longest names", () => {
+test("the row of losses fits in 80 columns with the longest names", () => {
   const causes = [...Object.keys(WAIVERS), ...KNOWN_BUGS.map(({ name }) => name)];
   const waiver = causes.reduce((a, b) => (b.length > a.length ? b : a));
   const summary = emptySummary(["coordinator-failover"]);

@@ -15,15 +15,15 @@ import { warningRow } from "../../../trial/summary/row.ts";
 import { formatNames, type SummaryRow } from "../../../trial/summary/summary.ts";
 import { tableRow } from "../../../trial/summary/table.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
-import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
+import { type CampaignOutcome, campaignOutcome, headlineBesideRows } from "../campaign-outcome.ts";
 import {
-  causeRows,
   type DistinctFailure,
   distinctFailures,
   failureRows,
   formatOccurrences,
   knownBugRow,
 } from "./campaign-findings.ts";
+import { harmRows } from "./campaign-harms.ts";
 import {
   type Commands,
   commandLines,
@@ -75,18 +75,26 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
   const limit = (list: keyof typeof BRIEF): number => (verbose ? Infinity : BRIEF[list]);
   const outcome = campaignOutcome(summary, verbose);
   const failures = distinctFailures(summary, verbose);
-  const opening = withFailures({ ...outcome, rows: [] }, screen.failures ?? []);
+  const unmet = screen.failures ?? [];
+  const isInRow = unmet.length > 0 && outcome.status !== "violated" && !verbose && !summary.isTour;
+  const headline = isInRow ? headlineBesideRows(summary) : outcome.headline;
+  const opening = withFailures({ ...outcome, headline, rows: [] }, unmet);
+  const harms = harmRows(summary, outcome, verbose);
   const change = summary.trials > 0 ? summary.change?.coverage() : null;
-  // The first line has the outages and the lag already, and a tour has no cluster of the user's.
-  const details = verbose ? [] : ["Available", ...(summary.isTour ? ["Health"] : [])];
-  const totals = outcome.rows.filter(({ label }) => !details.includes(label));
+  const elsewhere = [
+    "Outage",
+    ...harms.map(({ label }) => label),
+    ...(verbose ? [] : rowsWithoutNews(screen, harms)),
+  ];
+  const totals = outcome.rows.filter(({ label }) => !elsewhere.includes(label));
   const rows: SummaryRow[] = [
     ...opening.rows,
     ...tourRows(screen),
     { label: "Your change", lines: changeLines(change ?? null, limit("methods")) },
     ...failureRows(failures, verbose),
     knownBugRow(outcome, verbose),
-    ...causeRows(summary, outcome, verbose),
+    ...harms,
+    ...outcome.rows.filter(({ label }) => label === "Outage"),
     ...(summary.scenarios.size <= limit("scenarios") ? scenarioRows(summary) : []),
     warningRow(warningsOf(screen, outcome)),
     { label: "Campaign", lines: [screen.title] },
@@ -103,6 +111,23 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
     [...rowLines(rows), ...settingLines(screen.notes)],
     commandLines(commands.slice(0, limit("commands"))),
   ]);
+}
+
+/** The labels of the totals that repeat the first line or the rows of harms, or that matter little beside them. */
+function rowsWithoutNews(
+  { summary, failures = [] }: CampaignScreen,
+  harms: readonly SummaryRow[],
+): string[] {
+  const { trials, longestOutage } = summary.outcomes.summary();
+  const hasHarm = harms.some(({ label, lines }) => label !== "Waived" && lines.length > 0);
+  // A condition may be about the cluster's health.
+  const isHealthMinor = hasHarm || (longestOutage > 0 && failures.length === 0);
+  return [
+    "Available",
+    ...(hasHarm && !summary.isTour && trials === summary.trials ? ["Records"] : []),
+    ...(isHealthMinor || summary.isTour ? ["Health"] : []),
+    ...(hasHarm && longestOutage > 0 ? ["Latency"] : []),
+  ];
 }
 
 /** A trial's status comes from the checks, so one that misses a requirement may count as passed. */

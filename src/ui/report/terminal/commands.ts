@@ -28,7 +28,7 @@ export function runCommand(trial: TrialName): string {
   return commandFor("run", trial);
 }
 
-function commandFor(command: string, trial: TrialName): string {
+export function commandFor(command: string, trial: TrialName): string {
   const words = [
     `npx trial ${command}`,
     shellWord(trial.scenario),

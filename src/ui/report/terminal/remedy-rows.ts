@@ -1,14 +1,14 @@
 /** The changes that `trial explain --why` has tried: which of them helped, by how much, and at what price. */
 
 import type { Setting } from "../../../advice/remedies/change.ts";
-import {
-  isVisiblyLess,
-  type LostWork,
-  type Objection,
-  type Price,
-} from "../../../advice/remedies/comparison.ts";
+import type { LostWork, Objection, Price } from "../../../advice/remedies/comparison.ts";
 import type { Escape } from "../../../advice/remedies/escape.ts";
-import { isHelpful, type Remedies, type Remedy } from "../../../advice/remedies/prevention.ts";
+import {
+  isHelpful,
+  isTradeOff,
+  type Remedies,
+  type Remedy,
+} from "../../../advice/remedies/prevention.ts";
 import { BEYOND_ANY_NETWORK } from "../../../advice/remedies/throttles.ts";
 import type { Count } from "../../../campaign/twins/counts.ts";
 import { formatLatencyAmount } from "../../../trial/failure/latency.ts";
@@ -46,6 +46,7 @@ const PRICES: {
   noReads: ["time without reads", duration],
   latency: ["median send latency", duration],
   underReplicated: ["time under-replicated", duration],
+  internalUnderReplicated: ["internal topics under-replicated", duration],
 };
 /** The most changes that fit beside each other in a table, and the most names in a list. */
 const BRIEF = { columns: 4, names: 3 };
@@ -60,11 +61,14 @@ export function formatCount({ harmed, timings, inconclusive }: Count): string {
 
 const LABELS = ["Recommended", "Trade-off", "Also tried"] as const;
 
-/** Within each label, the least harm comes first, and a change that stops the work comes last. */
+/** Within each label, the least harm comes first, and an escape last. A change that stops the work ends the list. */
 export function bestFirst(remedies: readonly Remedy[]): Remedy[] {
   const rank = (remedy: Remedy): number =>
     stopsWork(remedy) ? LABELS.length : LABELS.indexOf(labelOf(remedy));
-  return remedies.toSorted((a, b) => rank(a) - rank(b) || a.harm.after - b.harm.after);
+  const doubt = (remedy: Remedy): number => Number(caveatsOf(remedy).length > 0);
+  return remedies.toSorted(
+    (a, b) => rank(a) - rank(b) || doubt(a) - doubt(b) || a.harm.after - b.harm.after,
+  );
 }
 
 function stopsWork({ lostWork }: Remedy): boolean {
@@ -73,9 +77,7 @@ function stopsWork({ lostWork }: Remedy): boolean {
 
 export function labelOf(remedy: Remedy): (typeof LABELS)[number] {
   if (isHelpful(remedy)) return "Recommended";
-  const { objection, harm } = remedy;
-  const hasCost = objection === "less-work" || objection === "loses-records";
-  return hasCost && isVisiblyLess(harm) ? "Trade-off" : "Also tried";
+  return isTradeOff(remedy) ? "Trade-off" : "Also tried";
 }
 
 function formatValue({ setting, value, default: known }: Setting): string {
@@ -99,6 +101,19 @@ function formatEscape({ added, named }: Escape): string {
   return `it may only escape these faults: they name ${formatNames(named, BRIEF.names)}, and never hit ${spared}`;
 }
 
+/** The ways in which a change escapes the scenario's faults, or may do so. */
+function caveatsOf({ escapes = [], longerFaults }: Remedy): string[] {
+  const caveats = escapes.map(formatEscape);
+  if (longerFaults === undefined) return caveats;
+  const { by, count, isHarmBack } = longerFaults;
+  if (count === null || count.timings === 0) {
+    const why = count === null ? "there was no time to try" : "no rerun was conclusive with";
+    return [...caveats, `its longer timeout may only outlast these faults: ${why} longer ones`];
+  }
+  const back = `its longer timeout only outlasts these faults: if they last ${briefly(by)} longer, the harm is back in ${formatCount(count)} reruns`;
+  return isHarmBack ? [...caveats, back] : caveats;
+}
+
 /** Returns the labeled figures of a change: the harm before and after it, and what it costs. */
 export function remedyDetails(remedy: Remedy): (readonly [label: string, text: string])[] {
   const { prices, lostWork, risks, objection } = remedy;
@@ -113,9 +128,7 @@ export function remedyDetails(remedy: Remedy): (readonly [label: string, text: s
   return [
     ["Harm", formatHarm(remedy)],
     ...(objection ? [["Why not", OBJECTIONS[objection]] as const] : []),
-    ...(hasGain(remedy) ? (remedy.escapes ?? []) : []).map(
-      (one) => ["Caveat", formatEscape(one)] as const,
-    ),
+    ...(hasGain(remedy) ? caveatsOf(remedy) : []).map((caveat) => ["Caveat", caveat] as const),
     ...(work.length > 0 ? [["Less work", work.join("; ")] as const] : []),
     ["Price", costs.join("; ") || "none measured in this trial"],
     ...(isHelpful(remedy) ? risks.map((risk) => ["Risk", risk] as const) : []),
@@ -174,7 +187,7 @@ function summedRows(remedies: readonly Remedy[]): SummaryRow[] {
     const objection = remedy.objection ? `, but ${OBJECTIONS[remedy.objection]}` : "";
     return [
       { label: labelOf(remedy), lines: [title + objection] },
-      { label: "  Caveat", lines: (remedy.escapes ?? []).map(formatEscape) },
+      { label: "  Caveat", lines: caveatsOf(remedy) },
       {
         label: "  Risk",
         lines: isHelpful(remedy) && remedy.risks.length > 0 ? [remedy.risks.join("; ")] : [],
@@ -238,7 +251,7 @@ function comparisonRow(remedies: readonly Remedy[]): SummaryRow {
   ]);
   const headings = ["Before", ...remedies.map((_, i) => letterOf(i))];
   const columns = [
-    ["", "left"] as const,
+    ["In the reruns", "left"] as const,
     ...headings.map((heading) => [heading, "right"] as const),
   ];
   const table = tableRow({ columns, cells });
@@ -253,8 +266,8 @@ function figuresOf(remedy: Remedy): (readonly [name: string, before: string, aft
   return [
     ...(unit === "occurrences"
       ? []
-      : [[`${AMOUNTS[unit]}, at worst`, amount(before), amount(after)] as const]),
-    ["timings with this harm", count(remedy.without), count(remedy.with)],
+      : [[`${AMOUNTS[unit]}, worst rerun`, amount(before), amount(after)] as const]),
+    ["reruns with this harm", count(remedy.without), count(remedy.with)],
     ...remedy.lostWork.map(
       (work) => [WORK[work.measure], grouped(work.before), grouped(work.after)] as const,
     ),

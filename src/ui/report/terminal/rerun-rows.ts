@@ -13,8 +13,9 @@ export function rerunRows({ reruns, notRerun }: CampaignSummary, verbose: boolea
   };
   const failed = reruns.filter(({ failedAgain }) => failedAgain);
   const total = `${plural(reruns.length, "stored failure")}, of which ${grouped(failed.length)} failed again`;
+  const hasNews = reruns.some(({ failedAgain, isExtra }) => verbose || !(failedAgain && isExtra));
   return [
-    { label: "Reran", lines: reruns.length === 0 ? [] : [total] },
+    { label: "Reran", lines: hasNews ? [total] : [] },
     {
       label: "Still fails",
       lines: remark(

@@ -25,6 +25,7 @@ function screenOf(scale: number, verbose = false): string {
     numbers.map((i) => ({ owner: "producer", setting, value, only: [`producers[${i}]`] }));
   const found = {
     harm: { kind: "loss", description: "a record is lost", causes: ["acks-1"] },
+    cause: "acks=1 does not wait for replication",
     baseline: count(4),
     faults: numbers.map((i) => ({ at: i * 1e6, description: `kill b${i + 1}` })),
     leftOut: numbers.map((fault) => ({ fault, role: "needed", with: count(4), without: count(0) })),
@@ -39,6 +40,11 @@ function screenOf(scale: number, verbose = false): string {
         escapes: [{ added: "voters", named: ["zk1", "zk2"] }],
       }),
       remedyOf([{ owner: "cluster", setting: "throttle", value: BEYOND_ANY_NETWORK }], 0),
+      ...[count(3), null].map((own, i) =>
+        remedyOf([{ owner: "cluster", setting: "timeout.ms", value: i }], 0, {
+          longerFaults: { by: 6e6, count: own, isHarmBack: own !== null },
+        }),
+      ),
       ...numbers.map((i) => remedyOf(ofEach("retries", i), 50)),
     ],
     untried: [{ settings: ofEach("linger.ms", 0), reason: "it has steps" }],
@@ -59,7 +65,9 @@ test.each([
   "they name zk1, zk2, and never hit the new voters",
   "no throttle (cluster)",
   "it has steps",
-  "Raise --budget",
+  "the budget ran out",
+  "if they last 6.0s longer, the harm is back in 3 of 4 reruns",
+  "no time to try longer ones",
 ])("the screen has the cause, change or caveat: %s", (words) => {
   for (const verbose of [false, true])
     expect(screenOf(10, verbose).replace(/\s+/g, " ")).toContain(words);

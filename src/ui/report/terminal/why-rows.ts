@@ -3,8 +3,11 @@
 import type { Explanation } from "../../../advice/why.ts";
 import type { Curve, Jump, Point } from "../../../campaign/twins/inevitability.ts";
 import type { LeftOut } from "../../../campaign/twins/needed-faults.ts";
-import { waiversOf } from "../../../checks/waivers/table.ts";
+import { listPhrase } from "../../../explore/engine/answer-text.ts";
 import { formatTime } from "../../../sim/index.ts";
+import { formatInability } from "../../../trial/failure/harms.ts";
+import type { Sought } from "../../../trial/failure/sought.ts";
+import { briefly } from "../../../trial/phrases.ts";
 import { formatNames, type SummaryRow } from "../../../trial/summary/summary.ts";
 import { tableRow } from "../../../trial/summary/table.ts";
 import { groupBy } from "../../../util/group-by.ts";
@@ -18,24 +21,31 @@ export const ROLES: { readonly [Role in LeftOut["role"]]: string } = {
   unclear: "Unclear",
 };
 const EXPERIMENTS: { readonly [Name in Explanation["unfinished"][number]]: string } = {
-  faults: "the needed faults",
-  remedies: "the changes",
-  curves: "the turning point",
+  faults: "which faults are needed",
+  remedies: "which changes help",
+  curves: "when the harm was decided",
 };
 const EVENTS_SHOWN = 4;
 /** The most faults that a list names without `--verbose`. */
 const FAULTS_NAMED = 3;
 
+/** Describes the harm as the trial had it. */
+export function formatSought(harm: Sought): string {
+  if (harm.kind !== "outage") return harm.description;
+  const { client, of, partition, from, to } = harm;
+  return `${client} ${formatInability(of, partition)} for ${briefly(to - from)} from ${formatTime(from)}`;
+}
+
 export function whyRows(found: Explanation, verbose: boolean): SummaryRow[] {
-  const { harm, baseline, curves, remedies, untried, unfinished } = found;
-  const often = baseline && `it recurs in ${formatCount(baseline)} reruns with other timings`;
-  const [cause] = harm.causes ?? [];
-  const reason = cause ? waiversOf(cause)[0]?.reason : undefined;
+  const { harm, cause, baseline, curves, remedies, untried, unfinished } = found;
+  const subject = harm.kind === "outage" ? "an outage at least half as long" : "it";
+  const often =
+    baseline && `${subject} recurs in ${formatCount(baseline)} reruns with other timings`;
   const isExhausted = remedies.length + untried.length === 0 && !unfinished.includes("remedies");
-  const lacking = unfinished.map((name) => EXPERIMENTS[name]).join(" and ");
+  const lacking = listPhrase(unfinished.map((name) => EXPERIMENTS[name]));
   return [
-    { label: "Harm", lines: [[harm.description, often].filter(Boolean).join("; ")] },
-    { label: "Cause", lines: reason === undefined ? [] : [reason] },
+    { label: "Harm", lines: [[formatSought(harm), often].filter(Boolean).join("; ")] },
+    { label: "Cause", lines: cause === undefined ? [] : [cause] },
     ...faultRows(found, verbose),
     { label: "Decided", lines: curves.flatMap((curve) => turningPoints(curve, verbose)) },
     ...(verbose ? curves.map(curveRow) : []),
@@ -43,7 +53,7 @@ export function whyRows(found: Explanation, verbose: boolean): SummaryRow[] {
     { label: "Advice", lines: isExhausted ? ["no setting is left to try"] : [] },
     {
       label: "Unfinished",
-      lines: lacking === "" ? [] : [`there was no time to finish ${lacking}. Raise --budget`],
+      lines: lacking === "" ? [] : [`the budget ran out while testing ${lacking}`],
     },
   ];
 }
