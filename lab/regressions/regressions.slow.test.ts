@@ -24,8 +24,8 @@ it.each(Object.entries(SITUATIONS))("%s", (name, { seed, detect, waiver, isIdle 
   expect([scenario.drawn, scenario.scenario.nemesis], "generated parts").toEqual([[], undefined]);
 
   let isReached = detect === undefined;
-  const noting = (listener) => (observed) => {
-    if (listener(observed) === true) isReached = true;
+  const noting = (listener) => (observed, node) => {
+    if (listener(observed, node) === true) isReached = true;
   };
   const onWorld = ({ world: { observers }, view }) =>
     detect?.({

@@ -249,6 +249,17 @@ function cleansDeleted(isSought: (removed: LogCleaned["removed"][number]) => boo
   };
 }
 
+function stoppedBeforeStartup({ on, onStep }: Detector): void {
+  const starting = new Set<number>();
+  on("NodeStarted", ({ incarnation }, node) => void (incarnation > 1 && starting.add(node)));
+  onStep("BrokerConfigured", (_, node) => void starting.delete(node));
+  on("NodeStopping", (_, node) => starting.has(node));
+}
+
+function startsWithFailedDirectory({ on, view }: Detector): void {
+  on("LogDirectoryFailed", () => view.partition("orders", 1).state?.partitionEpoch === 0);
+}
+
 export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "aborted-below-log-start": {
     seed: "82014750",
@@ -323,6 +334,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
     waiver: "deleted-unread",
   },
   "reset-to-empty-log": { seed: "4904", detect: resetToEmptyLog },
+  "restart-with-failed-directory": { seed: "82017765", detect: startsWithFailedDirectory },
   "restoration-behind-hanging-transaction": { seed: "1", waiver: "hanging-transaction" },
   "second-shutdown": { seed: "3298", detect: stopsTwice },
   "session-end-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
@@ -330,6 +342,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "stale-leader-marker": { seed: "29449", detect: staleLeaderReplicatesMarker },
   "stale-leader-reports-truncation": { seed: "5792", detect: staleLeaderReportsTruncation },
   "static-leader-returns": { seed: "760189", waiver: "added-unnoticed" },
+  "stopped-before-startup": { seed: "82017905", isIdle: true, detect: stoppedBeforeStartup },
   "superseded-after-partition": { seed: "2", detect: supersededLeaderServes },
   "superseded-among-five": { seed: "1", detect: supersededLeaderServes },
   "superseded-while-paused": { seed: "1", detect: supersededLeaderServes },

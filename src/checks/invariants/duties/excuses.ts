@@ -27,6 +27,8 @@ export const EXCUSES = {
       "BrokerConfigured",
       (step, node) => void brokers.set(node, { ...step }),
     );
+    // A process can get a signal before it has read its settings.
+    context.observers.on("NodeStarted", (_, node) => void brokers.delete(node));
     watchReplicas(context, brokers);
     watchDeletions(context, brokers);
     watchDisks(context, brokers);

@@ -118,6 +118,12 @@ export class LogDirectory implements LogHome {
     return this.#disk.cell<PartitionMetadata>(path);
   }
 
+  /** Looks at the disk, so it also works for a directory whose logs were never loaded. */
+  holds(topic: string, partition: number, topicId: string): boolean {
+    const hasFiles = this.#disk.list(this.pathOf(topic, partition)).length > 0;
+    return hasFiles && this.#metadata(topic, partition).read()?.topicId === topicId;
+  }
+
   /** Creates the directory of a new log. Throws DiskError. */
   create(topic: string, partition: number, topicId: string): void {
     this.#metadata(topic, partition).write({ topicId });
