@@ -3,10 +3,11 @@ import { type BrokerConfig, TOPIC_KEYS, type TopicConfig } from "../../model/kaf
 import type { ZooKeeperConfig } from "../../model/zookeeper/config.ts";
 import { MILLISECOND, type Micros, parseDuration } from "../../sim/index.ts";
 import { brokerIds } from "../cluster/broker-ids.ts";
+import { withOwnRelease } from "../cluster/kafka-release.ts";
 import { scaleOf } from "../cluster/timeouts.ts";
 import { brokerConfigs } from "../facts.ts";
 import { type Fields, isFields } from "../fields.ts";
-import type { ParsedScenario } from "../schema/scenario-schema.ts";
+import { type ParsedScenario, scenarioSchema } from "../schema/scenario-schema.ts";
 import { type Dice, Schedule } from "../situations/schedule.ts";
 
 export interface Extra {
@@ -139,6 +140,13 @@ export class Host extends Schedule {
   setClients(list: "producers" | "consumers", settings: () => Fields): void {
     for (const [i, { config }] of this.scenario[list].entries())
       this.#set(config, settings(), [list, i, "config"]);
+  }
+
+  /** Adds a consumer without a group, with the defaults of the trial's release. */
+  addReader(): void {
+    const added = scenarioSchema.shape.consumers.parse([{}], { jitless: true });
+    const { consumers } = withOwnRelease({ ...this.scenario, consumers: added });
+    this.scenario.consumers.push(...consumers);
   }
 
   setTransfers(settings: Fields): void {

@@ -47,6 +47,14 @@ cluster: { config: { log.retention.ms: 60000, log.retention.bytes: -1, log.initi
     }
   });
 
+  it("give a dense trial a reader before they delete its topic", () => {
+    const changes = [{ key: "extras", value: "recreated-topic" }];
+    const dense = SEEDS.map((seed) => resolveScenario(swarm, seed, changes)).filter(
+      (trial) => trial.scenario.nemesis?.dense === "quorum" && extrasOf(trial).length > 0,
+    );
+    expect(new Set(dense.map(({ scenario }) => scenario.consumers.length))).toEqual(new Set([1]));
+  });
+
   it("make a consumer read from a follower", () => {
     const reads = SEEDS.slice(0, 4).map((seed) => {
       let count = 0;

@@ -57,6 +57,8 @@ function operateBusily(trial: Host): void {
 function recreateTopic(trial: Host): void {
   const { name, partitions, replicationFactor, config } = trial.topic;
   const at = Math.ceil(trial.sometime() / 2);
+  // The final reads come too late for the records of the deleted topic.
+  if (trial.mayReshape && !trial.hasReaders) trial.addReader();
   // A group must learn of the new topic within the time allowed for convergence.
   trial.setClients("consumers", () => ({ "metadata.max.age.ms": 5_000 }));
   trial.operate(at, { "delete-topic": name });
