@@ -79,7 +79,7 @@ topics:
       min.cleanable.dirty.ratio: { pick: [0.1, 0.5] }
 producers:
   - count: { between: [1, 3] }
-    rate: { pick: [50, 20, 5, 20, 50, 5, 20, 50, 5, 20, 50, 5], with: danger }
+    rate: { pick: [50, 20, 5, 20, 25, 5, 20, 25, 5, 20, 25, 5], with: danger }
     keys: { pick: [3, 10, 0] }
     maxOpen: 100 # A search gains more from further trials than from the backlog of an outage.
     config:
