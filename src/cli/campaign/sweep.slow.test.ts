@@ -125,3 +125,28 @@ test("leads with the status, and does not claim that nothing was lost if a check
   expect(out).not.toMatch(/no records were lost/);
   expect(out).toContain("max.block.ms made no significant difference");
 });
+
+test("ISR shrinks are those of the user's topics, and the JSON keeps the total", async () => {
+  const scenario = {
+    name: "grouped",
+    description: "A broker with internal partitions restarts.",
+    timeouts: "fast",
+    duration: "5s",
+    topics: [{ name: "orders", partitions: 1 }],
+    producers: [{ rate: 4 }],
+    consumers: [{ group: "app" }],
+    faults: [{ kill: "b1", at: "1s", for: "3s" }],
+  };
+  folder.write("grouped.yaml", JSON.stringify(scenario));
+  const line =
+    "campaign grouped.yaml --seeds 1..1 --with linger.ms=0,1 --workers 0 --json --verbose";
+  const { out, err } = await folder.trial(...line.split(" "));
+  const { health, topicHealth } = JSON.parse(out).with[0].outcome;
+  const shown = (name: string): number =>
+    Number(new RegExp(`ISR shrinks${name} +(\\d+)`).exec(err)?.[1]);
+  expect([shown(", worst trial"), shown(" in internal topics")]).toEqual([
+    topicHealth.user.isrShrinks,
+    topicHealth.internal.isrShrinks,
+  ]);
+  expect(health.isrShrinks).toBeGreaterThan(topicHealth.user.isrShrinks);
+});

@@ -24,7 +24,7 @@ import { whyReport } from "../../ui/report/files/why-report.ts";
 import { commandLines } from "../../ui/report/terminal/commands.ts";
 import { landmarksOf, watchLandmarks } from "../../ui/report/terminal/landmarks.ts";
 import { headlineLine, rowLines } from "../../ui/report/terminal/summary-lines.ts";
-import { whyCommands } from "../../ui/report/terminal/why-commands.ts";
+import { type WhyRequest, whyCommands } from "../../ui/report/terminal/why-commands.ts";
 import { whyRows } from "../../ui/report/terminal/why-rows.ts";
 import { plural } from "../../util/numbers.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -50,7 +50,13 @@ import {
   type TwinOptions,
   withTwinRunner,
 } from "../twin-session.ts";
-import { summaryOf, trialReport, viewedFailure, viewedScenario } from "./view-command.ts";
+import {
+  summaryOf,
+  trialReport,
+  type Viewed,
+  viewedFailure,
+  viewedScenario,
+} from "./view-command.ts";
 
 export interface WhyOptions extends TwinOptions {
   /** A kind of finding or harm, a condition on latency, or true for the headline's. */
@@ -76,14 +82,7 @@ export async function whyCommand(
   io: Io,
 ): Promise<ExitCode> {
   const file = readFailureArgument(argument, options, io);
-  const named =
-    file === null
-      ? await readScenarioArgument(argument, options, "of the run", io)
-      : { file, name: null };
-  const viewed =
-    named.name === null
-      ? { ...viewedFailure(named.file, argument, io), options: await trialOfFile(named.file, io) }
-      : viewedScenario(named);
+  const { viewed, trial } = await readTrial(argument, file, options, io);
   const { say, colors } = outputOf(options, io);
   const { why = true } = options;
   const limits = readTwinLimits(options);
@@ -112,9 +111,7 @@ export async function whyCommand(
       ...whyRows(explanation, options.verbose === true),
     ]),
     "",
-    ...commandLines(
-      whyCommands(explanation, { trial: named.name ?? argument, why, budgetMs: limits.budgetMs }),
-    ),
+    ...commandLines(whyCommands(explanation, { trial, why, budgetMs: limits.budgetMs })),
   ]);
   const report =
     options.report === true ? `${scenario.name}-${folderName(seed, variant)}.html` : options.report;
@@ -141,6 +138,21 @@ export async function whyCommand(
   }
   if (isInterrupted) return ExitCode.INTERRUPTED;
   return explanation.unfinished.length > 0 ? ExitCode.UNKNOWN : ExitCode.HELD;
+}
+
+/** `trial` is how the next commands name it. Throws UsageError. */
+async function readTrial(
+  argument: string,
+  file: ReturnType<typeof readFailureArgument>,
+  options: NamingOptions,
+  io: Io,
+): Promise<{ readonly viewed: Viewed; readonly trial: WhyRequest["trial"] }> {
+  if (file !== null) {
+    const viewed = { ...viewedFailure(file, argument, io), options: await trialOfFile(file, io) };
+    return { viewed, trial: argument };
+  }
+  const named = await readScenarioArgument(argument, options, "of the run", io);
+  return { viewed: viewedScenario(named), trial: named.name };
 }
 
 /** Throws UsageError. */

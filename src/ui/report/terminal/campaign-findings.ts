@@ -94,7 +94,7 @@ export function knownBugRow(outcome: CampaignOutcome, verbose: boolean): Summary
   const described = describedBugs(outcome, verbose);
   const byEvidence = groupBy(knownBugs.slice(described.length), (bug) => {
     if (bug.evidence === "model") return " (suspected, seen only in the model)";
-    if (bug.onlyInModelOf !== undefined) return " (reproduced only on another release of Kafka)";
+    if (bug.onlyInModelOf !== undefined) return " (suspected here, reproduced on another release)";
     return bug.isUnconfirmedForm ? " (not yet reproduced in this form)" : "";
   });
   const lines = [

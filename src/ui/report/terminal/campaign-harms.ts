@@ -11,8 +11,8 @@ import type { CampaignOutcome } from "../campaign-outcome.ts";
 import { describedBugs } from "./campaign-findings.ts";
 import { grouped, plural } from "./text.ts";
 
-/** How many causes get their reason in words without `--verbose`. The others are still named. */
-const DESCRIBED = { losses: 2, waivers: 1 };
+/** Without `--verbose`, further causes of a loss are only named, as is a longer list of waivers. */
+const DESCRIBED = { losses: 2, waivers: 2 };
 
 const FIGURES = {
   Unreadable: ["unreadable"],
@@ -77,12 +77,13 @@ function lossLines(outcome: CampaignOutcome, verbose: boolean): string[] {
       return `${grouped(loss.records)} in ${plural(loss.trials, "trial")}: ${cause}${example}`;
     }),
     ...[...others].map(
-      ([status, own]) => `also ${formatShares(own)} (${status.replace("-", " ")})`,
+      ([status, own]) =>
+        `also ${formatShares(own)}${status === "expected" ? "" : ` (${status.replace("-", " ")})`}`,
     ),
   ];
 }
 
-/** The reasons for one cause can name different nodes, so the main one may have only a share of its records. */
+/** The reasons for one cause can name different nodes, so the main one may cover only some records. */
 function damageLines(
   summary: CampaignSummary,
   figures: readonly (typeof FIGURES)[keyof typeof FIGURES][number][],
@@ -104,11 +105,21 @@ function damageLines(
     ({ cause }) => reasons.find((one) => one.cause === cause) as Cause,
   );
   if (main === undefined) return [`${amounts}: the cause is unknown`];
-  const explained = (cause: Cause): string =>
-    `${cause.records < total ? `for ${grouped(cause.records)} of them, ` : ""}${formatCause(cause, verbose || figures.length > 1)}`;
-  if (verbose) return [`${amounts}: ${explained(main)}`, ...others.map(explained)];
-  const also = others.length === 0 ? "" : `; also ${formatShares(causes.slice(1))}`;
-  return [`${amounts}: ${explained(main)}${also}`];
+  const explained = (cause: Cause, isNamed: boolean): string =>
+    `${cause.records < total ? `for ${grouped(cause.records)} of them, ` : ""}${formatCause(cause, isNamed)}`;
+  const isWhole = main.records === causes[0]?.records;
+  const rest = isWhole
+    ? `also ${formatShares(causes.slice(1))}`
+    : `in all, ${formatShares(causes)}`;
+  if (verbose)
+    return [
+      `${amounts}: ${explained(main, true)}`,
+      ...others.map((cause) => explained(cause, true)),
+      ...(others.length > 0 ? [`in all, ${formatShares(causes)}`] : []),
+    ];
+  // The name of a failed send's cause is its error, which the reason does not tell.
+  const isNamed = figures.length > 1 && (isWhole || others.length === 0);
+  return [`${amounts}: ${explained(main, isNamed)}${others.length > 0 ? `; ${rest}` : ""}`];
 }
 
 /** Returns the largest first. */
@@ -140,10 +151,10 @@ function otherWaivers(summary: CampaignSummary): Waiver[] {
 }
 
 function waiverLines(waivers: readonly Waiver[]): string[] {
-  const described = waivers
-    .slice(0, DESCRIBED.waivers)
-    .map(({ cause, reason, trials }) => `in ${plural(trials, "trial")}, ${reason} (${cause})`);
-  const others = waivers.slice(described.length).map(({ cause }) => cause);
-  const phrases = [...described, ...(others.length > 0 ? [`also ${others.join(", ")}`] : [])];
-  return phrases.length === 0 ? [] : [phrases.join("; ")];
+  if (waivers.length > DESCRIBED.waivers)
+    return [`${waivers.map(({ cause }) => cause).join(", ")} (see --verbose)`];
+  const [first, ...others] = waivers;
+  if (first === undefined) return [];
+  const also = others.map(({ cause }) => `; also ${cause}`).join("");
+  return [`in ${plural(first.trials, "trial")}, ${first.reason} (${first.cause})${also}`];
 }

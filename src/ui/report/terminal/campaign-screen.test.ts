@@ -188,7 +188,7 @@ test("a large campaign fits on one screen, and its losses still add up", () => {
                    136 in 4 trials: unclean leader election is enabled (cause-2)
                    also 136 by cause-4, 102 by cause-10, 102 by cause-12,
                      102 by cause-14, 102 by cause-16, 102 by cause-6,
-                     102 by cause-8 (expected)
+                     102 by cause-8
       Outage       at worst 2.5s
       Warning      1 scenario did not run
       Campaign     seeds 1..

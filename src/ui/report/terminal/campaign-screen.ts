@@ -113,7 +113,7 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
   ]);
 }
 
-/** The labels of the totals that repeat the first line or the rows of harms, or that matter little beside them. */
+/** The labels of the totals that repeat the first line or the harms, or matter little beside them. */
 function rowsWithoutNews(
   { summary, failures = [] }: CampaignScreen,
   harms: readonly SummaryRow[],

@@ -61,7 +61,7 @@ export function formatCount({ harmed, timings, inconclusive }: Count): string {
 
 const LABELS = ["Recommended", "Trade-off", "Also tried"] as const;
 
-/** Within each label, the least harm comes first, and an escape last. A change that stops the work ends the list. */
+/** Within each label, the least harm comes first, and an escape last. What stops the work ends the list. */
 export function bestFirst(remedies: readonly Remedy[]): Remedy[] {
   const rank = (remedy: Remedy): number =>
     stopsWork(remedy) ? LABELS.length : LABELS.indexOf(labelOf(remedy));
