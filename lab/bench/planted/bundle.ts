@@ -1,10 +1,11 @@
-/** Bundles a checkout's property-based tests with a model in which each planted bug can be switched on. */
+/** Bundles the property-based tests or the swarm with a model whose planted bugs can be switched on. */
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build, type Plugin } from "esbuild";
 import type { PlantedBug } from "./bugs.ts";
 import type { search } from "./search.ts";
+import type { searchSwarm } from "./swarm-search.ts";
 
 const FOLDER = resolve("lab/bench/planted");
 
@@ -26,10 +27,31 @@ export function withSwitches(source: string, bugs: readonly PlantedBug[]): strin
     .reduce((text, { at, text: added }) => text.slice(0, at) + added + text.slice(at), source);
 }
 
-export async function plantedProperties(
+export function plantedProperties(
   project: string,
   bugs: readonly PlantedBug[],
 ): Promise<typeof search> {
+  const tests = readdirSync(resolve(project, "properties"), { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".test.ts"))
+    .sort()
+    .map((name) => `import ${JSON.stringify(resolve(project, `properties/${name}`))};`);
+  return bundled(
+    project,
+    bugs,
+    `${tests.join("\n")}\nexport { search as default } from "./search.ts";`,
+  );
+}
+
+export function plantedSwarm(bugs: readonly PlantedBug[]): Promise<typeof searchSwarm> {
+  return bundled(".", bugs, 'export { searchSwarm as default } from "./swarm-search.ts";');
+}
+
+/** Returns the default export of the module whose source is `contents`. */
+async function bundled<Export>(
+  project: string,
+  bugs: readonly PlantedBug[],
+  contents: string,
+): Promise<Export> {
   const inProject = (path: string): string => resolve(project, path);
   // This script needs Vite, which cannot be bundled into the benchmark.
   const { withSharedShapes } = await import(pathToFileURL("scripts/shared-shapes.mjs").href);
@@ -49,17 +71,10 @@ export async function plantedProperties(
       });
     },
   };
-  const tests = readdirSync(inProject("properties"), { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".test.ts"))
-    .sort()
-    .map((name) => `import ${JSON.stringify(inProject(`properties/${name}`))};`);
   // The benchmark's own folder is removed when it ends.
   const outfile = join(dirname(fileURLToPath(import.meta.url)), "planted.mjs");
   await build({
-    stdin: {
-      contents: `${tests.join("\n")}\nexport { search } from "./search.ts";`,
-      resolveDir: FOLDER,
-    },
+    stdin: { contents, resolveDir: FOLDER },
     alias: { "kafka-trial": inProject("src/api/index.ts") },
     banner: {
       js: 'const require = process.getBuiltinModule("module").createRequire(import.meta.url);',
@@ -70,7 +85,7 @@ export async function plantedProperties(
     format: "esm",
     plugins: [redirects(inProject), plugin],
   });
-  return (await import(pathToFileURL(outfile).href)).search;
+  return (await import(pathToFileURL(outfile).href)).default;
 }
 
 /** The tests get the benchmark's `trialProperty`, and the benchmark gets the measured checkout's sources. */

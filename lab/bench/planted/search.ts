@@ -6,6 +6,7 @@ import fc from "fast-check";
 import { actAsVariant, WITH_VARIANT } from "./as-variant.ts";
 import { ASSERTED, type Asserted, TESTS } from "./collect.ts";
 import { switches } from "./switches.ts";
+import { timed } from "./timed.ts";
 
 export interface SearchOptions {
   readonly names: readonly string[];
@@ -30,13 +31,6 @@ interface Claim extends Asserted {
 
 /** A planted bug shifts the timing, and so can run into one of Kafka's own by chance. */
 const REFUTES_NOTHING = /^known bug|is inconclusive|was not evaluated|only in part|tested nothing/;
-
-function timed<Result>(run: () => Result): { result: Result; seconds: number } {
-  const before = process.cpuUsage();
-  const result = run();
-  const { user, system } = process.cpuUsage(before);
-  return { result, seconds: (user + system) / 1e6 };
-}
 
 /** Returns the message with which one run fails, or null. A discarded run is not replaced. */
 function failureOf(property: fc.IProperty<unknown>, seed: number, run: number): string | null {
