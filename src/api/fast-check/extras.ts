@@ -1,10 +1,8 @@
 /** Generates the names for `clusters({ extras })`. */
 import fc from "fast-check";
-import { EXTRAS } from "../../scenario/extras/list.ts";
+import { EXTRAS, FOLLOWER_READS_EXTRA } from "../../scenario/extras/list.ts";
 import { checkList, checkNames } from "./options.ts";
 import { Sublists } from "./shrink-list.ts";
-
-export const FOLLOWER_READS_EXTRA = "follower-reads";
 
 /** A counterexample keeps only the extras that it needs. */
 export function extrasOf(

@@ -3,11 +3,11 @@
 import { effectsOfWritten } from "../../faults/plan.ts";
 import { THROTTLED_RATES, THROTTLED_REPLICAS } from "../../model/kafka/config.ts";
 import { concernedBy, controlPlaneOf } from "../../model/variants/registry.ts";
+import { FOLLOWER_READS_EXTRA } from "../../scenario/extras/list.ts";
 import { FOLLOWED } from "../../scenario/settings/names/spelling.ts";
 import { MILLISECOND, parseDuration } from "../../sim/index.ts";
 import { UNUSED_BY_PRODUCERS } from "../../trial/judge/warnings.ts";
 import { modeNeededBy } from "../../trial/observation-kinds.ts";
-import { FOLLOWER_READS_EXTRA } from "./extras.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import { kafkaNameOf, writtenValue } from "./implied-settings.ts";
 

@@ -19,3 +19,5 @@ export const EXTRAS: Extras = {
   ...OPERATORS,
   ...FAULT_EXTRAS,
 };
+
+export const FOLLOWER_READS_EXTRA = "follower-reads";
