@@ -272,6 +272,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "controller-session-expired": { seed: "930256", detect: electionWithoutSession },
   "crash-while-loading": { seed: "3" },
   "deleted-by-partial-replica": { seed: "13500165", waiver: "last-known-leader" },
+  "deleted-during-config-read": { seed: "82021197", detect: topicRecreated },
   "deleted-during-flush": { seed: "710203" },
   "deleted-topic-cached-again": { seed: "1", waiver: "live-leader-taken-for-dead" },
   "deleted-topic-hint": { seed: "7", waiver: "hint-of-deleted-topic" },
@@ -354,6 +355,10 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "marker-already-written": {
     seed: "9200065",
     detect: ({ on }) => on("PartitionTakenForDeleted", () => true),
+  },
+  "truncated-to-own-snapshot": {
+    seed: "82021294",
+    detect: ({ on }) => on("MetadataTruncated", ({ to, known }) => to === known),
   },
   "unreplicated-marker": { seed: "4094", detect: restartWithUnreplicatedMarker },
   "voter-added-again": { seed: "2", isIdle: true },

@@ -182,9 +182,11 @@ export class ConfigChangeListener {
       const [type, topic] = decodeConfigChange(data).split("/");
       if (type === "brokers" && topic !== undefined) yield* this.#readBroker(topic);
       if (type !== "topics" || topic === undefined) continue;
-      const known = this.#configs.known(topic);
-      yield* this.read([topic]);
-      // The topic may be deleted, and a later one with its name has its own config.
+      const wasKnown = this.#configs.known(topic);
+      const [overrides] = yield* this.#store.topicOverrides([topic]);
+      const known = wasKnown && this.#configs.known(topic);
+      this.#configs.set(topic, overrides as TopicOverrides);
+      // The topic may be deleted, even during the read, and a later one with its name has its own config.
       if (!known) this.#configs.expire(topic);
       this.#changed(topic);
     }

@@ -157,7 +157,9 @@ export class MetadataLog {
     const isDue = ({ timestamp }: MetadataSnapshot, bytes: number) =>
       isTooMuch(bytes) || isOld(timestamp);
     if (!this.snapshots.removeWhile(isDue)) return null;
-    const start = this.snapshots.oldest?.endOffset ?? 0;
+    // A truncation may leave no record above the start, and the last epoch is then the snapshot's.
+    this.#beginning = this.snapshots.oldest ?? EMPTY;
+    const start = this.#beginning.endOffset;
     this.#startOffset = start;
     this.#epochs = truncateEpochsFromStart(this.#epochs, start);
     return start;
