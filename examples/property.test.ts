@@ -1,6 +1,7 @@
 import {
   assertChecksHeld,
   assertProperty,
+  clusters,
   faultPlans,
   settings,
   trialProperty,
@@ -10,6 +11,7 @@ import { test } from "vitest";
 test("offsets are immutable, order holds per key, and acks=all loses no write", () => {
   const property = trialProperty(
     {
+      cluster: clusters({ extras: true }),
       settings: settings({ acks: "all", "min.insync.replicas": 2 }),
       faults: faultPlans({ mixed: true }),
     },

@@ -179,7 +179,9 @@ const isAbout = (shown: Micros, counted: Micros, parts = 1): boolean =>
 
 function ofOutages({ rows }: Screen, { outcome }: TrialResult): string[] {
   const row = rows.get("Outage") ?? "";
-  const [told = ""] = row.split(/ (?:At least )?\d+ outages cover | Clients also | Other waits /);
+  const [told = ""] = row.split(
+    / (?:At least )?\d+ outages cover | In other outages, | Other outages /,
+  );
   const paragraphs = told.split(/ (?=\S+ could not (?:write|read))/);
   const ofKinds = (["writes", "reads"] as const).flatMap((kind) => {
     const outages = outcome.outages.filter(({ of }) => of === kind);
@@ -196,13 +198,19 @@ function ofOutages({ rows }: Screen, { outcome }: TrialResult): string[] {
         timeIn((longest.spans ?? []).filter((span) => span.description === description)),
         3,
       );
+    const times: Micros[] = [];
     const waits = text.split(/ (?=\d+\.\ds [a-zA-Z_])/).flatMap((part) => {
       const [, time, description] = /^([\d.]+s) (.*?)(?: Meanwhile, .*)?$/.exec(part.trim()) ?? [];
-      return description === undefined ? [] : isTimeOf(durationIn(time), description);
+      if (description === undefined) return [];
+      times.push(durationIn(time));
+      return description.startsWith("other waits") || isTimeOf(durationIn(time), description);
     });
     const facts = {
       "the length": isAbout(durationIn(/ for ([\d.]+m?s)/.exec(text)?.[1]), length),
       "the time of a wait": !waits.includes(false),
+      "the sum of the waits":
+        times.length === 0 ||
+        Math.abs(sum(times) - length) <= Math.max(0.06 * length, 0.7 * SECOND),
       "the reason": waits.length > 0 || isSameReason(text, paragraphs[0] ?? "", longest),
     };
     return Object.entries(facts).flatMap(([name, isRight]) =>
@@ -222,7 +230,8 @@ function isSameReason(text: string, above: string, { spans = [] }: Outage): bool
   const waits = above
     .trim()
     .split(/ \d+\.\ds (?=[a-zA-Z_])/)
-    .slice(1);
+    .slice(1)
+    .filter((wait) => !wait.startsWith("other waits"));
   const [, which = ""] = / for the (same|first|second|third) reason/.exec(text) ?? [];
   const meant = which === "same" ? waits : [waits[["first", "second", "third"].indexOf(which)]];
   return meant.every((wait) => spans.some(({ description }) => wait?.startsWith(description)));
@@ -236,12 +245,13 @@ function ofFailedSends({ rows }: Screen): string[] {
     .map((line) => `"${line}" lacks its place or cause`);
 }
 
-/** The story has the start of the load, and every fault behind the longest outage. */
-function ofFaults({ rows }: Screen, { outcome, phases }: TrialResult): string[] {
+/** The story has the start of the load, and the faults behind the longest outage if they are few. */
+function ofFaults({ rows }: Screen, { outcome, phases, scenario }: TrialResult): string[] {
   const longest = outcome.outages.find(({ from, to }) => to - from === outcome.longestOutage);
   const faults = (longest?.causes ?? []).flatMap(({ root }) => root?.faults ?? []);
   const starts = new Set(faults.map(({ at }) => at));
-  return [phases[0]?.to ?? 0, ...(starts.size <= 3 ? starts : [])]
+  const isSubject = outcome.lost === 0 && scenario.faults.length <= 3;
+  return [phases[0]?.to ?? 0, ...(isSubject ? starts : [])]
     .map((at) => formatTime(at))
     .filter((time) => !rows.get("Story")?.includes(` ${time} `))
     .map((time) => `the story lacks ${time}`);

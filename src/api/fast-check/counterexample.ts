@@ -114,8 +114,10 @@ export function summaryOf(
   knownBugs?: readonly string[],
 ): Summary {
   const whole = summarize(result, false, { property: property ?? undefined });
+  const isOfLoss = result.outcome.lost > 0 && property?.harm !== "outage";
   const rows = whole.rows
-    .filter(({ isContext }) => !isContext)
+    // The headline is enough for outages that merely accompany a loss.
+    .filter(({ isContext, role }) => !isContext && (role !== "outage" || !isOfLoss))
     .map((row) =>
       row.role === "story" ? storyRow(result, BRIEF_STORY_EVENTS, row.narrative) : row,
     )

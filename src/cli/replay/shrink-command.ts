@@ -309,8 +309,14 @@ function shrunkSummary(
 ): Summary {
   const { property } = required;
   const own = summarize(whole, false, required);
+  // Each fault that is left is needed, unless the search ran out of time.
+  const isNeeded = ({ kind }: NarratedEvent): boolean =>
+    kind === "fault" && whole.plan.faults.length <= BRIEF_STORY_EVENTS;
+  const told = events.map((event) =>
+    isNeeded(event) ? { ...event, isRelevant: true as const } : event,
+  );
   const rows = own.rows.map((row) =>
-    row.role === "story" ? storyRow(whole, BRIEF_STORY_EVENTS, events) : row,
+    row.role === "story" ? storyRow(whole, BRIEF_STORY_EVENTS, told) : row,
   );
   if (property) return withPropertyFailure({ ...own, rows }, property, "live");
   const failures = unmetDemands(required, whole).map(({ observed }) => observed);

@@ -95,7 +95,7 @@ describe("shrink", () => {
     const { code, out: short } = await folder.trial(...command);
     expect(code).toBe(0);
     expect(short).toMatch(
-      /^SHRUNK {2}1 of 1 acknowledged record was lost.*faults:\n +- \{ partition: b\d.*- \{ kill: b\d.*unclean.*Story .*is elected/s,
+      /^SHRUNK {2}1 of 1 acknowledged record was lost.*faults:\n +- \{ partition: b\d.*- \{ kill: b\d.*unclean.*Story .*partition b\d.*kill b\d.*is elected/s,
     );
     expect(short.trimEnd().split("\n").length).toBeLessThanOrEqual(30);
     const { out } = await folder.trial("shrink", "store/latest/failure.json", "--verbose");

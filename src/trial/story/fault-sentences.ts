@@ -68,7 +68,11 @@ export function faultSentences(
       `${describeStart({ ...fault, target: nodes }, targets, sources)}${healed}${wiped}${isIdle ? ", with no effect" : ""}`;
     const few = target.startsWith("all ") ? null : fewNames(targets);
     const isWritten = group.some((applied) => written.includes(applied));
-    const mayMatter = isWritten && hasUnblamed && groups.size <= FEW_FAULTS && !isSlight(first);
+    // A node that is down can prolong a harm, or pave the way for it, without being blamed.
+    const mayPrepare =
+      at <= subject.to && (outcome.lost > 0 || effectsOf(fault).node !== undefined);
+    const mayMatter =
+      isWritten && groups.size <= FEW_FAULTS && !isSlight(first) && (hasUnblamed || mayPrepare);
     const start: Sentence = {
       at,
       kind: "fault",

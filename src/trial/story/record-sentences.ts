@@ -49,7 +49,7 @@ function describeRecord({ event, node }: LogEntry): string | null {
       return `${node} gives up on ${quoted(event.value)}: ${event.code}, ${result}`;
     }
     case "RecordsPolled":
-      return `${node} polls ${formatOffsets(event.firstOffset, event.lastOffset)}`;
+      return `${node === "final" ? "the final read" : node} polls ${formatOffsets(event.firstOffset, event.lastOffset)}`;
     default:
       return null;
   }

@@ -4,8 +4,9 @@
  */
 
 import type { FaultInjector } from "../../faults/injector.ts";
+import { covered } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
-import { distinctBy } from "../../util/group-by.ts";
+import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { findingsOf, harmFindings, type TrialFinding } from "../failure/findings.ts";
 import { causeOf } from "../judge/losses.ts";
 import type { RecordAccount } from "../judge/record-account.ts";
@@ -98,7 +99,7 @@ function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFi
   const priority = isAboutOutage ? PRIORITY.essential : PRIORITY.major;
   const sentences = [...general.sentences, ...recoveryOf(outage, result, priority)];
   if (!isAboutOutage) return { ...general, sentences };
-  const faults = outage.causes.flatMap(({ root }) => root?.faults ?? []);
+  const faults = mainFaultsOf(outage);
   const origins = [...faults, ...outage.causes.flatMap(({ operation }) => operation ?? [])];
   const from = Math.min(outage.from, ...origins.map(({ at }) => at));
   return {
@@ -109,6 +110,25 @@ function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFi
     blamed: faults.map(({ index }) => index),
     sentences,
   };
+}
+
+/** The most faults that the story of an outage blames. The same fault on several nodes counts once. */
+const FAULTS_BLAMED = 3;
+
+/** Returns the faults behind an outage, starting with the one that held it up for longest. */
+function faultsOf({ causes }: Outage): BlamedFault[] {
+  const blamed = causes.flatMap(({ from, to, root }) =>
+    (root?.faults ?? []).map((fault) => ({ fault, from, to })),
+  );
+  return [...groupBy(blamed, ({ fault }) => fault.index).values()]
+    .sort((a, b) => covered(b) - covered(a))
+    .map(([{ fault }]) => fault);
+}
+
+function mainFaultsOf(outage: Outage): BlamedFault[] {
+  const faults = faultsOf(outage);
+  const times = [...new Set(faults.map(({ at }) => at))].slice(0, FAULTS_BLAMED);
+  return faults.filter(({ at }) => times.includes(at));
 }
 
 /** An outage shorter than this share of the longest does not bring its faults into a story. */
@@ -130,10 +150,12 @@ function otherBlamed(
       ({ because = [] }) => because,
     );
   });
-  const ofOutages = outages
+  const longestFirst = outages
     .filter(({ from, to }) => to - from >= NOTABLE_SHARE * longestOutage)
-    .sort((a, b) => b.to - b.from - (a.to - a.from))
-    .flatMap(({ causes }) => causes.flatMap(({ root }) => root?.faults ?? []));
+    .sort((a, b) => b.to - b.from - (a.to - a.from));
+  // A screen explains the longest outage of each kind, and then has only the main causes of the others.
+  const explained = distinctBy(longestFirst, ({ of }) => of).map(faultsOf);
+  const ofOutages = [...explained, ...longestFirst.map(faultsOf)].flatMap((own) => own.slice(0, 1));
   // The same fault again says nothing new.
   const keyOf = ({ kind, target }: BlamedFault): string => `${kind} ${target}`;
   const all = sources.faults.map((applied) => blame(applied, sources.faults));
@@ -159,7 +181,7 @@ function findingSentences(finding: TrialFinding, sources: StorySources): Sentenc
     return tell(`${client} moves past unprocessed records of ${partitionOf(finding)}`);
   if (harm !== "duplicate" && harm !== "reorder") return [];
   return tell(
-    `${client}'s send of the first ${harm === "duplicate" ? "duplicated" : "reordered"} record ends`,
+    `${client} is done with the first record that is ${harm === "duplicate" ? "duplicated" : "reordered"}`,
   );
 }
 

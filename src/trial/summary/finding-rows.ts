@@ -10,12 +10,11 @@ import { FATES, successOf } from "../failure/harms.ts";
 import { tierOf } from "../failure/ranking.ts";
 import { knownBugsOf } from "../judge/status-rules.ts";
 import type { RecordFigure } from "../outcome/harm-names.ts";
-import { OUTAGES_LISTED } from "../outcome/outages.ts";
 import { NO_ROOT } from "../outcome/wait-for.ts";
 import { formatOffsets } from "../phrases.ts";
 import { namesIn } from "./alike.ts";
 import { durabilitySettings } from "./durability-settings.ts";
-import { groupedOutages, groupLines } from "./format-outages.ts";
+import { groupedOutages, groupLines, totalLines } from "./format-outages.ts";
 import { formatCause, listed } from "./format-outcome.ts";
 import { flawPhrases, type SummaryInput } from "./headline.ts";
 import { outageLines } from "./outage-sums.ts";
@@ -209,15 +208,14 @@ export function hasOnlyDelays({ result, findings }: Printing): boolean {
 export function delayRows(printing: Printing): SummaryRow[] {
   const { result, verbose } = printing;
   const { outcome } = result;
-  const cut =
-    outcome.outages.length < OUTAGES_LISTED
-      ? []
-      : [`A result lists at most ${OUTAGES_LISTED} outages.`];
   const outage = { label: "Outage", role: "outage" } as const;
   return [
     { label: "Failed sends", lines: failedSendLines(printing) },
     verbose
-      ? { ...outage, lines: [...groupedOutages(outcome).flatMap(groupLines), ...cut] }
+      ? {
+          ...outage,
+          lines: [...groupedOutages(outcome).flatMap(groupLines), ...totalLines(outcome.outages)],
+        }
       : {
           ...outage,
           lines: outageLines(outcome.outages, namesIn(result.scenario), false),

@@ -1,10 +1,10 @@
 /** Describes outages: who could not work and for how long, and the spans of that time. */
-import type { Span } from "../../observe/spans.ts";
+import { covered, type Span } from "../../observe/spans.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import { amongOthers, formatInability, kindOf } from "../failure/harms.ts";
-import { spansOf } from "../outcome/outages.ts";
+import { OUTAGES_LISTED, spansOf } from "../outcome/outages.ts";
 import type { ErrorCount, Outage, OutageSpan } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
 import { listed, shortened } from "./format-outcome.ts";
@@ -137,6 +137,18 @@ export function groupLines(group: OutageGroup): string[] {
     ...spanLines(shownSpans(group, true)),
     ...errorLines(group),
   ];
+}
+
+/** For example `5 outages of reads last 197s in all, and cover 50.8s`, for each kind that has several. */
+export function totalLines(outages: readonly Outage[]): string[] {
+  const totals = byKind(outages)
+    .filter(({ length }) => length > 1)
+    .map((alike) => {
+      const sum = alike.reduce((total, outage) => total + lengthOf(outage), 0);
+      return `${alike.length} outages of ${kindOf(alike[0] as Outage)} last ${briefly(sum)} in all, and cover ${briefly(covered(alike))}.`;
+    });
+  const cut = `There may be more, because a result lists at most ${OUTAGES_LISTED} outages.`;
+  return outages.length < OUTAGES_LISTED ? totals : [...totals, cut];
 }
 
 export function errorLines({ client, rejected = [], reported = [] }: Outage): string[] {

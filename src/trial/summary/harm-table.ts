@@ -35,7 +35,9 @@ type Figure = keyof typeof COLUMNS;
 const FIGURES = Object.keys(COLUMNS) as Figure[];
 
 /** A topic or a reader, or several that share a row. */
-type Entry = { readonly name: string } & { readonly [Name in Figure]?: number };
+type Entry = { readonly name: string; readonly isShared?: boolean } & {
+  readonly [Name in Figure]?: number;
+};
 
 /** With more entries than this, those with the same kinds of harm share a row. */
 const LISTED = { topics: 4, readers: 3 };
@@ -134,7 +136,7 @@ function summed(name: string, entries: readonly Entry[]): Entry {
       COLUMNS[figure].unit === "count" ? a + b : Math.max(a, b);
     return values.length === 0 ? [] : [[figure, values.reduce(add)]];
   });
-  return { name, ...Object.fromEntries(figures) };
+  return { name, isShared: entries.length > 1, ...Object.fromEntries(figures) };
 }
 
 function tableOf(heading: string, entries: readonly Entry[], hasTotal = true): Table {
@@ -149,16 +151,18 @@ function tableOf(heading: string, entries: readonly Entry[], hasTotal = true): T
     ],
     cells: entries.map((entry) => [
       entry.name,
-      ...figures.map((figure) => formatCell(entry[figure], COLUMNS[figure])),
+      ...figures.map((figure) => formatCell(entry, figure)),
     ]),
   };
 }
 
-function formatCell(value: number | undefined, { unit }: Column): string {
+function formatCell({ isShared, ...figures }: Entry, figure: Figure): string {
+  const [value, { unit }] = [figures[figure], COLUMNS[figure]];
   if (value === undefined) return "";
-  if (unit !== "time") return grouped(value);
+  if (unit === "count") return grouped(value);
   if (value === 0) return "-";
-  return value === Infinity ? "never" : briefly(value);
+  if (value === Infinity) return "never";
+  return `${isShared ? "up to " : ""}${unit === "time" ? briefly(value) : grouped(value)}`;
 }
 
 function fits(table: Table): boolean {

@@ -14,7 +14,7 @@ import { briefly } from "../phrases.ts";
 import { shapeOf } from "./alike.ts";
 import { coincides, errorLines, lengthOf, titleOf } from "./format-outages.ts";
 
-/** Completes "Other waits were for". */
+/** Completes "waits for". */
 export const STATE_NAMES: { readonly [State in BlockingState]: string } = {
   "no-quorum": "a quorum",
   "no-controller": "a controller",
@@ -38,8 +38,8 @@ export const STATE_NAMES: { readonly [State in BlockingState]: string } = {
   unknown: "an unknown reason",
 };
 
-/** The share of its outage from which a wait counts as a cause, and from which a full row shows it. */
-const SHARES = { cause: 0.2, detail: 0.1 };
+/** The share of its outage from which a wait counts as a cause, a full row shows it, and a rest is shown. */
+const SHARES = { cause: 0.2, detail: 0.1, rest: 0.05 };
 /** The most waits that one outage gets lines for, and that all the other outages get. */
 const WAITS_SHOWN = { own: 3, others: 2 };
 /** An outage at another time gets lines from this share of the longest. So does the longest of each topic. */
@@ -77,33 +77,74 @@ export function outageLines(
   if (longest === undefined) return [];
   const isComplete = outages.length < OUTAGES_LISTED;
   const width = seconds(lengthOf(longest)).length + 2;
-  const lineOf = ({ time, description }: Wait): string =>
+  const lineOf = ({ time, description }: Pick<Wait, "time" | "description">): string =>
     `${seconds(time).padStart(width, "\u00a0")}\u00a0 ${description}`;
   const shown: Wait[] = [];
+  const named: BlockingState[] = [];
   let previous: readonly Wait[] = [];
   const lines = distinctBy(longestFirst, kindOf).flatMap((outage) => {
     const coinciding = outages.filter((other) => coincides(outage, other));
     const title = titleOf(outage, coinciding, isComplete);
     const share = isBrief || outage !== longest ? SHARES.cause : SHARES.detail;
-    const waits = waitsOf(outage, share)
-      .slice(0, WAITS_SHOWN.own)
-      .sort((a, b) => a.from - b.from);
+    const waits = mainWaits(outage, share, outage === longest ? 1 / 2 : 0);
     const reference = referenceTo(previous, waits, outage);
     if (reference !== null) return `${title}, ${reference}`;
     previous = waits;
     shown.push(...waits);
     const isUnknown = waits.some(({ state }) => state === "unknown");
-    return [title, ...waits.map(lineOf), ...(isUnknown ? errorLines(outage) : [])];
+    const rest = restOf(outage, waits);
+    named.push(...rest.flatMap(({ states }) => states));
+    return [title, ...[...waits, ...rest].map(lineOf), ...(isUnknown ? errorLines(outage) : [])];
   });
-  const others = otherWaits(longestFirst, shown, names);
+  const others = otherWaits(longestFirst, shown, named, names);
+  const { states } = others;
   const total = totalOf(longestFirst, isComplete);
-  const introduction = others.listed.length === 0 ? "" : "Clients also waited for up to:";
+  const introduction =
+    others.listed.length === 0 ? "" : "In other outages, clients waited for up to:";
   return [
     ...lines,
     `${total} ${introduction}`.trim(),
     ...others.listed.map(lineOf),
-    others.states.length === 0 ? "" : `Other waits were for ${others.states.join(", ")}.`,
+    states.length === 0 ? "" : `Other outages had waits for ${formatStates(states)}.`,
   ].filter((line) => line !== "");
+}
+
+/** Returns the waits with `share` of an outage, and more until they `cover` enough, in the order of time. */
+function mainWaits(outage: Outage, share: number, cover: number): Wait[] {
+  const waits = waitsOf(outage, 0).slice(0, WAITS_SHOWN.own);
+  const isMain = ({ time }: Wait, i: number): boolean =>
+    i === 0 ||
+    time >= share * lengthOf(outage) ||
+    timeOf(waits.slice(0, i)) < cover * lengthOf(outage);
+  return waits.filter(isMain).sort((a, b) => a.from - b.from);
+}
+
+/** Sums what `shown` leaves of an outage by state, so that its lines add up. Empty if that is next to nothing. */
+function restOf(
+  outage: Outage,
+  shown: readonly Wait[],
+): (Pick<Wait, "time" | "description"> & { readonly states: BlockingState[] })[] {
+  const rest = waitsOf(outage, 0).filter(
+    (wait) => !shown.some(({ description }) => description === wait.description),
+  );
+  const time = timeOf(rest);
+  if (time < Math.max(SECOND / 2, SHARES.rest * lengthOf(outage))) return [];
+  const states = [...groupBy(rest, ({ state }) => state)]
+    .sort(([, a], [, b]) => timeOf(b) - timeOf(a))
+    .filter(([, same], i) => i === 0 || timeOf(same) >= SHARES.rest * lengthOf(outage))
+    .map(([state]) => state);
+  const share = timeOf(rest.filter(({ state }) => states.includes(state))) / time;
+  const mostly = share < 1 - SHARES.detail ? "mainly " : "";
+  return [{ time, description: `other waits, ${mostly}for ${formatStates(states)}`, states }];
+}
+
+function timeOf(waits: readonly Wait[]): Micros {
+  return waits.reduce((sum, { time }) => sum + time, 0);
+}
+
+function formatStates(states: readonly BlockingState[]): string {
+  const names = states.map((state) => STATE_NAMES[state]);
+  return [names.slice(0, -1).join(", "), names.at(-1)].filter(Boolean).join(" and ");
 }
 
 /** For example `for the same reason`. Null unless the lines above have all of these waits. */
@@ -116,9 +157,9 @@ function referenceTo(
     above.findIndex((one) => one.description === wait.description),
   );
   if (places.includes(-1) || (places.length > 1 && places.length < above.length)) return null;
-  const time = waits.reduce((sum, wait) => sum + wait.time, 0);
+  const time = timeOf(waits);
   const mostly = time >= (1 - SHARES.detail) * lengthOf(outage) ? "" : "mostly ";
-  if (time < lengthOf(outage) / 2) return null;
+  if (time < (1 - SHARES.cause) * lengthOf(outage)) return null;
   if (places.length < above.length)
     return `${mostly}for the ${ORDINALS[places[0] as number]} reason`;
   return `${mostly}for the same reason${above.length > 1 ? "s" : ""}`;
@@ -139,8 +180,9 @@ function totalOf(longestFirst: readonly Outage[], isComplete: boolean): string {
 function otherWaits(
   longestFirst: readonly Outage[],
   shown: readonly Wait[],
+  named: readonly BlockingState[],
   names: ReadonlySet<string>,
-): { readonly listed: readonly Wait[]; readonly states: readonly string[] } {
+): { readonly listed: readonly Wait[]; readonly states: readonly BlockingState[] } {
   const keyOf = ({ description }: Wait): string => shapeOf(description, names);
   const known = new Set(shown.map(keyOf));
   const firsts = distinctBy(longestFirst, kindOf);
@@ -151,19 +193,24 @@ function otherWaits(
     ...longestFirst.filter((outage) => lengthOf(outage) >= limit && isOfOtherEvent(outage)),
     ...distinctBy(longestFirst, (outage) => `${outage.of} ${topicOfKey(outage.partition)}`),
   ];
-  // Another form of a state that is shown already counts only as the main cause of its outage.
-  const isNew = (wait: Wait, i: number): boolean =>
-    !known.has(keyOf(wait)) && (i === 0 || shown.every(({ state }) => state !== wait.state));
+  const told = new Set([...shown.map(({ state }) => state), ...named]);
+  // Another form of a state that is shown already counts only as the cause of most of its outage.
+  const causesOf = (outage: Outage): Wait[] =>
+    waitsOf(outage, SHARES.cause).filter(
+      (wait) =>
+        !known.has(keyOf(wait)) && (2 * wait.time > lengthOf(outage) || !told.has(wait.state)),
+    );
   const candidates = notable
-    .flatMap((outage) => waitsOf(outage, SHARES.cause).filter(isNew))
+    .filter((outage) => !firsts.includes(outage))
+    .flatMap(causesOf)
     .sort((a, b) => b.time - a.time);
   const listed = distinctBy(candidates, ({ state }) => state).slice(0, WAITS_SHOWN.others);
-  const told = new Set([...shown, ...listed].map(({ state }) => state));
+  for (const { state } of listed) told.add(state);
   const causes = longestFirst.flatMap((outage) => waitsOf(outage, SHARES.cause));
   const states = new Set(causes.map(({ state }) => state));
   return {
     listed,
-    states: [...states].filter((state) => !told.has(state)).map((state) => STATE_NAMES[state]),
+    states: [...states].filter((state) => !told.has(state)),
   };
 }
 

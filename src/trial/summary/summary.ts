@@ -6,6 +6,7 @@
 import { areOfZooKeeper, isSuspicion } from "../../checks/bugs/releases.ts";
 import { isCustomCheck } from "../../checks/catalogue.ts";
 import { formatZnodeCounts } from "../../checks/znodes/counts.ts";
+import { formatTime } from "../../sim/index.ts";
 import { plural } from "../../util/numbers.ts";
 import { formatWork } from "../applications/work.ts";
 import { findingsOf, type Requirements } from "../failure/findings.ts";
@@ -217,7 +218,7 @@ function guaranteeRows(
 function idleFaultLines({ status, faultEffects = [] }: SummaryInput): string[] {
   const idle = faultEffects.filter(({ isIdle, target }) => isIdle && target !== "");
   if (status !== "passed" || idle.length === 0) return [];
-  const names = idle.map(({ kind, target }) => `${kind} on ${target}`);
+  const names = idle.map(({ kind, target, at }) => `${kind} on ${target} at ${formatTime(at)}`);
   return [
     `${idle.length === 1 ? names[0] : plural(idle.length, "fault")} did not delay or break anything`,
   ];
