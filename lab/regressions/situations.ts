@@ -338,6 +338,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "restart-with-failed-directory": { seed: "82017765", detect: startsWithFailedDirectory },
   "restoration-behind-hanging-transaction": { seed: "1", waiver: "hanging-transaction" },
   "second-shutdown": { seed: "3298", detect: stopsTwice },
+  "send-behind-held-fetches": { seed: "82023689" },
   "session-end-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
   "single-first-replica": { seed: "710550" },
   "stale-leader-marker": { seed: "29449", detect: staleLeaderReplicatesMarker },

@@ -51,9 +51,14 @@ export const longOutages: Promised = (trial, except) => {
 };
 
 /** With `replica.fetch.min.bytes`, even a healthy leader lets each small write wait for a fetch to time out. */
-function heldFetches({ scenario }: Evidence, outage: Outage): readonly Span[] {
+function heldFetches({ scenario, tally }: Evidence, outage: Outage): readonly Span[] {
   if (brokerConfigs(scenario).every((config) => config["replica.fetch.min.bytes"] <= 1)) return [];
-  return outage.spans?.filter(({ state }) => state === "setting") ?? [];
+  // A send also waits for the buffer or the connection that such a write occupies.
+  const isBehindSetting = ({ from, to }: Span): boolean =>
+    tally.waitDuring(outage, Math.floor((from + to) / 2)).root?.kind === "setting";
+  return (outage.spans ?? []).filter(
+    (span) => span.state === "setting" || (span.state === "indirect" && isBehindSetting(span)),
+  );
 }
 
 /** Returns null for a client that may wait even on a healthy cluster, or whose settings are unknown. */
