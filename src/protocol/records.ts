@@ -82,7 +82,7 @@ export interface NewBatch {
   readonly isControl?: boolean;
 }
 
-const BATCH_OVERHEAD = 61;
+export const BATCH_OVERHEAD = 61;
 const RECORD_OVERHEAD = 9;
 
 /** A workload's last header can stand in for a large value. */

@@ -77,8 +77,8 @@ export interface ProducersScanned {
 }
 
 /**
- * A broker leads in an epoch below the latest one in its leader epoch cache, which therefore forgets the epochs
- * of offsets [from, to).
+ * A broker leads in an epoch below the latest one in its leader epoch cache, which therefore forgets the
+ * epochs of offsets [from, to).
  */
 export interface EpochsForgotten extends ReplicaStep {
   readonly kind: "EpochsForgotten";

@@ -1,6 +1,7 @@
 /** Records when a leader's high watermark was stuck below its log end, and which followers were behind. */
 import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
+import { BATCH_OVERHEAD } from "../../protocol/records.ts";
 import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
 import { getOrCreate, listOf } from "../../util/maps.ts";
 
@@ -28,7 +29,6 @@ export interface StuckAppend {
 /** A record that waits for less than this is just being replicated. */
 const STUCK_FROM: Micros = 100_000;
 const ROUND_TRIP: Micros = 10_000;
-export const SMALLEST_BATCH = 61;
 
 /** A leader with uncommitted records. */
 interface Pending {
@@ -57,7 +57,7 @@ export class ReplicationStalls {
   constructor(observers: Observers, view: ClusterView) {
     observers.onStep("BrokerConfigured", ({ broker, config }) => {
       const wait = config["replica.fetch.wait.max.ms"] * MILLISECOND + ROUND_TRIP;
-      this.#fetchWaits.set(broker, config["replica.fetch.min.bytes"] > SMALLEST_BATCH ? wait : 0);
+      this.#fetchWaits.set(broker, config["replica.fetch.min.bytes"] > BATCH_OVERHEAD ? wait : 0);
     });
     observers.on("LogAppended", (o, _node, at) => {
       const partition = view.partition(o.topic, o.partition);

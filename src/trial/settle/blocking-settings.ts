@@ -11,10 +11,10 @@ import {
 import { groupOf, isMembership } from "../../observe/state/group-records.ts";
 import type { PartitionView } from "../../observe/state/partition-view.ts";
 import { brokerName } from "../../observe/state/roles.ts";
+import { BATCH_OVERHEAD } from "../../protocol/records.ts";
 import { brokerConfigs } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros, parseDuration, type World } from "../../sim/index.ts";
-import { SMALLEST_BATCH } from "../outcome/replication-stalls.ts";
 
 type Clients = readonly { readonly config: { readonly [key: string]: unknown } }[];
 
@@ -111,7 +111,10 @@ export function expiringSessions(scenario: Scenario): string[] {
   );
 }
 
-/** What a commit fails with if it is not replicated in time. The first ends the others in flight with the last. */
+/**
+ * What a commit fails with if it is not replicated in time. The first ends the others in flight with the
+ * last.
+ */
 const COMMIT_TIMEOUTS = ["COORDINATOR_NOT_AVAILABLE", "REQUEST_TIMED_OUT", "NETWORK_EXCEPTION"];
 
 /** Describes the settings under which a follower's fetch can be held for as long as a commit waits for it. */
@@ -122,7 +125,7 @@ export function expiringCommits(scenario: Scenario, error: string): string | nul
     "offsets.commit.timeout.ms",
   ] as const;
   const config = brokerConfigs(scenario).find(
-    (own) => own[bytes] > SMALLEST_BATCH && own[wait] >= own[timeout],
+    (own) => own[bytes] > BATCH_OVERHEAD && own[wait] >= own[timeout],
   );
   if (config === undefined || !COMMIT_TIMEOUTS.includes(error)) return null;
   return `a follower's fetch waits for ${bytes}=${config[bytes]} or ${wait}=${config[wait]}, and ${timeout}=${config[timeout]} ends the commit first`;

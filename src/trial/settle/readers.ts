@@ -185,7 +185,8 @@ export class CatchingUp {
       );
       const { failure, failures, isAbandoned } = this.#parts.readers.commitsOf(client);
       if (behind.length > 0 || failure === null) return behind;
-      // A member that has lost its partitions does not repeat its commit, and another may have nothing to commit.
+      // A member that has lost its partitions does not repeat its commit, and another may have nothing to
+      // commit.
       const isRepeated = failures > 1 && failure.at > this.#from && !isAbandoned;
       const persists = whyPermanent(failure) !== null || isRepeated;
       const { place, code: error } = failure;

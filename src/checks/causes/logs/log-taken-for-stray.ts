@@ -1,4 +1,7 @@
-/** A KRaft broker sets aside each log that the first metadata after its restart does not assign to it [MET-11]. */
+/**
+ * A KRaft broker sets aside each log that the first metadata after its restart does not assign to it
+ * [MET-11].
+ */
 import { defineCause, LACKS, usesKRaft } from "../cause.ts";
 import { Replicas } from "../shared/replicas.ts";
 

@@ -1,4 +1,6 @@
-/** The controller elects a leader only when a reassignment completes, which it cannot without one [CTL-82]. */
+/**
+ * The controller elects a leader only when a reassignment completes, which it cannot without one [CTL-82].
+ */
 import type { PartitionShadow, Waiver } from "../cause.ts";
 import { defineCause, STALLED, time, usesZooKeeper } from "../cause.ts";
 

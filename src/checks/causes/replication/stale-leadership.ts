@@ -122,9 +122,9 @@ export const STALE_LEADERSHIP = defineCause({
 });
 
 /**
- * A broker that has lost metadata can lead in an epoch that is older than its records. Its leader epoch cache then
- * starts that epoch at the log end, so a truncation by epoch can remove committed records, or keep diverged ones
- * [EPO-1]. The cache is right again once those offsets have been truncated.
+ * A broker that has lost metadata can lead in an epoch that is older than its records. Its leader epoch cache
+ * then starts that epoch at the log end, so a truncation by epoch can remove committed records, or keep
+ * diverged ones [EPO-1]. The cache is right again once those offsets have been truncated.
  */
 function watchForgottenEpochs({ observers, shadow, use, waive }: Watch): void {
   const setbacks = use(MetadataSetbacks);

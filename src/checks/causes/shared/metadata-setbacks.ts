@@ -1,6 +1,6 @@
 /**
- * A KRaft broker does not sync its copy of the metadata log, and acts on whatever its first fetch returns. After
- * a power loss, that can be older than what it had applied before [BRK-1, MET-1].
+ * A KRaft broker does not sync its copy of the metadata log, and acts on whatever its first fetch returns.
+ * After a power loss, that can be older than what it had applied before [BRK-1, MET-1].
  */
 import { type Context, type Occurrence, time } from "../cause.ts";
 

@@ -53,13 +53,11 @@ export const UNREPLICATED_DECISION = defineCause({
     const pending = new Map<string, Waiver[]>();
 
     function open(decision: Decision, at: Micros): void {
-      const { broker, successor, transaction, home, values } = decision;
+      const { successor, transaction, home, values } = decision;
       if (successor === null) return;
       const id = transaction.transactionalId;
       for (const { partition, offset } of decision.markers.splice(0)) {
-        const because =
-          `broker ${broker} loaded a decision of ${id} that was not replicated at ${time(decision.at)}, and wrote ` +
-          `its marker at offset ${offset} of ${partition.name}; broker ${successor} took over without that decision`;
+        const because = evidenceOf(decision, partition, offset);
         const checks = [...TRANSACTIONS, "G1a", "G1b", ...GONE] as const;
         waive({ at, because, records: values, checks });
         // A marker with a higher epoch makes the partition reject those of the next decision.
@@ -74,19 +72,7 @@ export const UNREPLICATED_DECISION = defineCause({
     // A deposed coordinator sends markers too, and a partition accepts them until it has seen a newer one.
     observers.on("TransactionsLoaded", (o, _node, at) => {
       const home = shadow.partition(TRANSACTIONS_TOPIC, o.partition);
-      const { broker, leaderEpoch } = o;
-      for (const transaction of o.transactions) {
-        const { state, transactionalId: id } = transaction;
-        if (state !== "PrepareCommit" && state !== "PrepareAbort") continue;
-        const batch = home.replica(broker).log.batches.findLast((one) => isAbout(id, one));
-        if (batch === undefined || home.committed.log.has(batch)) continue;
-        const values = transactions.ofTransaction(id)?.values ?? new Set<string>();
-        const loaded = { at, broker, leaderEpoch, transaction, home, batch, values };
-        const { newestLeader: leader } = home;
-        const isLost =
-          leader !== null && leader.leaderEpoch > leaderEpoch && !leader.log.has(batch);
-        decisions.add({ ...loaded, markers: [], successor: isLost ? leader.broker : null });
-      }
+      for (const decision of unreplicatedIn(o, home, transactions, at)) decisions.add(decision);
     });
     transactions.marked.listen((partition, { batch }, at) => {
       for (const decision of decisions) {
@@ -121,6 +107,33 @@ export const UNREPLICATED_DECISION = defineCause({
     });
   },
 });
+
+function unreplicatedIn(
+  { broker, leaderEpoch, transactions: loaded }: ObservationOf<"TransactionsLoaded">,
+  home: PartitionShadow,
+  transactions: Transactions,
+  at: Micros,
+): Decision[] {
+  return loaded.flatMap((transaction) => {
+    const { state, transactionalId: id } = transaction;
+    if (state !== "PrepareCommit" && state !== "PrepareAbort") return [];
+    const batch = home.replica(broker).log.batches.findLast((one) => isAbout(id, one));
+    if (batch === undefined || home.committed.log.has(batch)) return [];
+    const values = transactions.ofTransaction(id)?.values ?? new Set<string>();
+    const { newestLeader: leader } = home;
+    const isLost = leader !== null && leader.leaderEpoch > leaderEpoch && !leader.log.has(batch);
+    const successor = isLost ? leader.broker : null;
+    return { at, broker, leaderEpoch, transaction, home, batch, values, markers: [], successor };
+  });
+}
+
+function evidenceOf(decision: Decision, partition: PartitionShadow, offset: number): string {
+  const { at, broker, successor, transaction } = decision;
+  return (
+    `broker ${broker} loaded a decision of ${transaction.transactionalId} that was not replicated at ${time(at)}, and wrote ` +
+    `its marker at offset ${offset} of ${partition.name}; broker ${successor} took over without that decision`
+  );
+}
 
 /** A record's key is a version and a length, of two bytes each, and then the transactional ID. */
 function isAbout(transactionalId: string, { records }: RecordBatch): boolean {

@@ -146,13 +146,14 @@ function watchRemovals(context: CheckContext): void {
   });
 }
 
-function watchSessions(context: CheckContext): void {
-  const { observers } = context;
-  const deadlines = new Deadlines<string>(context, "SilentMembersRemoved");
-  /** The longest session timeout that any member of each group has asked for. */
-  const sessions = new Map<string, Micros>();
-  /** By member ID. */
-  const groups = new Map<string, string>();
+/** Follows the members that wait for a coordinator's response. `groups` has the group of each member ID. */
+function watchWaitingMembers(
+  { observers }: CheckContext,
+  groups: ReadonlyMap<string, string>,
+): {
+  readonly waiting: Map<number, Map<string, number>>;
+  readonly count: (node: number, memberId: string, change: number) => void;
+} {
   /** By group: its partition of `__consumer_offsets`. */
   const homes = new Map<string, number>();
   observers.on("GenerationBegan", ({ group, home }) => void homes.set(group, home));
@@ -173,6 +174,17 @@ function watchSessions(context: CheckContext): void {
     for (const memberId of own.keys())
       if (homes.get(groups.get(memberId) ?? "") === partition) own.delete(memberId);
   });
+  return { waiting, count };
+}
+
+function watchSessions(context: CheckContext): void {
+  const { observers } = context;
+  const deadlines = new Deadlines<string>(context, "SilentMembersRemoved");
+  /** The longest session timeout that any member of each group has asked for. */
+  const sessions = new Map<string, Micros>();
+  /** By member ID. */
+  const groups = new Map<string, string>();
+  const { waiting, count } = watchWaitingMembers(context, groups);
   observers.onStep("RequestHandled", ({ frame, isDone }, node, at) => {
     if (isDone || (frame.api !== "JoinGroup" && frame.api !== "SyncGroup")) return;
     // A member that waits for a response cannot send heartbeats [GRP-38].
