@@ -28,6 +28,22 @@ export function overlookedObstacles(
     .map(({ from, to, description }) => `too long for a repair (${from} to ${to}): ${description}`);
 }
 
+/** Returns the long spans that repeat a cause without a state, and a reader's that skip the link to a producer. */
+export function opaqueSpans(outages: readonly Outage[]): string[] {
+  return outages.flatMap(({ of, spans = [] }) =>
+    spans
+      .filter(
+        ({ state, from, to, description }) =>
+          (state === "indirect" && to - from > 5 * SECOND) ||
+          (of === "reads" &&
+            state !== "indirect" &&
+            /\bp\d\b/.test(description) &&
+            !/^\S+ waits for p\d to write; /.test(description)),
+      )
+      .map(({ from, to, description }) => `opaque (${from} to ${to}): ${description}`),
+  );
+}
+
 /** Returns the statements that were false, and the outages that their spans do not cover exactly. */
 export function spanProblems(options: TrialOptions, outages: readonly Outage[]): string[] {
   const problems = outages.flatMap(({ from, to, spans = [] }) => {

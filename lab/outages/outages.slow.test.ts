@@ -8,7 +8,7 @@ import { runTrial } from "../../src/trial/trial.ts";
 import { seeds } from "../../src/util/testing/samples.ts";
 import { screenOf } from "../causes/screen-oracle.ts";
 import { resolved } from "../recount/scenarios.ts";
-import { overlookedObstacles, spanProblems } from "./confirm.ts";
+import { opaqueSpans, overlookedObstacles, spanProblems } from "./confirm.ts";
 import { healthProblems } from "./plain-health.ts";
 import { outageScenario } from "./scenarios.ts";
 
@@ -55,6 +55,7 @@ test("each span, and each figure of health, agrees with the plain facts", () => 
     const { outages } = result.outcome;
     expect(spanProblems(options, outages), text).toEqual([]);
     expect(overlookedObstacles(options, outages), text).toEqual([]);
+    expect(opaqueSpans(outages), text).toEqual([]);
     expect(healthProblems(options, result), text).toEqual([]);
     // A backoff that goes on and on is only a symptom.
     const backoffs = outages

@@ -26,6 +26,12 @@ const FAULT_OF: { readonly [condition: string]: readonly FaultKind[] } = {
   "lossy link": ["loss"],
 };
 
+const ERROR_WITHOUT: { readonly [sought: string]: string } = {
+  leader: "LEADER_NOT_AVAILABLE for Metadata",
+  coordinator: "COORDINATOR_NOT_AVAILABLE for FindCoordinator",
+  "producer ID": "COORDINATOR_LOAD_IN_PROGRESS for InitProducerId",
+};
+
 const idOf = (broker: string): number => Number(broker.slice(1));
 
 /** A statement that no rule knows is false. */
@@ -62,7 +68,7 @@ export class Statements {
     const clauses = description
       .replace(roles, "$2")
       .replace(/(?<=\d), (?=\w+\d)/g, " and ")
-      .replace(/ \([\w.]+\)$/, "")
+      .replace(/ \([\w.]+\)(?=;|$)/g, "")
       .split("; ");
     return hasRoles && clauses.every((clause) => this.#isTrue(clause));
   }
@@ -90,7 +96,15 @@ export class Statements {
           this.#isTrue(rest),
       ],
       [/no controller is active/, () => monitor.sample().noController === 1],
-      [/\S+ does not exist/, () => this.#partition === undefined],
+      [
+        /no controller is active until (b\d)'s session expires/,
+        (broker) =>
+          monitor.sample().noController === 1 &&
+          broker === this.#witness.controller &&
+          monitor.metadata.brokers.has(idOf(broker)),
+      ],
+      [/\S+ waits for (\S+) to write/, (producer) => world.nodeNamed(producer)?.group !== "broker"],
+      [/\S+ (?:does not exist|has yet to be created)/, () => this.#partition === undefined],
       [/\S+ has no leader(?:, and waits for .*)?/, () => this.#partition?.leader === -1],
       [
         /the ISR(?: of \S+)? (?:lacks (.*), and )?needs (\d) replicas(?:, but the partition has \d)?/,
@@ -101,12 +115,21 @@ export class Statements {
           Number(required) === Math.min(replicas, monitor.minIsrOf(topic)),
       ],
       [/a transaction of \S+ is still open/, () => (transactions.get(this.#name)?.size ?? 0) > 0],
+      [
+        /([a-z]+) gets no coordinator/,
+        (group) =>
+          !rebalancing.has(group) &&
+          consumers.every((one) => this.#witness.errors.has(`${one} ${ERROR_WITHOUT.coordinator}`)),
+      ],
       [/no member of \S+ is running/, () => consumers.length === 0],
       [
         /(?:no running member of \S+ owns )?(\S+-\d)(?: is free, and waits for a heartbeat of \S+)?/,
         (name) => consumers.every((member) => !this.#witness.process(member).assigned.has(name)),
       ],
-      [/(\S+) is rebalancing(?:, and waits for \S+ to rejoin)?/, (group) => rebalancing.has(group)],
+      [
+        /(\S+) is rebalancing(?:, and waits for (?:\S+ to rejoin|more members))?/,
+        (group) => rebalancing.has(group),
+      ],
       [
         /\S+ waits for the session of (\S+) to expire/,
         (member) => dueExpiries.add(member).has(member),
@@ -123,7 +146,7 @@ export class Statements {
     return satisfies(predicate, [
       [/(.*?), and (.*)/, (first, second) => this.#has(node, first) && this.#has(node, second)],
       ...this.#ofMachine(node),
-      ...this.#ofReplica(node),
+      ...(node.startsWith("b") ? this.#ofReplica(node) : []),
       ...this.#ofClient(node),
     ]);
   }
@@ -228,6 +251,9 @@ export class Statements {
       );
     const known = this.#witness.trial.recorder.knownBrokers(node, this.#witness.world.now);
     const own = [...connections].filter(({ client }) => client === node);
+    const keepsGetting = (error: string): boolean =>
+      this.#witness.world.now - (this.#witness.errors.get(`${node} ${error}`) ?? -Infinity) <
+      2 * SECOND;
     return [
       [/also needs (\S+)/, (partition) => routes.has(`${node} ${partition}`)],
       [/last requested metadata from (\w+)/, (broker) => routes.get(`${node} metadata`) === broker],
@@ -235,12 +261,16 @@ export class Statements {
         /knows only (.*)/,
         (brokers) => brokers.split(" and ").map(idOf).join() === known.toSorted().join(),
       ],
+      [/keeps getting (.*)/, keepsGetting],
       [
-        /keeps getting (.*)/,
-        (error) =>
-          this.#witness.world.now - (this.#witness.errors.get(`${node} ${error}`) ?? -Infinity) <
-          2 * SECOND,
+        /gets no (leader|coordinator|producer ID)(?: from b\d)?/,
+        (sought) => keepsGetting(ERROR_WITHOUT[sought] ?? ""),
       ],
+      [
+        /waits for the former coordinator (\w+)/,
+        (broker) => broker !== this.#leader && has("", broker, ({ unanswered }) => unanswered > 0),
+      ],
+      [/waits for (b\d)/, (broker) => has("", broker, ({ unanswered }) => unanswered > 0)],
       [/still uses the former leader (\w+)/, isFormer],
       [
         /has not yet switched from the former leader (\w+) to (\w+)/,

@@ -31,6 +31,8 @@ interface Span {
 export interface Rebalance extends Span {
   /** The last member to revoke its partitions and rejoin, or null if none had any. */
   last: { readonly member: string; readonly at: Micros } | null;
+  /** Each coordinator starts it again. A start is initial if the group was empty, which delays its end. */
+  readonly starts: { readonly at: Micros; readonly broker: number; readonly isInitial: boolean }[];
 }
 
 /** A span in which a member's offset fetches were rejected because a commit was pending. */
@@ -69,6 +71,7 @@ export class GroupReaders {
   /** By group. */
   readonly #removals = new Map<string, Removal[]>();
   readonly #rebalances = new Map<string, Rebalance[]>();
+  readonly #emptyGenerations = new Map<string, number>();
   readonly #firstAssignments = new Map<string, Micros>();
   /** By group, then by partition. */
   readonly #holdings = new Map<string, Map<string, Holding[]>>();
@@ -94,12 +97,17 @@ export class GroupReaders {
       const names = [...o.assigned, ...o.revoking].map((one) => `${one.topic}-${one.partition}`);
       this.#holds(o.group, o.member, names, at);
     });
-    observers.on("RebalanceBegan", ({ group, groupProtocol }, _node, at) => {
+    observers.on("RebalanceBegan", ({ group, groupProtocol, broker, generation }, _node, at) => {
       listOf(this.#protocols, group).push({ at, isConsumer: groupProtocol !== undefined });
       const list = listOf(this.#rebalances, group);
-      if (list.at(-1)?.to !== Infinity) list.push({ from: at, to: Infinity, last: null });
+      if (list.at(-1)?.to !== Infinity)
+        list.push({ from: at, to: Infinity, last: null, starts: [] });
+      const isInitial = generation === 0 || generation === this.#emptyGenerations.get(group);
+      list.at(-1)?.starts.push({ at, broker, isInitial });
     });
-    observers.on("GenerationBegan", ({ group, members }, _node, at) => {
+    observers.on("GenerationBegan", ({ group, members, generation }, _node, at) => {
+      if (members.length === 0) this.#emptyGenerations.set(group, generation);
+      else this.#emptyGenerations.delete(group);
       for (const { memberId } of members)
         if (!this.#joinedAt.has(memberId)) this.#joinedAt.set(memberId, at);
       const last = this.#rebalances.get(group)?.at(-1);

@@ -6,6 +6,8 @@ import { machineTroubleOf } from "./conditions.ts";
 import { type Blockage, firstOf, type Instant } from "./instant.ts";
 import { PartitionAt } from "./partition.ts";
 
+type Root = NonNullable<Cause["root"]>;
+
 /** Returns null if the chain does not know the cause either. */
 export function fromChain(now: Instant, { client, partition }: Stall): Blockage | null {
   const { cause } = now;
@@ -18,13 +20,24 @@ export function fromChain(now: Instant, { client, partition }: Stall): Blockage 
     const trouble = machineTroubleOf(now, node);
     return trouble === null ? null : own.blocked("no-response", `${node} ${trouble}`);
   });
-  return own.troubledLeader() ?? ofMachine ?? own.blocked("indirect", describeCause(cause, client));
+  return (
+    own.troubledLeader() ?? ofMachine ?? own.blocked("indirect", describeCause(now, cause, client))
+  );
 }
 
-/** The chain speaks of the past, so the sentence stays true after the fault has ended. */
-function describeCause({ root, operation, reason }: Cause, client: string): string {
-  if (root) return `${client} waits because ${root.description.replace(/^earlier, /, "")}`;
+/** The chain speaks of the past, so its first words for a fault stay true after that has ended. */
+function describeCause(now: Instant, { root, operation, reason }: Cause, client: string): string {
+  if (root) {
+    const first = now.period.causes?.find((other) => other.root && isSame(other.root, root))?.root;
+    return reason.replace(root.description, (first ?? root).description).replace(/^earlier, /, "");
+  }
   return operation
     ? `${client} waits after the operator's action: ${operation.description}`
     : reason;
+}
+
+function isSame(one: Root, other: Root): boolean {
+  const keyOf = ({ kind, nodes, faults = [] }: Root): string =>
+    `${kind} ${nodes} ${faults.map(({ index }) => index)}`;
+  return keyOf(one) === keyOf(other);
 }

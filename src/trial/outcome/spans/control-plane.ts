@@ -2,6 +2,7 @@
 
 import { effectsOf } from "../../../faults/plan.ts";
 import { pauses } from "../../../observe/declared-effects.ts";
+import { OUTAGE_FROM } from "../../../observe/spans.ts";
 import { ZOOKEEPER } from "../outages.ts";
 import { LATE_FROM } from "../traffic/connection-log.ts";
 import { cutsFromQuorum } from "../traffic/fault-effects.ts";
@@ -15,6 +16,7 @@ import {
   linkTroubleOf,
   machineTroubleOf,
   saturationOf,
+  sessionSetting,
   stopOf,
   usesZooKeeper,
   withCondition,
@@ -53,6 +55,21 @@ function isCutFromZooKeeper(now: Instant, node: string): boolean {
   return usesZooKeeper(now) && running.every((server) => isCut(now, node, server));
 }
 
+/** Returns null if a controller is active. With ZooKeeper, a dead one keeps its role as long as its session. */
+function vacancyOf(now: Instant): string | null {
+  const { watch, at } = now;
+  const [gap] = now.during(now.evidence.noController);
+  if (gap === undefined) return null;
+  const last = watch.controllersWithin({ from: at, to: at }).at(-1);
+  const expiry =
+    last !== undefined && usesZooKeeper(now)
+      ? watch.sessionLostAt(last, { from: at, to: gap.to })
+      : null;
+  return expiry !== null && now.isBefore(expiry) && gap.to - expiry < OUTAGE_FROM
+    ? `no controller is active until ${last}'s session expires (${sessionSetting(now)})`
+    : "no controller is active";
+}
+
 /**
  * Returns what keeps the controller from acting for the broker `failed`, or from reaching all of `needed`.
  */
@@ -63,7 +80,7 @@ function lostController(
 ): string | null {
   const { watch, at } = now;
   const controller = watch.controllersWithin({ from: at, to: at }).at(-1);
-  if (controller === undefined) return null;
+  if (controller === undefined) return vacancyOf(now);
   // A cut between the controller and a broker ends by itself if either is about to lose its session.
   const endsBySessionExpiry = [controller, ...needed].some((node) => isCutFromZooKeeper(now, node));
   // Only ZooKeeper can end the session of a dead process, and until then a controller has nothing to do.
@@ -80,7 +97,8 @@ function lostController(
     !watch.isRegistered(Number(broker.slice(1)), at);
   if (forAll((broker) => lacksSession(broker) && isCutFromZooKeeper(now, broker)))
     return `${subject} cut off from ZooKeeper`;
-  if (now.isDuring(now.evidence.noController)) return "no controller is active";
+  const vacancy = vacancyOf(now);
+  if (vacancy !== null) return vacancy;
   if (isCutFromZooKeeper(now, controller))
     return `the controller ${controller} is cut off from ZooKeeper`;
   return forAll((broker) => isCut(now, broker, controller))
@@ -121,9 +139,19 @@ export function unrepaired(
 ): Blockage {
   const running = needed.filter((broker) => stopOf(now, broker) === null);
   if (running.length === 0 || isWaitedOut(now, failed, running)) return blockage;
+  return withoutControlPlane(now, blockage, failed, running) ?? blockage;
+}
+
+/** Takes a state that only the controller can end. Returns null if nothing was seen to keep it from that. */
+export function withoutControlPlane(
+  now: Instant,
+  blockage: Blockage,
+  failed: readonly string[] = [],
+  needed: readonly string[] = [],
+): Blockage | null {
   const quorum = lostQuorum(now);
-  const obstacle = quorum?.description ?? lostController(now, failed, running);
-  if (obstacle === null) return blockage;
+  const obstacle = quorum?.description ?? lostController(now, failed, needed);
+  if (obstacle === null) return null;
   return {
     ...blockage,
     state: quorum?.state ?? "no-controller",

@@ -1,10 +1,12 @@
 /** The blocking states of a consumer group in which no running member reads the partition. */
 import { OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
+import { brokerName } from "../../../observe/state/roles.ts";
 import type { Claim } from "../group-readers.ts";
 import { coordinatorKeyOf } from "../traffic/frames.ts";
 import { boundsOfGroup, type GroupPlace, isUnnoticed } from "../waits/groups.ts";
 import { ClientAt } from "./client.ts";
 import { cutOf, stopOf } from "./conditions.ts";
+import { withoutControlPlane } from "./control-plane.ts";
 import { type Blockage, firstOf, type Instant } from "./instant.ts";
 import { PartitionAt } from "./partition.ts";
 
@@ -28,7 +30,9 @@ export function unassigned(now: Instant, place: GroupPlace, last: Claim | undefi
   const isCutOff = running.every((member) => home.unreachable(member, cutOf) !== null);
   const ofCoordinator =
     home.unwritable() ?? firstOf(isCutOff ? running : [], (member) => home.unreachable(member));
-  if (ofCoordinator !== null) return ofCoordinator;
+  // The internal topic is not created until a member's request for its coordinator arrives.
+  const awaitsRequest = !home.exists && ofCoordinator?.state === "no-leader";
+  if (ofCoordinator !== null && !awaitsRequest) return ofCoordinator;
   const ofOwner = absentMember(now, place, last);
   if (ofOwner !== null) return blocked(ofOwner);
   const ofRequests = firstOf(
@@ -39,7 +43,38 @@ export function unassigned(now: Instant, place: GroupPlace, last: Claim | undefi
         ({ request }) => request === null || coordinatorKeyOf(request) !== null,
       ),
   );
-  return ofRequests ?? blocked(ordinaryWait(now, place, last));
+  const ofCluster = ofRequests ?? ofCoordinator;
+  if (ofCluster !== null) return ofCluster;
+  const ordinary = ordinaryWait(now, place, last, home);
+  if (ordinary !== null) return blocked(ordinary);
+  return (
+    withoutCoordinator(now, group, running, home) ??
+    firstOf(running, (member) => new ClientAt(now, member, home).rejected()) ??
+    blocked(`no running member of ${group} owns ${partition}`)
+  );
+}
+
+/** Brokers learn from the controller who the coordinator is. */
+function withoutCoordinator(
+  now: Instant,
+  group: string,
+  members: readonly string[],
+  home: PartitionAt,
+): Blockage | null {
+  const rebalances = now.watch.groups.rebalancesOf(group);
+  const isLooking = (member: string): boolean => {
+    const times = now.period
+      .exchangesOf(member)
+      .flatMap(({ rejection, to }) => (rejection?.api === "FindCoordinator" ? to : []));
+    const [first = Infinity, last = 0] = [times[0], times.at(-1)];
+    return (
+      now.isDuring([{ from: first, to: last }]) &&
+      !rebalances.some(({ from, to }) => from < last && first < to)
+    );
+  };
+  return members.length > 0 && members.every(isLooking)
+    ? withoutControlPlane(now, home.blocked("errors", `${group} gets no coordinator`))
+    : null;
 }
 
 function absentMember(
@@ -67,7 +102,12 @@ function absentMember(
   return stop && `the partition's last owner ${last.member} ${stop}`;
 }
 
-function ordinaryWait(now: Instant, place: GroupPlace, last: Claim | undefined): string {
+function ordinaryWait(
+  now: Instant,
+  place: GroupPlace,
+  last: Claim | undefined,
+  home: PartitionAt,
+): string | null {
   const { watch, at } = now;
   const { group, partition } = place;
   if (last === undefined && isUnnoticed(place, at, watch))
@@ -79,7 +119,14 @@ function ordinaryWait(now: Instant, place: GroupPlace, last: Claim | undefined):
   const [rebalance] = watch.groups.usesConsumerProtocol(group, at)
     ? []
     : now.during(watch.groups.rebalancesOf(group));
-  if (rebalance === undefined) return `no running member of ${group} owns ${partition}`;
+  if (rebalance === undefined) return null;
+  const start = now.latest(rebalance.starts);
+  const isDelayed =
+    start?.isInitial &&
+    brokerName(start.broker) === home.leader &&
+    watch.startedAt(start.broker, at) <= start.at;
+  if (isDelayed)
+    return `${group} is rebalancing, and waits for more members (group.initial.rebalance.delay.ms)`;
   const late = rebalance.last;
   return `${group} is rebalancing${late !== null && now.isBefore(late.at) ? `, and waits for ${late.member} to rejoin` : ""}`;
 }

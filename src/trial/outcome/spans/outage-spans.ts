@@ -137,7 +137,7 @@ function ofReader(
     ofGroup(now, stall, client) ??
     client.misdirected() ??
     failingPolls(now, stall, partition) ??
-    ofProducers(now, partition) ??
+    ofProducers(now, stall.client, partition) ??
     ofClient(now, client, partition) ??
     client.lookingUp() ??
     client.unexplained()
@@ -230,6 +230,7 @@ function ofTransaction(now: Instant, client: ClientAt, own: PartitionAt): Blocka
     home.unwritable() ??
     home.unreachable(client.node) ??
     ofOtherWrites(now, client, own) ??
+    client.behindFormerCoordinator(home) ??
     (ofMarkers && { ...ofMarkers, description: `its coordinator ${ofMarkers.description}` }) ??
     firstOf(written, ({ leader }) => (leader === null ? null : home.unreachable(leader)))
   );
@@ -322,15 +323,21 @@ function openTransaction(
  * A reader also waits for records that have yet to reach the leader. With acks=0, those count as
  * acknowledged.
  */
-function ofProducers(now: Instant, partition: PartitionAt): Blockage | null {
+function ofProducers(now: Instant, reader: string, partition: PartitionAt): Blockage | null {
   const { noWrites, facts } = now.evidence;
+  const through = (producer: string, blockage: Blockage | null): Blockage | null =>
+    blockage && {
+      ...blockage,
+      description: `${reader} waits for ${producer} to write; ${blockage.description}`,
+    };
   const [starving] = now.during(noWrites.filter((stall) => stall.partition === partition.name));
-  if (starving !== undefined) return ofWriter(now, starving, partition);
+  if (starving !== undefined) return through(starving.client, ofWriter(now, starving, partition));
   return firstOf(facts.producers, ({ name, acks }) => {
     if (acks === -1 || !writtenBy(now, name).includes(partition.name)) return null;
-    return (
+    return through(
+      name,
       new ClientAt(now, name, partition).misdirected() ??
-      (acks === 0 ? partition.unreachable(name) : null)
+        (acks === 0 ? partition.unreachable(name) : null),
     );
   });
 }

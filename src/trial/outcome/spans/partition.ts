@@ -1,5 +1,6 @@
 /** The blocking states of a partition, which hold for any client that needs it. */
 import { isInternal, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
+import { OUTAGE_FROM } from "../../../observe/spans.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { RecordedState } from "../cluster-watch.ts";
 import type { BlockingState } from "../outcome.ts";
@@ -18,7 +19,7 @@ import {
   throttleOf,
   withCondition,
 } from "./conditions.ts";
-import { isCutFromQuorum, unrepaired } from "./control-plane.ts";
+import { isCutFromQuorum, unrepaired, withoutControlPlane } from "./control-plane.ts";
 import type { Blockage, Instant } from "./instant.ts";
 
 const LAG_TIME = "replica.lag.time.max.ms";
@@ -44,6 +45,10 @@ export class PartitionAt {
     this.#title = isCoordinator
       ? `the coordinator ${this.leader}`
       : `the leader ${this.leader}${this.#of}`;
+  }
+
+  get exists(): boolean {
+    return this.#state !== undefined;
   }
 
   get replicas(): string[] {
@@ -78,6 +83,10 @@ export class PartitionAt {
     if (state === undefined || state.replicas.length === 0) {
       const isLost = state !== undefined && watch.lostCommits.some((time) => !now.isBefore(time));
       // The controller creates an internal topic when a client first needs it.
+      if (state === undefined && isInternal(topicOfKey(name))) {
+        const missing = this.blocked("no-leader", `${topicOfKey(name)} has yet to be created`);
+        return withoutControlPlane(now, missing) ?? missing;
+      }
       if (state === undefined && now.isDuring(now.evidence.noController))
         return this.blocked("no-controller", `no controller is active; ${name} does not exist`);
       return this.blocked(
@@ -95,7 +104,10 @@ export class PartitionAt {
       const session = watch.isRegistered(state.leader, at)
         ? `, and still has its session (${sessionSetting(now)})`
         : "";
-      const rest = successors.length === 0 ? ", and no other in-sync replica is running" : session;
+      const rest =
+        successors.length > 0 || this.#failsOverOnExpiry(state)
+          ? session
+          : ", and no other in-sync replica is running";
       return { ...stopped, description: `${stopped.description}${rest}` };
     }
     if (now.isDuring(watch.offlineLogSpans(name, state.leader))) {
@@ -105,6 +117,20 @@ export class PartitionAt {
     if (watch.knowsItLeads(name, state, at)) return null;
     const description = `${this.#title} ${absenceOf(now, leader) ?? "has not begun to lead"}`;
     return unrepaired(now, this.blocked("leader-not-ready", description), [leader], [leader]);
+  }
+
+  /** The successor can be a replica outside the ISR, or one that has yet to restart. */
+  #failsOverOnExpiry(state: RecordedState): boolean {
+    const { watch, at } = this.#now;
+    const stopped = brokerName(state.leader);
+    const election = watch
+      .statesOf(this.name)
+      .find((next) => next.at > at && next.leader >= 0 && next.leader !== state.leader);
+    if (election === undefined) return false;
+    const expiry = watch.sessionLostAt(stopped, { from: at, to: election.at });
+    if (expiry === null || expiry <= at || election.at - expiry >= OUTAGE_FROM) return false;
+    const returns = watch.machineChanges(stopped, at, expiry).length;
+    return returns === 0 || (returns === 1 && !watch.knowsItLeads(this.name, state, expiry));
   }
 
   #withoutLeader({ isr, eligible, replicas }: RecordedState): Blockage {
