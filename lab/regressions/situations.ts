@@ -260,6 +260,13 @@ function startsWithFailedDirectory({ on, view }: Detector): void {
   on("LogDirectoryFailed", () => view.partition("orders", 1).state?.partitionEpoch === 0);
 }
 
+function followsFormerEpoch({ on, view }: Detector): void {
+  on("BecameFollower", (o) => {
+    const { state } = view.partition(o.topic, o.partition);
+    return state?.leader === o.broker && o.leaderEpoch < state.leaderEpoch;
+  });
+}
+
 export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "aborted-below-log-start": {
     seed: "82014750",
@@ -296,6 +303,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "follower-deleted-more": { seed: "23224", detect: followerDeletedMore },
   "follower-start-goes-back": { seed: "910288", waiver: "log-start-forgotten" },
   "follower-without-hole": { seed: "301", waiver: "gap-between-segments" },
+  "follows-while-unregistered": { seed: "82023422", detect: followsFormerEpoch },
   "heartbeat-while-joining": { seed: "82007496", detect: heartbeatWhileJoining },
   "hole-below-start": { seed: "700963", waiver: "gap-between-segments" },
   "isolated-coordinator-reports": { seed: "2", waiver: "member-without-session" },
@@ -311,6 +319,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "marker-of-deleted-segment": { seed: "6", detect: cleansDeleted(({ batch }) => batch.isControl) },
   "marker-lost-without-successor": { seed: "82009253", waiver: "leader-removed-itself" },
   "offline-while-stopping": { seed: "930194", detect: offlineWithCandidate },
+  "old-metadata-names-stale-leader": { seed: "82023422", waiver: "log-taken-for-stray" },
   "older-epoch-appended": { seed: "990690", detect: formerLeaderAppendsOlderEpoch },
   "older-marker": { seed: "60237", detect: olderMarkerReplicated },
   "outdated-leader-served": {
@@ -350,6 +359,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "superseded-while-paused": { seed: "1", detect: supersededLeaderServes },
   "topic-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
   "topic-recreated": { seed: "27653", detect: topicRecreated },
+  "transfer-stored-twice": { seed: "82023544", waiver: "producer-renumbered" },
   "truncated-before-leader-knows": { seed: "1", waiver: "acks-1" },
   "truncated-by-stale-response": { seed: "7000995" },
   "truncated-for-stale-leader": { seed: "8698", detect: truncatedForStaleLeader, waiver: "acks-1" },

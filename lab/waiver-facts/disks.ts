@@ -2,7 +2,7 @@
 
 import { actsLike } from "../../src/faults/alike.ts";
 import type { FaultKind } from "../../src/faults/plan.ts";
-import type { Event, Evidence } from "./evidence.ts";
+import type { Event, Evidence, Stamp } from "./evidence.ts";
 import { holds, type Sentences, type Slots, saw, type Test } from "./statement.ts";
 
 const NODE = "<broker {broker}|ZooKeeper server {server}|controller {word}|{name}>";
@@ -19,16 +19,24 @@ const lostPower: Test = saw("NodePoweredOff", (e, s) => e.machine === nodeOf(s))
 const liedAndLostPower: Test = (s, t) =>
   s.since <= s.at && fault("lying-fsync")(s, t) && lostPower(s, t);
 
-/** The log of a replica was deleted after a power loss. */
-export const discardedLog = saw(
-  "ReplicaStopped",
-  (e, s, t) => e.deleted && t.has("NodePoweredOff", { machine: e.machine, at: s.since }),
-);
-export const DISCARDED_LOG =
-  "broker {broker} lost power and unflushed metadata at {since}, and discarded its log as a stray at {at}";
+const SET_BACK = "broker {broker} lost power and unflushed metadata at {since}";
+const wasPoweredOff = ({ machine }: Stamp, s: Slots, t: Evidence): boolean =>
+  t.has("NodePoweredOff", { machine, at: s.since });
+
+/** The ways in which a broker with old metadata removes records. */
+export const DISCARDED: Sentences = {
+  [`${SET_BACK}, and discarded its log as a stray at {at}`]: saw(
+    "ReplicaStopped",
+    (e, s, t) => e.deleted && wasPoweredOff(e, s, t),
+  ),
+  [`${SET_BACK}, and truncated its log for the leader of the former epoch {epoch} at {at}`]: saw(
+    "LogTruncated",
+    (e, s, t) => e.leaderEpoch === s.epoch && wasPoweredOff(e, s, t),
+  ),
+};
 
 const FAILURES: Sentences = {
-  [DISCARDED_LOG]: discardedLog,
+  ...DISCARDED,
   [`the disk of ${NODE} was wiped at {since}`]: fault("wipe-disk"),
   [`the disk of ${NODE} corrupted data at {since}`]: fault("bit-rot"),
   [`the disk of ${NODE} started to lie about fsync at {since}`]: fault("lying-fsync"),
@@ -84,7 +92,11 @@ export function lostBy(
     const failedAt = Number(/ at (\d+\.\d+)s/.exec(s.failure)?.[1]?.replace(".", ""));
     const where = { broker: brokerOf(s.failure), log: s.log };
     const truncations = t
-      .all("LogTruncated", { ...where, at: failedAt, reason: "highWatermark" })
+      .all("LogTruncated", where)
+      .filter(
+        (e) =>
+          s.failure.includes("former epoch") || (e.at === failedAt && e.reason === "highWatermark"),
+      )
       .map((e): Event<"Lost"> => ({ ...e, kind: "Lost", from: e.to, to: e.from }));
     const deletions = t
       .all("ReplicaStopped", { ...where, deleted: true })

@@ -1,6 +1,6 @@
 /** The facts of the waivers for records that replicas lost. */
 import type { RecordBatch } from "../../src/protocol/records.ts";
-import { brokerOf, DISCARDED_LOG, discardedLog, failed, hadBadDisk, lostBy } from "./disks.ts";
+import { brokerOf, DISCARDED, failed, hadBadDisk, lostBy } from "./disks.ts";
 import type { Event, Evidence } from "./evidence.ts";
 import { brokerValues, topicValues } from "./settings.ts";
 import {
@@ -432,7 +432,10 @@ export const REPLICATION_FACTS = {
         }),
     },
   },
-  "log-taken-for-stray": single(DISCARDED_LOG, discardedLog),
+  "log-taken-for-stray": {
+    reason: either(saw("ReplicaStopped"), saw("LogTruncated")),
+    because: DISCARDED,
+  },
   "offsets-reopened": {
     reason: saw("LogStartMoved"),
     because: {

@@ -14,6 +14,7 @@ type RelatedCheck =
   | "LogMatching"
   | "NoHangingTransactions"
   | "WritesProceed"
+  | "duplicate"
   | "inconsistent-offsets"
   | "lost-write"
   | "unseen";

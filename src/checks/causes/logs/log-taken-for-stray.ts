@@ -8,8 +8,8 @@ import { Replicas } from "../shared/replicas.ts";
 export const LOG_TAKEN_FOR_STRAY = defineCause({
   name: "log-taken-for-stray",
   clause: "K-20",
-  reason: "a broker went back to old metadata and discarded a log that it still needed",
-  fact: "a broker lost metadata in a power loss, and removed the log of one of its replicas before it had caught up",
+  reason: "a broker went back to old metadata and discarded records that it still needed",
+  fact: "a broker lost metadata in a power loss, and before it had caught up, it removed the log of one of its replicas or truncated it for a former leader",
   reach:
     "what that replica lacks of the records committed until then, until all replicas are in sync",
   remedies: ["three-replicas", "two-in-sync"],
@@ -24,8 +24,10 @@ export const LOG_TAKEN_FOR_STRAY = defineCause({
     affects: usesKRaft,
   },
   watch({ use, waive }) {
-    use(Replicas).discarded.listen((partition, { broker, at, to, epochs, cause: because }) => {
-      waive({ at, because, partition, to, epochs, brokers: [broker], untilInSync: true });
+    use(Replicas).discarded.listen((partition, lost, isUnconfirmedForm) => {
+      const { broker, at, from, to, epochs, cause: because } = lost;
+      const records = { partition, from, to, epochs, brokers: [broker] };
+      waive({ at, because, ...records, untilInSync: true, isUnconfirmedForm });
     });
   },
 });

@@ -9,6 +9,7 @@ import type {
   ClusterFacts,
   Context,
   Micros,
+  ObservationOf,
   Occurrence,
   OffsetsReached,
   PartitionShadow,
@@ -67,8 +68,8 @@ interface ReplicaTrouble {
 export class Replicas {
   /** A broker has loaded a log from which a disk failure removed records. */
   readonly damaged = new Signal<[PartitionShadow, Shortening, DiskFailure]>();
-  /** A broker whose metadata went back has removed the log of one of its replicas. */
-  readonly discarded = new Signal<[PartitionShadow, Lost]>();
+  /** A broker whose metadata went back has removed the log of one of its replicas, or the end of it. */
+  readonly discarded = new Signal<[PartitionShadow, Lost, isTruncation: boolean]>();
   /** A broker with a loss is outside the ISR. */
   readonly left = new Signal<[Lost, at: Micros]>();
   /** A broker has joined the ISR on a proposal from before it registered again. */
@@ -107,6 +108,7 @@ export class Replicas {
       this.#flushes.restart(o, o.logEndOffset);
     });
     observers.on("LogTruncated", (o, _node, at) => {
+      this.#followedStaleLeader(shadow.partition(o.topic, o.partition), o, at);
       if (o.reason !== "highWatermark" || o.to >= o.from) return;
       if (facts.features.truncation !== "epoch") return;
       const { shortened } = this.trouble(shadow.partition(o.topic, o.partition));
@@ -177,18 +179,42 @@ export class Replicas {
     this.#openForLosses(partition, at);
   }
 
-  /** The effects are those of a disk that has lost the whole log. */
   #discarded(partition: PartitionShadow, broker: number, setback: Occurrence, at: Micros): void {
-    const { assigned, state, committed } = partition;
+    const cause = `${setback.because}, and discarded its log as a stray at ${time(at)}`;
+    const lost = { broker, at, from: 0, to: partition.committed.end, cause };
+    this.#lostAfter(setback, partition, lost, false);
+  }
+
+  /** Old metadata may name a leader that has not noticed its deposition either. */
+  #followedStaleLeader(
+    partition: PartitionShadow,
+    o: ObservationOf<"LogTruncated">,
+    at: Micros,
+  ): void {
+    const { broker, leaderEpoch, to: from, from: to } = o;
+    const setback = this.#setbacks.of(broker);
+    if (setback === null || from >= to || leaderEpoch >= (partition.state?.leaderEpoch ?? 0))
+      return;
+    const cause = `${setback.because}, and truncated its log for the leader of the former epoch ${leaderEpoch} at ${time(at)}`;
+    this.#lostAfter(setback, partition, { broker, at, from, to, cause }, true);
+  }
+
+  /** The effects are those of a disk that has lost the same records. */
+  #lostAfter(
+    setback: Occurrence,
+    partition: PartitionShadow,
+    loss: Pick<Lost, "broker" | "at" | "from" | "to" | "cause">,
+    isTruncation: boolean,
+  ): void {
+    const { assigned, state } = partition;
+    const { broker, at, from, cause } = loss;
     if (!assigned?.includes(broker) || state === null) return;
     if (topicCreatedAt(partition, at) > setback.at) return;
-    const cause = `${setback.because}, and discarded its log as a stray at ${time(at)}`;
-    const records = { from: 0, to: committed.end, epochs: state.leaderEpoch };
     const left = !state.isr.includes(broker);
-    const lost = { broker, at, ...records, cause, reported: new Map(), left };
-    this.trouble(partition).shortened.set(broker, { from: 0, cause });
+    const lost = { ...loss, epochs: state.leaderEpoch, reported: new Map(), left };
+    this.trouble(partition).shortened.set(broker, { from, cause });
     this.trouble(partition).lost.push(lost);
-    this.discarded.emit(partition, lost);
+    this.discarded.emit(partition, lost, isTruncation);
     this.#openForLosses(partition, at);
   }
 

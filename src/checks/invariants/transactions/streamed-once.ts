@@ -61,7 +61,12 @@ function watchStreams(context: CheckContext): void {
       // Either of two results may be the one that should not have taken effect.
       const others = flaw.effects.filter((value) => value !== result);
       const subject = { ...where, record: result, ...(others.length > 0 && { others }) };
-      check.fail(at, failure(outcome, observed), subject);
+      // One result that is stored twice has the cause of any other duplicate.
+      const isRepeated = outcome === "twice" && others.length === 0;
+      check.fail(at, failure(outcome, observed), {
+        ...subject,
+        ...(isRepeated && { excusedAs: "duplicate" }),
+      });
     }
   });
 }

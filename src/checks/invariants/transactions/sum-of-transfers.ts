@@ -66,11 +66,16 @@ function watchTransfers({
         `the sum over all ${found.length} transfers is ${sum}`;
       const sent = [...(written.get(name)?.values() ?? [])];
       const missing = sent.filter(({ value }) => !others.includes(value));
-      for (const side of missing.length > 0 ? missing : sides.slice(0, 1)) {
+      // A side that is stored twice has the cause of any other duplicate.
+      const repeated = sides.filter(({ value }, i) => others.indexOf(value) < i);
+      const isRepeated = missing.length === 0 && repeated.length > 0;
+      const flawed = isRepeated ? repeated : missing;
+      for (const side of flawed.length > 0 ? flawed : sides.slice(0, 1)) {
         const { partition, offset, value: record } = side;
         check.fail(at, observed, {
           partition: kafka.partition(topic, partition),
           ...{ offset, record, others },
+          ...(isRepeated && { excusedAs: "duplicate" }),
         });
       }
     }
