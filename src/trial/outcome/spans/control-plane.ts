@@ -55,7 +55,7 @@ function isCutFromZooKeeper(now: Instant, node: string): boolean {
   return usesZooKeeper(now) && running.every((server) => isCut(now, node, server));
 }
 
-/** Returns null if a controller is active. With ZooKeeper, a dead one keeps its role as long as its session. */
+/** Returns null if a controller is active. With ZooKeeper, a dead one is replaced when its session ends. */
 function vacancyOf(now: Instant): string | null {
   const { watch, at } = now;
   const [gap] = now.during(now.evidence.noController);
