@@ -3,6 +3,7 @@
  * all of them, so that every column covers the same seeds.
  */
 import type { Override } from "../scenario/overrides.ts";
+import type { Outage } from "../trial/outcome/outcome.ts";
 import { noStatuses, type StatusCounts } from "../trial/status.ts";
 import type { ScenarioSource } from "./library.ts";
 import type { CampaignScenario } from "./planning/schedule.ts";
@@ -85,7 +86,12 @@ export class SweepSums {
   constructor(alternatives: readonly Alternative[]) {
     this.#alternatives = new Map(alternatives.map((one) => [one.name, one]));
     for (const { name } of alternatives) {
-      this.#sums.set(name, { outcomes: new OutcomeSum(), statuses: noStatuses(), lossSeed: null });
+      this.#sums.set(name, {
+        outcomes: new OutcomeSum(),
+        statuses: noStatuses(),
+        longestOutages: new Map(),
+        lossSeed: null,
+      });
     }
   }
 
@@ -110,6 +116,8 @@ export class SweepSums {
     sum.statuses[status]++;
     if (outcome === null) return;
     sum.outcomes.add(outcome);
+    for (const { of, from, to } of outcome.outages)
+      sum.longestOutages.set(of, Math.max(sum.longestOutages.get(of) ?? 0, to - from));
     const isFirst = sum.lossSeed === null || compareSeeds(seed, sum.lossSeed) < 0;
     if (outcome.lost > 0 && isFirst)
       Object.assign(sum, { lossSeed: seed, lossFingerprint: fingerprint });
@@ -119,6 +127,7 @@ export class SweepSums {
 export interface AlternativeSum {
   readonly outcomes: OutcomeSum;
   readonly statuses: StatusCounts;
+  readonly longestOutages: Map<Outage["of"], number>;
   /** The lowest seed that lost a record. */
   lossSeed: string | null;
   lossFingerprint?: string;

@@ -72,6 +72,8 @@ export interface RemedyComparison {
   };
   readonly lostWork: readonly LostWork[];
   readonly prices: readonly Price[];
+  /** All that `lostWork` and `prices` were chosen from, whether it got worse or not. */
+  readonly measured: { readonly work: readonly LostWork[]; readonly costs: readonly Price[] };
   /** Present if the change adds servers or replicas that the faults do not name, and never hit. */
   readonly escapes?: readonly Escape[];
 }
@@ -107,10 +109,8 @@ export async function compareRemedy(
     fewer.timings > 0 &&
     increase(fresh, old, amount, unit === "microseconds" || unit === "latency") !== null;
   const helps = isSmaller || (differs && (isLess || fewer.harmed > 0));
-  const lostWork = [
-    ...(helps || after === 0 ? await lostWithoutFaults(runner, base, changed) : []),
-    ...lostWithFaults(old, fresh),
-  ];
+  const calm = helps || after === 0 ? await workWithoutFaults(runner, base, changed) : [];
+  const lostWork = [...calm.filter(isStopped), ...lostWithFaults(old, fresh)];
   const [ifHelpful, otherwise] =
     after > 0 ? (["reduces", "fails"] as const) : (["prevents", "unclear"] as const);
   const prices = pricesOf(old, fresh);
@@ -128,6 +128,20 @@ export async function compareRemedy(
     harm: { unit, before, after, least: Math.min(...fresh.map(amount)) },
     lostWork,
     prices,
+    measured: {
+      work: [
+        ...calm,
+        ...(["written", "unread"] as const).map((measure) => ({
+          measure,
+          ...medians(old, fresh, ({ work }) => work[measure]),
+          hasFaults: true,
+        })),
+      ],
+      costs: (Object.keys(PRICES) as Price["measure"][]).map((measure) => ({
+        measure,
+        ...medians(old, fresh, ({ outcome }) => PRICES[measure](outcome)),
+      })),
+    },
     ...(escapes.length > 0 && { escapes }),
   };
 }
@@ -138,6 +152,16 @@ function costOf(lostWork: readonly LostWork[], prices: readonly Price[]): Object
   return lostWork.length > 0 ? "less-work" : null;
 }
 
+function medians(
+  old: readonly TwinResult[],
+  fresh: readonly TwinResult[],
+  figure: (result: TwinResult) => number,
+): Figures {
+  const median = (results: readonly TwinResult[]): number =>
+    results.map(figure).sort((a, b) => a - b)[results.length >> 1] ?? 0;
+  return { before: median(old), after: median(fresh) };
+}
+
 /** Returns both medians if a figure is higher in every timing of `fresh` than in any of `old`. */
 function increase(
   old: readonly TwinResult[],
@@ -145,10 +169,8 @@ function increase(
   figure: (result: TwinResult) => number,
   isTime = false,
 ): Figures | null {
-  const sorted = (results: readonly TwinResult[]): number[] =>
-    results.map(figure).sort((a, b) => a - b);
-  const [low, high] = [sorted(old), sorted(fresh)];
-  const [before = 0, after = 0] = [low[low.length >> 1], high[high.length >> 1]];
+  const [low, high] = [old.map(figure), fresh.map(figure)];
+  const { before, after } = medians(old, fresh, figure);
   const looksSame = isTime && briefly(before) === briefly(after);
   return Math.min(...high) > Math.max(...low) && !looksSame ? { before, after } : null;
 }
@@ -164,7 +186,7 @@ function lostWithFaults(old: readonly TwinResult[], fresh: readonly TwinResult[]
 }
 
 /** The faults may destroy all work either way. Only a trial without them shows what a change stops. */
-async function lostWithoutFaults(runner: Runner, base: Arm, changed: Arm): Promise<LostWork[]> {
+async function workWithoutFaults(runner: Runner, base: Arm, changed: Arm): Promise<LostWork[]> {
   const calm = ({ twin }: Arm): Arm["twin"] => {
     const { admin } = twin.scenario;
     return { ...twin, scenario: { ...withDisturbances(twin.scenario, []), admin } };
@@ -173,14 +195,16 @@ async function lostWithoutFaults(runner: Runner, base: Arm, changed: Arm): Promi
     Work,
     Work,
   ];
-  const isWorse: { readonly [Measure in keyof Work]: boolean } = {
-    written: fresh.written === 0 && old.written > 0,
-    failures: fresh.failures > 0 && old.failures === 0,
-    unread: fresh.unread > 0 && old.unread === 0,
-  };
-  return (Object.keys(isWorse) as (keyof Work)[])
-    .filter((measure) => isWorse[measure])
-    .map((measure) => ({ measure, before: old[measure], after: fresh[measure], hasFaults: false }));
+  return (["written", "failures", "unread"] as const).map((measure) => ({
+    measure,
+    before: old[measure],
+    after: fresh[measure],
+    hasFaults: false,
+  }));
+}
+
+function isStopped({ measure, before, after }: LostWork): boolean {
+  return measure === "written" ? after === 0 && before > 0 : after > 0 && before === 0;
 }
 
 function pricesOf(old: readonly TwinResult[], fresh: readonly TwinResult[]): Price[] {

@@ -16,6 +16,7 @@ import type { Outage } from "../../trial/outcome/outcome.ts";
 import type { OutsideFinding } from "../../trial/result.ts";
 import { noStatuses, type Status, type StatusCounts, worstStatus } from "../../trial/status.ts";
 import { NEVER_DIFFERED } from "../../trial/variant/report.ts";
+import { distinctBy } from "../../util/group-by.ts";
 import type { CampaignEnd } from "../campaign.ts";
 import type { GridResults } from "../overlaps/grid-results.ts";
 import type { SkippedFailure } from "../planning/plan-reruns.ts";
@@ -28,6 +29,7 @@ import {
   type Rerun,
   type TrialSummary,
 } from "../workers/task.ts";
+import { type Breakdown, breakdownsOf } from "./breakdowns.ts";
 import { CoverageSum } from "./coverage-sum.ts";
 import { OutcomeSum } from "./outcome-sum.ts";
 import { type ChangeTally, type CrashTally, NO_CRASHES } from "./targets.ts";
@@ -140,6 +142,11 @@ export class CampaignSummary {
   readonly losses = new Map<string, LossTotal>();
   /** The other harm to records and sends, by kind, cause and reason. */
   readonly harms = new Map<string, HarmShare>();
+  /** The trials with each kind of that harm, by the status of its cause. */
+  readonly harmedTrials = new Map<string, Occurrences & Pick<HarmShare, "figure" | "status">>();
+  /** By kind and cause. The reason is that of the example. */
+  readonly breakdowns = new Map<string, Occurrences & Breakdown>();
+  readonly trialsByBreakdown = new Map<Breakdown["kind"], number>();
   readonly #outsideByCause = new Map<string, OutsideCount>();
   readonly knownBugs = new Map<string, Occurrences & KnownBug>();
   readonly warnings = new Map<string, Occurrences & { readonly warning: string }>();
@@ -257,6 +264,12 @@ export class CampaignSummary {
       const key = `${harm.figure} ${harm.cause} ${harm.reason}`;
       this.harms.set(key, { ...harm, records: harm.records + (this.harms.get(key)?.records ?? 0) });
     }
+    for (const { figure, status } of distinctBy(
+      trial.harms ?? [],
+      (one) => one.figure + one.status,
+    ))
+      this.#count(this.harmedTrials, `${figure} ${status}`, { figure, status }, trial);
+    this.#addBreakdowns(trial);
     for (const bug of knownBugsOf(trial)) {
       const entry = this.#count(this.knownBugs, bug.name, bug, trial);
       // The trials of a campaign may run on different releases.
@@ -268,6 +281,17 @@ export class CampaignSummary {
     const isOtherCode = this.change?.add(trial.executed) === false;
     for (const warning of new Set([...trial.warnings, ...(isOtherCode ? [OTHER_CODE] : [])]))
       this.#count(this.warnings, warning, { warning }, trial);
+  }
+
+  #addBreakdowns(trial: TrialSummary): void {
+    const keyOf = ({ kind, cause }: Breakdown): string => `${kind} ${cause}`;
+    const breakdowns = distinctBy(breakdownsOf(trial), keyOf);
+    for (const breakdown of breakdowns) {
+      const entry = this.#count(this.breakdowns, keyOf(breakdown), breakdown, trial);
+      if (this.#compare(trial, entry) === 0) Object.assign(entry, breakdown);
+    }
+    for (const kind of new Set(breakdowns.map((one) => one.kind)))
+      this.trialsByBreakdown.set(kind, (this.trialsByBreakdown.get(kind) ?? 0) + 1);
   }
 
   #addOutage(trial: TrialSummary, outage: Outage): void {

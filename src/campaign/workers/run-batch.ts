@@ -33,7 +33,7 @@ import {
 } from "../../trial/summary/format-real.ts";
 import { notRehearsedLines, requiredEditLines } from "../../trial/summary/format-runbook.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
-import { groupBy } from "../../util/group-by.ts";
+import { distinctBy, groupBy } from "../../util/group-by.ts";
 import type { Extension } from "../extension.ts";
 import { originOf } from "../files/scenario-digest.ts";
 import { parseOnce } from "../library.ts";
@@ -268,8 +268,8 @@ function harmSharesOf(result: TrialResult): HarmShare[] {
 }
 
 function inShort(outcome: Outcome): Outcome {
-  const { outages, longestOutage } = outcome;
-  const longest = outages.filter(({ from, to }) => to - from >= longestOutage).slice(0, 1);
+  const longestFirst = outcome.outages.toSorted((a, b) => b.to - b.from - (a.to - a.from));
+  const longest = distinctBy(longestFirst, ({ of }) => of);
   // The copy evaluates the causes, and so lets go of the trial.
   const { topics: _topics, readers: _readers, ...totals } = outcome;
   return { ...totals, partitions: [], outages: longest.map((outage) => ({ ...outage })) };

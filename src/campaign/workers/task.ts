@@ -103,7 +103,7 @@ export interface TrialSummary {
   readonly harms?: readonly HarmShare[];
   readonly why: string | null;
   /**
-   * The outcome without per-partition details and with only the longest outage. Null if the trial
+   * The outcome without per-partition details and with only the longest outage of each kind. Null if the trial
    * ended early.
    */
   readonly outcome: Outcome | null;

@@ -31,6 +31,8 @@ const OF_TRIALS: Labels = {
   "by design": "The documented Kafka behavior behind a waiver.",
   "known bugs": "The known Kafka bugs that a campaign hit, the most frequent first.",
   failure: "A way in which a campaign's trials failed, with their number and the first of them.",
+  "cannot work": "In a campaign, why a cluster could not work as it was configured.",
+  "no recovery": "In a campaign, why a cluster did not recover once the faults had ended.",
   file: "The failure file of the first trial that failed in this way.",
   causes:
     "In a campaign over all shipped scenarios, the causes of their harm. --verbose describes each.",
@@ -146,6 +148,8 @@ const OF_SEARCHES: Labels = {
     "For each harm, how many faults the search needed to do it, and with which cause.",
   "Kafka's own":
     "The harm that your variant shares with Kafka. It does not count against the variant.",
+  bounds: "With several answers, which faults the bounds in the table count, and in what partition.",
+  "disk damage": "With several answers, the harm that needs a power loss or a lost disk.",
   beyond: "The known bugs that do the harm in question, but that this search does not reach.",
   "left out": "What the answer does not cover.",
   search: "With --real, the answer of the search by itself, if real Kafka gave a worse one.",

@@ -34,12 +34,11 @@ import { outputOf, warnAboutStore } from "../output.ts";
 import { ProgressLine, progressBar } from "../progress-line.ts";
 import { backendFor, searchBudgetMs } from "../request/backend.ts";
 import type { RequestOptions } from "../request/request-options.ts";
+import { screenOf } from "./explore-answers.ts";
 import { reportSearches, type SearchCase } from "./explore-cases.ts";
 import { exploreProtocols, PROTOCOL_NAMES, type ProtocolOptions } from "./explore-protocols.ts";
-import { quorumSummary } from "./explore-quorum-screen.ts";
 import { realHeadline, realLines, takeRealPaths } from "./explore-real.ts";
 import { readSearchRequest } from "./explore-request.ts";
-import { answerLines, partitionSummary } from "./explore-screen.ts";
 
 export interface ExploreCommandOptions extends Omit<ProtocolOptions, "property">, RequestOptions {
   readonly property?: readonly string[];
@@ -176,7 +175,7 @@ async function search(
   ) as Verdict;
   if (real !== null && verdict !== worst.verdict) say(worseOnRealKafka(real, answers, colors));
   else {
-    say(screensOf(answers, colors, options.verbose === true));
+    say(screenOf(answers, colors, options.verbose === true));
     if (real !== null) say(["", ...realLines(real, colors)]);
   }
   warnAboutStore(store, io);
@@ -230,16 +229,6 @@ function casesOf(
       command: "",
     });
   return cases.map((one) => ({ ...one, file, wallMs: wallMs / cases.length }));
-}
-
-function screensOf(answers: readonly AnyAnswer[], colors: Paint, isVerbose: boolean): string[] {
-  const inputs = answers.map((answer) => (answer.subject === "quorum" ? [] : answer.inputs));
-  const summaries = answers.map((answer) => {
-    if (answer.subject === "quorum") return quorumSummary(answer, isVerbose);
-    const others = inputs.filter((own) => JSON.stringify(own) !== JSON.stringify(answer.inputs));
-    return partitionSummary(answer, others.flat(), isVerbose);
-  });
-  return answerLines(summaries, colors, isVerbose);
 }
 
 async function runWithProgress(exploration: Exploration, io: Io): Promise<void> {

@@ -1,9 +1,11 @@
 /** Tests the screen of a search, with hand-built answers. */
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { UNDECIDED_OUTAGE } from "../../explore/engine/answer-text.ts";
 import { USUAL_PREMISE } from "../../explore/partition/rules/premise.ts";
 import { paint } from "../../ui/report/terminal/text.ts";
-import { answerLines, partitionSummary } from "./explore-screen.ts";
+import { screenOf as screenOfAnswers } from "./explore-answers.ts";
+import { HARM_LABELS } from "./explore-answers-table.ts";
 
 function rowOf(damage, counterexamples = []) {
   const decides = damage === "none";
@@ -15,9 +17,9 @@ function found(harm, cause, fault) {
   return { harm, cause, faults: 1, steps, file: `store/${cause}.json`, isTolerated: true };
 }
 
-function screenOf(scale: number, changes = {}): string[] {
+function answerOf(scale: number, changes = {}) {
   const numbers = Array.from({ length: 2 * scale }, (_, i) => i + 1);
-  const answer = {
+  return {
     subject: "partition",
     verdict: "held",
     kafka: "4.4",
@@ -48,10 +50,13 @@ function screenOf(scale: number, changes = {}): string[] {
     ...{ variant: null, outages: null, faultsWithRebalances: null },
     ...changes,
   };
-  return answerLines([partitionSummary(answer, [], false)], paint(false), false)
-    .join("\n")
-    .split("\n");
 }
+
+function linesOf(answers, isVerbose = false): string[] {
+  return screenOfAnswers(answers, paint(false), isVerbose).join("\n").split("\n");
+}
+
+const screenOf = (scale: number, changes = {}): string[] => linesOf([answerOf(scale, changes)]);
 
 const textOf = (lines: readonly string[]): string => lines.join(" ").replace(/\s+/g, " ");
 
@@ -87,4 +92,62 @@ test("a pass that allows power loss says which harm has one, and ends with one c
   const text = textOf(screenOf(1, { rows }));
   expect(text).toMatch(/With or without power loss .* Reordering 1: .* 1, with power loss: /);
   expect(text.match(/npx trial/g)).toHaveLength(1);
+});
+
+const VERDICTS = ["violated", "unknown", "held"];
+const CAUSES = { loss: "acks-1", reorder: "producer-state-lost", duplicate: null };
+
+const questions = fc.record({
+  verdict: fc.constantFrom(...VERDICTS),
+  harm: fc.constantFrom(...Object.keys(CAUSES)),
+  faults: fc.integer({ min: 1, max: 3 }),
+  racks: fc.subarray(["a", "b", "c", "d"], { minLength: 1 }),
+  minIsr: fc.integer({ min: 1, max: 3 }),
+});
+
+function answersOf(all) {
+  const answers = all.map(({ verdict, harm, faults, racks, minIsr }, i) => {
+    const description = `the ${harm} of a record`;
+    const own = { ...found(harm, CAUSES[harm], "kill b1"), faults, description, steps: [] };
+    return answerOf(1, {
+      verdict,
+      inputs: [{ topic: `t${i}`, producers: ["p1"] }],
+      rows: [rowOf("none", verdict === "violated" ? [{ ...own, isTolerated: false }] : [])],
+      timeouts: rowOf("none"),
+      doubts: verdict === "unknown" ? [`the budget ended after ${faults} faults`] : [],
+      settings: { "min.insync.replicas": minIsr, acks: "all" },
+      ...{ racks, replicas: racks.length },
+    });
+  });
+  return answers.sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
+}
+
+test("any number of answers share one screen, with each verdict, harm and caveat", () => {
+  const property = fc.property(fc.array(questions, { minLength: 2, maxLength: 80, size: "max" }), (all) => {
+    const answers = answersOf(all);
+    const lines = linesOf(answers);
+    const text = textOf(lines);
+    expect(lines.length, lines.join("\n")).toBeLessThanOrEqual(40);
+    expect(lines.filter((line) => line.length > 80 && !line.includes("npx"))).toEqual([]);
+    expect(text.match(/npx trial/g)?.length ?? 0).toBeLessThanOrEqual(3);
+    const word = { violated: "VIOLATED", unknown: "INCONCLUSIVE", held: "HOLDS" }[answers[0].verdict];
+    expect(lines.flatMap((line) => /^[A-Z]{5,}/.exec(line) ?? [])).toEqual([word]);
+    for (const { verdict, harm } of all) {
+      if (verdict === "violated") expect(lines.join("\n")).toContain(`\n  ${HARM_LABELS[harm]}  `);
+      if (verdict === "unknown") expect(text).toContain("the budget ended");
+    }
+    for (const caveat of ["does not use retention.ms", "no segment rolls", "at 10% of the load"])
+      expect(text.split(caveat)).toHaveLength(2);
+    expect(linesOf(answers, true).filter((line) => /^[A-Z]{5,}/.test(line))).toHaveLength(all.length);
+  });
+  fc.assert(property, { seed: 1, numRuns: 40 });
+});
+
+test("each answer's own racks are on the screen, whole", () => {
+  const property = fc.property(fc.array(questions, { minLength: 2, maxLength: 3 }), (all) => {
+    const text = textOf(linesOf(answersOf(all)));
+    const printed = [...text.matchAll(/racks ([a-d/]+)/g)].map(([, racks]) => racks);
+    expect(new Set(printed)).toEqual(new Set(all.map(({ racks }) => racks.join("/"))));
+  });
+  fc.assert(property, { seed: 1, numRuns: 40 });
 });

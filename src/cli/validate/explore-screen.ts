@@ -50,18 +50,11 @@ export interface AnswerSummary extends Summary {
 /** Without `--verbose`: the most commands, and the most bugs to name unless they are near the search. */
 const BRIEF = { commands: 3, bugs: 2 };
 
-/** The rows that all answers share come once, after the last of them. */
 export function answerLines(
   summaries: readonly AnswerSummary[],
   colors: Paint,
   isVerbose: boolean,
 ): string[] {
-  const keyOf = ({ label, lines }: SummaryRow): string => [label, ...lines].join("\n");
-  const isShared = (row: SummaryRow): boolean =>
-    summaries.length > 1 &&
-    row.role !== "table" &&
-    summaries.every(({ rows }) => rows.some((other) => keyOf(other) === keyOf(row)));
-  const shared = summaries[0]?.rows.filter(isShared) ?? [];
   const commands = distinctBy(
     [
       ...summaries.flatMap((one) => one.commands.slice(0, 1)),
@@ -71,34 +64,16 @@ export function answerLines(
   )
     .filter(([, , use]) => isVerbose || use !== "verbose")
     .slice(0, isVerbose ? Infinity : BRIEF.commands);
-  const ownRows = ({ rows }: AnswerSummary, i: number): SummaryRow[] =>
-    rows
-      .filter((row) => !isShared(row))
-      .map((row) => (i === 0 || isVerbose ? row : asDifference(row, summaries[0]?.rows ?? [])));
   return paragraphs([
-    ...summaries.flatMap((summary, i) => [
+    ...summaries.flatMap((summary) => [
       [headlineLine(summary, colors)],
-      i === 0 || isVerbose ? summary.steps.map((line) => ` ${line}`.trimEnd()) : [],
-      rowLines(ownRows(summary, i)),
+      summary.steps.map((line) => ` ${line}`.trimEnd()),
+      rowLines(summary.rows),
     ]),
-    shared.some(({ lines }) => lines.length > 0)
-      ? [colors.bold("For each answer"), ...rowLines(shared)]
-      : [],
     commandLines(
       commands.map(([label, command], i) => [label === commands[i - 1]?.[0] ? "" : label, command]),
     ),
   ]);
-}
-
-/** A later answer's question has only the clauses in which it differs from the first one. */
-function asDifference(row: SummaryRow, first: readonly SummaryRow[]): SummaryRow {
-  if (row.label !== "Question") return row;
-  const [own = [], theirs = []] = [row, first.find(({ label }) => label === row.label)].map((one) =>
-    one?.lines.join().split(", "),
-  );
-  const differing = own.filter((clause, i) => clause !== theirs[i]);
-  const isAlike = own.length === theirs.length && differing.length > 0;
-  return isAlike ? { ...row, lines: [`like the first, but ${differing.join(", ")}`] } : row;
 }
 
 export function openingOf(
@@ -131,7 +106,11 @@ export function partitionSummary(
       causeRow(leading),
       ...(claims.length === 0 ? [faultTable(answer)] : []),
       ...claimResults(answer).map(([label, result]) => ({ label, lines: [result] })),
-      ...(claims.length > 0 ? [] : isVerbose ? searchRows(answer) : [kafkaRow(answer)]),
+      ...(claims.length > 0
+        ? []
+        : isVerbose
+          ? searchRows(answer)
+          : [kafkaRow([...rows, timeouts])]),
       { label: "Outages", lines: outages === null ? [] : outageSentences(outages, answer) },
       ...commonRows(answer, headline),
       { label: "Question", lines: [isVerbose ? question : inWords(question)] },
@@ -149,7 +128,7 @@ export function partitionSummary(
 }
 
 /** Kafka's defaults for two long settings take fewer words. */
-function inWords(question: string): string {
+export function inWords(question: string): string {
   return question
     .replace("unclean.leader.election.enable=false", "no unclean elections")
     .replace("enable.idempotence=true", "idempotence");
@@ -172,10 +151,8 @@ function searchRows(answer: Answer): SummaryRow[] {
 }
 
 /** The harm that a variant shares with Kafka. */
-function kafkaRow({ rows, timeouts }: Answer): SummaryRow {
-  const found = [...rows, timeouts]
-    .flatMap(({ ofKafka }) => ofKafka)
-    .sort((a, b) => a.faults - b.faults);
+export function kafkaRow(rows: Answer["rows"]): SummaryRow {
+  const found = rows.flatMap(({ ofKafka }) => ofKafka).sort((a, b) => a.faults - b.faults);
   const harms = distinctBy(found, ({ harm, cause }) => `${harm} ${cause}`).map(
     (one) =>
       `${nounOf(one)} with ${plural(one.faults, "fault")}${one.cause === null ? "" : ` (${one.cause})`}`,
@@ -200,7 +177,7 @@ export function leadingTrial({ sample }: CommonAnswer, headline: string): Sample
 
 /** `briefly` has the main things that are left out, if the first line does not give the scope. */
 export function reachRows(
-  { leftOut, knownBugs }: CommonAnswer,
+  { leftOut, knownBugs }: Pick<CommonAnswer, "leftOut" | "knownBugs">,
   isVerbose: boolean,
   briefly?: string,
 ): SummaryRow[] {

@@ -77,7 +77,7 @@ function damageIn({ steps = [] }: Found, answer: Answer): string {
 }
 
 /** The counterexamples that need damage which is outside the question. */
-function withDamage(answer: Answer, harm: string): (Counterexample & { damage: string })[] {
+export function withDamage(answer: Answer, harm: string): (Counterexample & { damage: string })[] {
   const known = withinPremise(answer).filter((found) => found.harm === harm);
   return answer.rows
     .filter(({ decides }) => !decides)
@@ -118,7 +118,7 @@ function countOf({ faults, mayNotBeShortest, steps }: Found): string {
 }
 
 /** A known bug explains itself. Any other harm gets its faults, and its cause in words. */
-function causeOf(found: Found): string {
+export function causeOf(found: Found): string {
   const { cause, steps = [], hasOtherTimeouts, description = "" } = found;
   if (isKnownBug(found))
     return `bug ${cause}${hasOtherTimeouts ? ", shown with other timeouts" : ""}`;

@@ -100,7 +100,7 @@ describe("settings", { timeout: 300_000 }, () => {
     const { code, answers, screen } = await explore("three.yaml --faults 1");
     const verdicts = answers.map(({ topic, verdict, replicas }) => [topic, verdict, replicas]);
     expect([code, ...verdicts]).toEqual([1, ["a", "violated", 2], ["b", "held", 3]]);
-    expect(screen).toContain("b and c with 3 replicas");
+    expect(screen).toMatch(/ a: RF 2.* violated .* b(, | and )c: RF 3.* holds up to 1 /);
   });
 
   it("that acknowledge nothing are inconclusive", async () => {

@@ -264,15 +264,22 @@ export function rowSentences(row: AnswerRow, answer: Answer): string[] {
 
 /** `subject` names the topics. By default, it has the form that the names of JUnit cases keep. */
 export function questionSentence(answer: Answer, subject = inputsName(answer.inputs)): string {
-  const { kafka, mode, replicas, racks, settings } = answer;
-  const { replicationFactor: _, ...others } = settings;
-  const isDefault = (key: string, value: unknown): boolean =>
-    key in HIDDEN_DEFAULTS && HIDDEN_DEFAULTS[key] === value;
-  const shown = Object.entries(others).filter(([key, value]) => !isDefault(key, value));
-  const cluster = `Kafka ${kafka} with ${mode === "kraft" ? "KRaft" : "ZooKeeper"}`;
+  const { replicas, racks } = answer;
   const placement = racks.includes(null) ? "" : ` in the racks ${racks.join(", ")}`;
-  const values = shown.map(([key, value]) => `${key}=${value}`).join(", ");
-  return `${cluster}, ${subject} with ${plural(replicas, "replica")}${placement}, ${values}`;
+  const values = shownSettings(answer).join(", ");
+  return `${clusterPhrase(answer)}, ${subject} with ${plural(replicas, "replica")}${placement}, ${values}`;
+}
+
+export function clusterPhrase({ kafka, mode }: Answer): string {
+  return `Kafka ${kafka} with ${mode === "kraft" ? "KRaft" : "ZooKeeper"}`;
+}
+
+/** The settings of the question besides its replicas, each as `key=value`. */
+export function shownSettings({ settings }: Answer): string[] {
+  const { replicationFactor: _, ...others } = settings;
+  return Object.entries(others)
+    .filter(([key, value]) => !(key in HIDDEN_DEFAULTS && HIDDEN_DEFAULTS[key] === value))
+    .map(([key, value]) => `${key}=${value}`);
 }
 
 const MOST_NAMED_TOPICS = 6;

@@ -16,8 +16,8 @@ export function lowestBound(answer: Answer): number {
   return Math.min(exhaustedIn(rows), faultsWithRebalances ?? Infinity);
 }
 
-/** Such as "up to 2 faults that spare the disks". */
-export function faultScope(answer: Answer): string {
+/** Such as "up to 2 faults that spare the disks". A plural `noun` takes the place of the bound. */
+export function faultScope(answer: Answer, noun?: string): string {
   const { premise, harms } = answer;
   const faults = lowestBound(answer);
   const damages = decidingRows(answer).flatMap(({ damage }) =>
@@ -34,8 +34,10 @@ export function faultScope(answer: Answer): string {
   const notes = [...(isIncluded ? [`including ${included}`] : []), ...premiseNotes(premise)];
   const reassignments = mostReassignments(premise);
   return [
-    boundPhrase(faults),
-    ...(spared.length > 0 ? [`that spare${faults === 1 ? "s" : ""} ${listPhrase(spared)}`] : []),
+    noun ?? boundPhrase(faults),
+    ...(spared.length > 0
+      ? [`that spare${faults === 1 && !noun ? "s" : ""} ${listPhrase(spared)}`]
+      : []),
     ...(reassignments > 0 ? [`and ${plural(reassignments, "reassignment")}`] : []),
     ...(notes.length > 0 ? [`(${notes.join("; ")})`] : []),
   ].join(" ");

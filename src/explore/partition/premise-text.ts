@@ -111,12 +111,18 @@ export function healingPhrase(answer: Answer, faults: number): string {
 }
 
 /** Both settings that a search may assume have the default 1. */
-export function assumptionsOf({ assumed, settings, mode, provisos }: Answer): string {
+export function assumptionsOutsideSearch({ assumed, settings, mode }: Answer): string[] {
   const values = listPhrase(assumed.map((key) => `${key}=${settings[key]}`));
-  const assumptions = [
+  return [
     ...(assumed.length > 0 ? [`${values}, where Kafka's default is 1`] : []),
     `the ${mode === "kraft" ? "KRaft" : "ZooKeeper"} quorum survives`,
-    ...(provisos.length > 0 ? [`in the search, ${listPhrase(provisos)}`] : []),
   ];
-  return assumptions.join("; ");
+}
+
+export function assumptionsOf(answer: Answer): string {
+  const { provisos } = answer;
+  return [
+    ...assumptionsOutsideSearch(answer),
+    ...(provisos.length > 0 ? [`in the search, ${listPhrase(provisos)}`] : []),
+  ].join("; ");
 }

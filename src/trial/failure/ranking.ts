@@ -36,7 +36,10 @@ export function tierOf(finding: TrialFinding, result: FindingsInput): Tier {
   return harm === "failed-send" || harm === "outage" || harm === "lag" ? "delay" : "damage";
 }
 
-function tierOfWaived(waived: OutsideFinding, { outcome }: FindingsInput): Tier {
+export function tierOfWaived(
+  waived: OutsideFinding,
+  { outcome }: { readonly outcome: Pick<FindingsInput["outcome"], "stuck"> },
+): Tier {
   if (waived.waiver === "misconfigured" || isCheck(waived.check, "Convergence")) return "severe";
   // A check that reports a stuck client says less than that client's own finding.
   if (isStall(waived)) return outcome.stuck === undefined ? "severe" : "stuck";

@@ -1,5 +1,6 @@
 /** A campaign's result as a headline and rows, most severe first, for the terminal, the page and JSON. */
 
+import { BREAKDOWN_KINDS, type Breakdown } from "../../campaign/results/breakdowns.ts";
 import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import type { CampaignSummary, LossTotal, Occurrences } from "../../campaign/results/summary.ts";
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
@@ -34,12 +35,14 @@ import { variantRows } from "./variant-rows.ts";
 export interface CampaignOutcome extends Summary {
   /** Lost records by cause: worst status first, then by size. */
   readonly losses: readonly LossTotal[];
+  /** Worst status first, then by kind. */
+  readonly breakdowns: readonly (Occurrences & Breakdown)[];
   readonly knownBugs: readonly (Occurrences & KnownBug)[];
   readonly warnings: readonly (Occurrences & { readonly warning: string })[];
 }
 
 export function campaignOutcome(summary: CampaignSummary, verbose = false): CampaignOutcome {
-  const rank = ({ status }: LossTotal) => STATUSES.indexOf(status);
+  const rank = ({ status }: { readonly status: Status }) => STATUSES.indexOf(status);
   const losses = byFrequency(summary.losses).sort(
     (a, b) => rank(a) - rank(b) || b.records - a.records,
   );
@@ -52,6 +55,10 @@ export function campaignOutcome(summary: CampaignSummary, verbose = false): Camp
     headline: joined([missingPhrase(summary), statusPhrase(summary), ...harmPhrases(summary)]),
     rows: rowsOf(summary, verbose).filter(({ lines }) => lines.some((line) => line !== "")),
     losses,
+    breakdowns: byFrequency(summary.breakdowns).sort(
+      (a, b) =>
+        rank(a) - rank(b) || BREAKDOWN_KINDS.indexOf(a.kind) - BREAKDOWN_KINDS.indexOf(b.kind),
+    ),
     knownBugs: byFrequency(summary.knownBugs),
     warnings: byFrequency(summary.warnings),
   };
@@ -65,6 +72,7 @@ export function headlineBesideRows(summary: CampaignSummary): string {
     missingPhrase(summary),
     statusPhrase(summary),
     summary.followed ? formatFollowed(summary.followed) : intact ? "no records were lost" : "",
+    ...breakdownPhrases(summary),
     ...stuckPhrases(sum),
     lagPhrase(sum),
   ]);
@@ -140,6 +148,8 @@ function harmPhrases(summary: CampaignSummary): string[] {
   const failed = failedSends(sum);
   const harms = [
     sum.lost > 0 && lossPhrase(summary),
+    sum.acknowledged > 0 && znodes !== undefined && znodes.lost > 0 && formatZnodeWrites(znodes),
+    ...breakdownPhrases(summary),
     damage.length > 2 &&
       `${sum.lost > 0 ? "others" : "records"} ${damage.slice(0, -1).join(", ")} and ${damage.at(-1)}`,
     damage.length > 0 && damage.length <= 2 && damagePhrases(sum).join(", "),
@@ -156,6 +166,21 @@ function harmPhrases(summary: CampaignSummary): string[] {
   if (sum.acknowledged === 0)
     return [znodes ? formatZnodeWrites(znodes) : "no records were written", ...harms, ...delays];
   return [...(harms.length > 0 ? harms : ["no records were lost"]), ...delays];
+}
+
+/** The outcomes count the clients that broke down. */
+const BREAKDOWNS = {
+  settings: "the cluster could not work as configured",
+  cluster: "the cluster did not recover",
+  rollout: "the rollout got stuck",
+} as const;
+
+function breakdownPhrases({ trialsByBreakdown }: CampaignSummary): string[] {
+  return BREAKDOWN_KINDS.flatMap((kind) => {
+    const trials = trialsByBreakdown.get(kind);
+    if (kind === "client" || trials === undefined) return [];
+    return `${BREAKDOWNS[kind]} in ${plural(trials, "trial")}`;
+  });
 }
 
 function stuckPhrases(sum: OutcomeSummary): string[] {

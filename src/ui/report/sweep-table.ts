@@ -1,18 +1,18 @@
 /** Builds the table that compares settings (`--with`), for the terminal and the HTML page. */
 
 import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
-import type { Alternative, SweepSums } from "../../campaign/sweep.ts";
+import type { Alternative, AlternativeSum, SweepSums } from "../../campaign/sweep.ts";
 import { formatFault } from "../../faults/written.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, parseDuration } from "../../sim/index.ts";
 import { HEALTH_MEASURES, healthOf, isOfPartitions } from "../../trial/failure/health.ts";
 import { formatLatencyAmount, latencyAmount } from "../../trial/failure/latency.ts";
 import { unsentByUser } from "../../trial/outcome/load.ts";
-import type { Latency } from "../../trial/outcome/outcome.ts";
+import type { Latency, Outage } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import { STATUSES, type Status, type StatusCounts } from "../../trial/status.ts";
-import { damagePhrases, joined } from "../../trial/summary/format-outcome.ts";
+import { joined } from "../../trial/summary/format-outcome.ts";
 import type { SummaryRow } from "../../trial/summary/summary.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { runCommand } from "./terminal/commands.ts";
@@ -61,25 +61,73 @@ export interface SweepRow {
   }[];
 }
 
+type Sum = OutcomeSummary & Pick<AlternativeSum, "longestOutages">;
+
 interface Measure {
   readonly name: string;
-  readonly amount: (sum: OutcomeSummary) => number;
+  readonly amount: (sum: Sum) => number;
+  /** For a harm other than a loss, its words in the headline. */
+  readonly harm?: (words: string) => string;
   readonly words: (amount: number) => string;
   /** Omit the row if it is zero in every column. */
   readonly rare?: true;
 }
 
+const OUTAGE_KINDS: readonly Outage["of"][] = ["writes", "reads"];
+
 const MEASURES: readonly Measure[] = [
   { name: "acknowledged records lost", amount: ({ lost }) => lost, words: grouped },
   { name: "trials with a loss", amount: (sum) => sum.trialsWithLoss, words: grouped, rare: true },
-  { name: "unreadable at the end", amount: (sum) => sum.unreadable, words: grouped, rare: true },
-  { name: "duplicated", amount: ({ duplicated }) => duplicated, words: grouped },
-  { name: "out of order", amount: ({ outOfOrder }) => outOfOrder, words: grouped, rare: true },
-  { name: "skipped by consumers", amount: ({ skipped }) => skipped, words: grouped, rare: true },
-  { name: "reprocessed", amount: (sum) => sum.reprocessed, words: grouped, rare: true },
-  { name: "sends not written", amount: ({ refused }) => refused, words: grouped },
+  {
+    name: "unreadable at the end",
+    harm: (n) => `${n} unreadable`,
+    amount: (sum) => sum.unreadable,
+    words: grouped,
+    rare: true,
+  },
+  {
+    name: "duplicated",
+    harm: (n) => `${n} duplicated`,
+    amount: ({ duplicated }) => duplicated,
+    words: grouped,
+  },
+  {
+    name: "out of order",
+    harm: (n) => `${n} out of order`,
+    amount: ({ outOfOrder }) => outOfOrder,
+    words: grouped,
+    rare: true,
+  },
+  {
+    name: "skipped by consumers",
+    harm: (n) => `${n} skipped`,
+    amount: ({ skipped }) => skipped,
+    words: grouped,
+    rare: true,
+  },
+  {
+    name: "reprocessed",
+    harm: (n) => `${n} reprocessed`,
+    amount: (sum) => sum.reprocessed,
+    words: grouped,
+    rare: true,
+  },
+  {
+    name: "trials with a stuck client",
+    harm: (n) => `a stuck client in ${n} of the trials`,
+    amount: (sum) => sum.trialsWithStuckClient,
+    words: grouped,
+    rare: true,
+  },
+  {
+    name: "sends not written",
+    harm: (n) => `${n} not written`,
+    amount: ({ refused }) => refused,
+    words: grouped,
+  },
   {
     name: "sends with unknown result",
+    harm: (n) => `${n} with an unknown result`,
     amount: (sum) => sum.indeterminate,
     words: grouped,
     rare: true,
@@ -87,15 +135,24 @@ const MEASURES: readonly Measure[] = [
   { name: "load not generated (maxOpen)", amount: unsentByUser, words: grouped, rare: true },
   {
     name: "time without writes",
+    harm: (share) => `no writes for ${share} of the time`,
     amount: (sum) => unavailableShare((sum.actuallyAvailable ?? sum.available).writes),
     words: share,
   },
   {
     name: "time without reads",
+    harm: (share) => `no reads for ${share} of the time`,
     amount: (sum) => unavailableShare((sum.actuallyAvailable ?? sum.available).reads),
     words: share,
   },
-  { name: "longest outage", amount: ({ longestOutage }) => longestOutage, words: duration },
+  ...OUTAGE_KINDS.map(
+    (of): Measure => ({
+      name: `longest outage of ${of}`,
+      amount: ({ longestOutages }) => longestOutages.get(of) ?? 0,
+      words: duration,
+      rare: true,
+    }),
+  ),
   {
     name: "largest lag in a partition",
     amount: ({ largestLag }) => largestLag,
@@ -163,7 +220,10 @@ function sweepTable(
   sums: SweepSums,
   variant: string | null,
 ): Omit<SweepTable, "experiment"> {
-  const summaries = alternatives.map((one) => sums.of(one).outcomes.summary());
+  const summaries = alternatives.map((one): Sum => {
+    const { outcomes, longestOutages } = sums.of(one);
+    return { ...outcomes.summary(), longestOutages };
+  });
   const rows = MEASURES.map(({ name, amount, words, rare }) => {
     const cells = summaries.map((sum) => ({ words: words(amount(sum)), amount: amount(sum) }));
     return { name, cells, isShown: rare !== true || cells.some((cell) => cell.amount > 0) };
@@ -285,34 +345,31 @@ function experimentRows(resolved: readonly ResolvedScenario[], seeds: number): S
   ].filter(({ lines }) => lines.length > 0);
 }
 
-/** Summarizes the most important difference: lost records first, then time. */
-function headline(
-  names: readonly string[],
-  sums: readonly OutcomeSummary[],
-  status: Status,
-): string {
+/** Gives the lost records, and then each other kind of harm with the setting that had the most of it. */
+function headline(names: readonly string[], sums: readonly Sum[], status: Status): string {
   const written = sums.some(({ acknowledged }) => acknowledged > 0);
   if (!written) return "no records were written with any setting";
-  const most = extremes(names, sums, ({ lost }) => lost);
-  const { worst, best } = most;
+  const { worst, best } = extremes(names, sums, ({ lost }) => lost);
+  if (worst.amount === 0 && status === "inconclusive") return "";
+  const harms = MEASURES.flatMap(({ harm, amount, words }) => {
+    const { worst, best } = extremes(names, sums, amount);
+    if (harm === undefined || worst.amount === 0) return [];
+    const [most, least] = [words(worst.amount), words(best.amount)];
+    if (most === least) return `${harm(most)} with each setting`;
+    return `${harm(most)} with ${worst.name}${best.amount === 0 ? "" : ` (${least} with ${best.name})`}`;
+  });
+  const lost = `${plural(worst.amount, "acknowledged record")} lost`;
   if (worst.amount > best.amount) {
     const trials = `in ${grouped(worst.sum.trialsWithLoss)} of ${plural(worst.sum.trials, "trial")}`;
     const least = best.amount === 0 ? "none" : grouped(best.amount);
-    return `${plural(worst.amount, "acknowledged record")} lost with ${worst.name}, ${trials}; ${least} with ${best.name}`;
-  }
-  if (worst.amount === 0 && status === "inconclusive") return "";
-  const damage = extremes(
-    names,
-    sums,
-    (sum) => sum.unreadable + sum.duplicated + sum.outOfOrder + sum.skipped + sum.reprocessed,
-  ).worst;
-  if (worst.amount === 0 && damage.amount > 0) {
-    return `${damagePhrases(damage.sum).join(", ")} with ${damage.name}; no records were lost`;
+    return joined([
+      `${lost} with ${worst.name}, ${trials}`,
+      `${least} with ${best.name}`,
+      ...harms,
+    ]);
   }
   const same =
-    worst.amount > 0
-      ? `${plural(worst.amount, "acknowledged record")} lost with each setting`
-      : "no records were lost with any setting";
+    worst.amount > 0 ? `${lost} with each setting` : "no records were lost with any setting";
   // A setting must not look quicker because its slow sends failed.
   const isOfLoad = sums.every(({ load }) => load !== undefined);
   const latencies = (["p99", "p50"] as const).map((percentile) => ({
@@ -321,14 +378,21 @@ function headline(
       latencyAmount((isOfLoad && load) || latency, percentile),
     ),
   }));
-  const slower = [
-    { words: "longest outage", ...extremes(names, sums, (sum) => sum.longestOutage) },
-    ...latencies,
-  ].find((one) => one.worst.amount > one.best.amount * NOTABLE_RATIO);
-  if (slower === undefined) return `${same}, and no significant difference in timing`;
+  const outages = OUTAGE_KINDS.map((of) => ({
+    words: `longest outage of ${of}`,
+    ...extremes(names, sums, ({ longestOutages }) => longestOutages.get(of) ?? 0),
+  }));
+  const slower = [...outages, ...latencies].find(
+    (one) => one.worst.amount > one.best.amount * NOTABLE_RATIO,
+  );
+  if (slower === undefined)
+    return harms.length > 0
+      ? joined([same, ...harms])
+      : `${same}, and no significant difference in timing`;
   const [low, high] = [slower.best, slower.worst];
   const least = low.amount === 0 ? "none" : briefly(low.amount);
-  return `${same}; ${slower.words} ${formatLatencyAmount(high.amount)} with ${high.name}, ${least} with ${low.name}`;
+  const timing = `${slower.words} ${formatLatencyAmount(high.amount)} with ${high.name}, ${least} with ${low.name}`;
+  return joined([same, ...harms, timing]);
 }
 
 interface Extreme {
@@ -340,8 +404,8 @@ interface Extreme {
 /** Finds the worst and best columns. Ties go to the first. */
 function extremes(
   names: readonly string[],
-  sums: readonly OutcomeSummary[],
-  amount: (sum: OutcomeSummary) => number,
+  sums: readonly Sum[],
+  amount: (sum: Sum) => number,
 ): { readonly worst: Extreme; readonly best: Extreme } {
   const all = sums.map((sum, i) => ({ name: names[i] as string, sum, amount: amount(sum) }));
   return {

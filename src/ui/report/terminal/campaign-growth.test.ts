@@ -5,7 +5,7 @@ import { CampaignSummary } from "../../../campaign/results/summary.ts";
 import { fakeTrial } from "../../../campaign/testing/fake-trial.ts";
 import type { TrialSummary } from "../../../campaign/workers/task.ts";
 import { classify } from "../../../checks/waivers/outside.ts";
-import { WAIVERS } from "../../../checks/waivers/table.ts";
+import { WAIVERS, waiversOf } from "../../../checks/waivers/table.ts";
 import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
 import { withFormerNames } from "../../../util/former-names.ts";
 import { campaignOutcome } from "../campaign-outcome.ts";
@@ -122,7 +122,12 @@ test("each kind of harm is in the first line, and each cause and caveat is on th
         harms.filter((harm) => harm !== "lost").map((harm) => `a reason for ${harm}`),
       ),
     ];
-    expect(names.filter((name) => !screen.includes(name))).toEqual([]);
+    const isTold = (name: string): boolean =>
+      [name, waiversOf(name)[0]?.reason ?? summary.losses.get(name)?.reason ?? name].some((words) => screen.includes(words));
+    expect(names.filter((name) => !isTold(name))).toEqual([]);
+    expect(screen).not.toMatch(/\d by [a-z]+-/);
+    const labels = [...screenOf(summary).matchAll(/^ {2}(\S.*?) +npx trial/gm)].map(([, label]) => label);
+    expect(labels).toEqual([...new Set(labels)]);
     if (knownBugs.some(({ evidence }) => evidence === "model"))
       expect(screen).toContain("seen only in the model");
   });
@@ -135,4 +140,53 @@ test("a campaign gives the lag that its trials' screens give", () => {
   const outcome = fakeOutcome({ longestOutage: 1e6, ...lags });
   summary.add(fakeTrial("a", { seed: "1" }, { outcome }), null);
   expect(campaignOutcome(summary).headline).toContain("lag of up to 451 records");
+});
+
+const BREAKDOWNS = [
+  ["Convergence", "unclean-election", "the cluster did not recover"],
+  ["RolloutCompletes", "acks-1", "the rollout got stuck"],
+  ["Convergence", "misconfigured", "could not work as configured"],
+];
+
+function brokenTrial([check, waiver], n: number): TrialSummary {
+  const trial = trialOf({ waivers: [waiver], harms: [], caveats: [], check: null }, "a", n, 1);
+  return { ...trial, outside: trial.outside.map((one) => ({ ...one, check })) };
+}
+
+test("a cluster, rollout or client that stopped for good is in the first line, with its cause below", () => {
+  const property = fc.property(fc.subarray(BREAKDOWNS), fc.boolean(), (kinds, isStuck) => {
+    const summary = new CampaignSummary([{ name: "a", expectedOutside: [] }]);
+    for (const [i, kind] of kinds.entries()) summary.add(brokenTrial(kind, i + 1), null);
+    const stuck = [{ client: "p1", of: "writes", error: null, reason: "it was fenced" }];
+    const outcome = fakeOutcome({ acknowledged: 1, ...(isStuck && { stuck }) });
+    summary.add(fakeTrial("a", { seed: "9" }, { outcome }), null);
+    const [first, rows] = screenOf(summary).split("\n\n").map((text) => text.replace(/\s+/g, " "));
+    for (const kind of BREAKDOWNS) {
+      expect(first.includes(kind[2])).toBe(kinds.includes(kind));
+      expect(rows.includes(`(${kind[1]})`)).toBe(kinds.includes(kind));
+    }
+    expect([/never recovered/.test(first), /it was fenced/.test(rows)]).toEqual([isStuck, isStuck]);
+  });
+  fc.assert(property, { seed: 3, numRuns: 40 });
+});
+
+test("the first command repeats a trial with the worst harm", () => {
+  const bug = Object.keys(WAIVERS).find((name) => classify(WAIVERS[name]).bug !== undefined);
+  const worstFirst = [
+    { waivers: [bug], harms: ["lost"] },
+    { waivers: ["acks-1"], harms: ["lost"] },
+    { waivers: [], harms: ["duplicated"] },
+    { waivers: [bug], harms: [] },
+    { waivers: [], harms: ["longestOutage"] },
+  ];
+  const property = fc.property(fc.shuffledSubarray(worstFirst, { minLength: 1 }), (kinds) => {
+    const summary = new CampaignSummary([{ name: "a", expectedOutside: [] }]);
+    for (const [i, kind] of kinds.entries()) {
+      const trial = trialOf({ ...kind, caveats: [], check: null }, "a", i + 1, 1);
+      summary.add(kind.harms.includes("lost") ? trial : { ...trial, losses: [] }, null);
+    }
+    const worst = kinds.indexOf(worstFirst.find((kind) => kinds.includes(kind)));
+    expect(/npx trial run a --seed (\d+)/.exec(screenOf(summary))?.[1]).toBe(String(worst + 1));
+  });
+  fc.assert(property, { seed: 4, numRuns: 60 });
 });

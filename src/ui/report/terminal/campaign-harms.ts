@@ -1,5 +1,6 @@
 /** The harm that a campaign's trials did to records: a row for each kind, with its amount and its causes. */
 
+import { BREAKDOWN_KINDS } from "../../../campaign/results/breakdowns.ts";
 import type { CampaignSummary } from "../../../campaign/results/summary.ts";
 import type { HarmShare } from "../../../campaign/workers/task.ts";
 import { waiversOf } from "../../../checks/waivers/table.ts";
@@ -8,10 +9,10 @@ import type { RecordFigure } from "../../../trial/outcome/harm-names.ts";
 import type { SummaryRow } from "../../../trial/summary/summary.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import type { CampaignOutcome } from "../campaign-outcome.ts";
-import { describedBugs } from "./campaign-findings.ts";
+import { describedBugs, formatOccurrences } from "./campaign-findings.ts";
 import { grouped, plural } from "./text.ts";
 
-/** Without `--verbose`, further causes of a loss are only named, as is a longer list of waivers. */
+/** Without `--verbose`, further causes of a loss share a sentence, and a longer list of waivers has only names. */
 const DESCRIBED = { losses: 2, waivers: 2 };
 
 const FIGURES = {
@@ -22,6 +23,13 @@ const FIGURES = {
   Reprocessed: ["reprocessed"],
   "Failed sends": ["refused", "indeterminate"],
 } as const satisfies { readonly [label: string]: readonly RecordFigure[] };
+
+const BREAKDOWN_LABELS = {
+  settings: "Cannot work",
+  cluster: "No recovery",
+  rollout: "Rollout",
+  client: "Stuck",
+} as const;
 
 type Cause = Omit<HarmShare, "figure">;
 
@@ -34,14 +42,18 @@ export function harmRows(
   const waivers = otherWaivers(summary);
   // The harm of a tour is on purpose.
   if (summary.isTour && !verbose) {
-    const names = [...outcome.losses, ...summary.harms.values(), ...waivers].map(
-      ({ cause }) => cause,
-    );
+    const names = [
+      ...outcome.losses,
+      ...outcome.breakdowns,
+      ...summary.harms.values(),
+      ...waivers,
+    ].map(({ cause }) => cause);
     const named = [...new Set(names)].filter((name) => waiversOf(name).length > 0).sort();
     return [{ label: "Causes", lines: named.length === 0 ? [] : [named.join(", ")] }];
   }
   return [
     { label: "Lost", lines: lossLines(outcome, verbose) },
+    ...breakdownRows(outcome),
     ...Object.entries(FIGURES).map(([label, figures]) => ({
       label,
       lines: damageLines(summary, figures, verbose),
@@ -50,25 +62,44 @@ export function harmRows(
   ];
 }
 
+function breakdownRows({ breakdowns }: CampaignOutcome): SummaryRow[] {
+  return BREAKDOWN_KINDS.map((kind) => ({
+    label: BREAKDOWN_LABELS[kind],
+    lines: breakdowns
+      .filter((one) => one.kind === kind)
+      .map((one) => {
+        const cause = formatCause(one, waiversOf(one.cause).length > 0);
+        return `in ${formatOccurrences(one)}: ${cause}`;
+      }),
+  }));
+}
+
 function recordsOf(causes: readonly Cause[]): number {
   return causes.reduce((sum, { records }) => sum + records, 0);
 }
 
 /** Without `isNamed`, a waiver has only its reason. */
-function formatCause({ cause, status, reason }: Cause, isNamed: boolean): string {
+function formatCause({ cause, status, reason }: Omit<Cause, "records">, isNamed: boolean): string {
   if (status === "known-bug") return `${reason} (known bug ${cause})`;
   return isNamed || status !== "expected" ? `${reason} (${cause})` : reason;
 }
 
-/** For example `12 by acks-1, 3 by unclean-election`. */
-function formatShares(causes: readonly Pick<Cause, "cause" | "records">[]): string {
-  return causes.map(({ cause, records }) => `${grouped(records)}\u00a0by\u00a0${cause}`).join(", ");
+/** For example `12 because acks=1 does not wait for replication; 3 by the known bug restart-unnoticed`. */
+function formatShares(causes: readonly Cause[]): string {
+  const shareOf = ({ cause, status, reason }: Cause): string => {
+    if (status === "known-bug") return `by the known bug ${cause}`;
+    if (status === "violated") return `by a violation of ${cause}`;
+    return `because ${waiversOf(cause)[0]?.reason ?? reason}`;
+  };
+  return [...groupBy(causes, shareOf)]
+    .map(([words, same]) => `${grouped(recordsOf(same))}\u00a0${words}`)
+    .join("; ");
 }
 
 function lossLines(outcome: CampaignOutcome, verbose: boolean): string[] {
   const { losses } = outcome;
   const described = verbose ? losses : losses.slice(0, DESCRIBED.losses);
-  const others = groupBy(losses.slice(described.length), ({ status }) => status);
+  const others = losses.slice(described.length);
   return [
     ...described.map((loss) => {
       const isTold = describedBugs(outcome, verbose).some(({ name }) => name === loss.cause);
@@ -76,10 +107,7 @@ function lossLines(outcome: CampaignOutcome, verbose: boolean): string[] {
       const example = verbose ? `, as in ${loss.scenario} seed ${loss.seed}` : "";
       return `${grouped(loss.records)} in ${plural(loss.trials, "trial")}: ${cause}${example}`;
     }),
-    ...[...others].map(
-      ([status, own]) =>
-        `also ${formatShares(own)}${status === "expected" ? "" : ` (${status.replace("-", " ")})`}`,
-    ),
+    ...(others.length === 0 ? [] : [`also ${formatShares(others)}`]),
   ];
 }
 
@@ -99,8 +127,13 @@ function damageLines(
   const shares = [...summary.harms.values()].filter(({ figure }) =>
     figures.some((own) => own === figure),
   );
-  const causes = summedBy(shares, ({ cause }) => cause);
   const reasons = summedBy(shares, ({ cause, reason }) => `${cause} ${reason}`);
+  // No one reason is true of all that a cause with several of them did.
+  const causes = summedBy(reasons, ({ cause }) => cause).map((one) =>
+    reasons.filter(({ cause }) => cause === one.cause).length === 1
+      ? one
+      : { ...one, reason: `of ${one.cause}` },
+  );
   const [main, ...others] = causes.map(
     ({ cause }) => reasons.find((one) => one.cause === cause) as Cause,
   );
@@ -135,9 +168,11 @@ interface Waiver {
   readonly trials: number;
 }
 
-/** The waivers that explain no harmed record, the most frequent first. */
+/** The waivers that explain no harm, the most frequent first. */
 function otherWaivers(summary: CampaignSummary): Waiver[] {
-  const harmful = new Set([...summary.harms.values()].map(({ cause }) => cause));
+  const harmful = new Set(
+    [...summary.harms.values(), ...summary.breakdowns.values()].map(({ cause }) => cause),
+  );
   const others = summary
     .sortedOutside("cause")
     .filter(({ cause }) => ![summary.knownBugs, summary.losses, harmful].some((s) => s.has(cause)));
@@ -153,8 +188,7 @@ function otherWaivers(summary: CampaignSummary): Waiver[] {
 function waiverLines(waivers: readonly Waiver[]): string[] {
   if (waivers.length > DESCRIBED.waivers)
     return [`${waivers.map(({ cause }) => cause).join(", ")} (see --verbose)`];
-  const [first, ...others] = waivers;
-  if (first === undefined) return [];
-  const also = others.map(({ cause }) => `; also ${cause}`).join("");
-  return [`in ${plural(first.trials, "trial")}, ${first.reason} (${first.cause})${also}`];
+  return waivers.map(
+    ({ trials, reason, cause }) => `in ${plural(trials, "trial")}, ${reason} (${cause})`,
+  );
 }

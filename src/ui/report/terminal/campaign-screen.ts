@@ -5,8 +5,9 @@ import { shellWord } from "../../../campaign/shell-word.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import { settingWarnings } from "../../../scenario/settings/names/relevance.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
+import { RECORD_FIGURES } from "../../../trial/outcome/harm-names.ts";
 import { briefly } from "../../../trial/phrases.ts";
-import { worstStatus } from "../../../trial/status.ts";
+import { STATUSES, type Status, worstStatus } from "../../../trial/status.ts";
 import { shapeOf } from "../../../trial/summary/alike.ts";
 import { withFailures } from "../../../trial/summary/failed-summary.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
@@ -28,6 +29,7 @@ import {
   type Commands,
   commandLines,
   commandsOnReleases,
+  labeledOnce,
   lossCommands,
   replayCommand,
   runCommand,
@@ -109,7 +111,7 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
     stepLines(summary.crashes),
     summary.grid === null ? [] : gridLines(summary.grid, verbose),
     [...rowLines(rows), ...settingLines(screen.notes)],
-    commandLines(commands.slice(0, limit("commands"))),
+    commandLines(labeledOnce(commands, verbose).slice(0, limit("commands"))),
   ]);
 }
 
@@ -307,18 +309,51 @@ function failureCommands(
   ];
 }
 
+/** The trial with the worst harm, in the order of a trial's own findings. */
+function worstExample(
+  summary: CampaignSummary,
+  { losses, breakdowns, knownBugs }: CampaignOutcome,
+): Omit<Occurrences, "trials"> | undefined {
+  const byStatus = (a: { status: Status }, b: { status: Status }): number =>
+    STATUSES.indexOf(a.status) - STATUSES.indexOf(b.status);
+  const harmed = [...summary.harmedTrials.values()]
+    .sort((a, b) => RECORD_FIGURES.indexOf(a.figure) - RECORD_FIGURES.indexOf(b.figure))
+    .sort(byStatus);
+  const isOfSend = ({ figure }: (typeof harmed)[number]): boolean =>
+    figure === "refused" || figure === "indeterminate";
+  return [
+    // The harm of a tour is on purpose.
+    ...(summary.isTour ? knownBugs : []),
+    ...[...losses, ...breakdowns.filter(({ kind }) => kind !== "client")].sort(byStatus),
+    ...breakdowns,
+    ...harmed.filter((one) => !isOfSend(one)),
+    ...knownBugs,
+    ...harmed,
+    summary.worstOutage ?? summary.sortedOutside()[0],
+  ][0];
+}
+
 /** These are about the worst harm of a campaign that has not failed. */
 function exampleCommands(screen: CampaignScreen, outcome: CampaignOutcome): Commands {
   const { summary } = screen;
-  const [loss] = outcome.losses;
-  const example = outcome.knownBugs[0] ?? loss ?? summary.sortedOutside()[0] ?? summary.worstOutage;
+  const example = worstExample(summary, outcome);
   if (example === undefined) return [];
+  const storedOf = ({ fingerprint }: TrialName): string | null =>
+    summary.reruns.find((rerun) => rerun.isExtra && rerun.fingerprint === fingerprint)?.file ??
+    null;
+  const commandOf = (name: TrialName): string => {
+    const file = storedOf(name);
+    return file === null ? runCommand(name) : replayCommand(file);
+  };
   const name = nameOf(screen, example);
-  const stored = summary.reruns.find(
-    ({ isExtra, fingerprint }) => isExtra && fingerprint === name.fingerprint,
+  const [loss] = outcome.losses;
+  const [bug] = outcome.knownBugs;
+  const isOfBug = [...outcome.losses, ...outcome.breakdowns].some(
+    (one) => one === example && one.status === "known-bug",
   );
   return [
-    ["Reproduce", stored ? replayCommand(stored.file) : runCommand(name)],
-    ...(example === loss ? lossCommands(name, stored?.file ?? null) : []),
+    ["Reproduce", commandOf(name)],
+    ...(bug && !isOfBug ? [["Known bug", commandOf(nameOf(screen, bug))] as const] : []),
+    ...(example === loss ? lossCommands(name, storedOf(name)) : []),
   ];
 }

@@ -7,6 +7,7 @@ import { findingsOf } from "../../../trial/failure/findings.ts";
 import { tierOf } from "../../../trial/failure/ranking.ts";
 import { newerReleaseFor, newerZooKeeperFor } from "../../../trial/replay/newer-release.ts";
 import type { TrialResult } from "../../../trial/result.ts";
+import { groupBy } from "../../../util/group-by.ts";
 import { isOlder } from "../../../util/versions.ts";
 import { INDENT } from "./fields.ts";
 
@@ -234,6 +235,14 @@ export function commandsOnReleases(
     const flags = replayArguments({ ...changes, [flag]: release }).join(" ");
     return [[`On ${release}`, `${replayCommand(file)} ${flags} --variations 0`] as const];
   });
+}
+
+/** Keeps the first command of each label. With `verbose`, the others follow it without a label. */
+export function labeledOnce(commands: Commands, verbose: boolean): Commands {
+  return [...groupBy(commands, ([label]) => label).values()].flatMap(([first, ...others]) => [
+    first,
+    ...(verbose ? others.map(([, command]) => ["", command] as const) : []),
+  ]);
 }
 
 export function commandLines(commands: Commands): string[] {

@@ -233,20 +233,22 @@ function formatDoubtful(remedies: readonly [Remedy, ...Remedy[]]): string {
 
 const AMOUNTS = { records: "records harmed", microseconds: "outage", latency: "latency" };
 
-/** A change's own figure from before is in its cell if it differs from that in the first column. */
+type Figure = { readonly name: string; readonly before: string; readonly after: string };
+
+/**
+ * A cost has a row if it rose with any of the changes. A change's own figure from before is in its cell if
+ * it differs from that in the first column.
+ */
 function comparisonRow(remedies: readonly Remedy[]): SummaryRow {
-  const figures = remedies.flatMap((remedy, column) =>
-    figuresOf(remedy).map(([name, before, after]) => ({ name, before, after, column })),
-  );
-  const cells = [...groupBy(figures, ({ name }) => name)].map(([name, own]) => [
+  const shown = remedies.flatMap((remedy) => figuresOf(remedy, remedy.lostWork, remedy.prices));
+  const measured = remedies.map((one) => figuresOf(one, one.measured.work, one.measured.costs));
+  const cells = distinctBy(shown, ({ name }) => name).map(({ name, before }) => [
     name,
-    own[0].before,
-    ...remedies.map((_, i) => {
-      const figure = own.find(({ column }) => column === i);
-      if (figure === undefined) return "-";
-      return figure.before === own[0].before
-        ? figure.after
-        : `${figure.before}\n-> ${figure.after}`;
+    before,
+    ...measured.map((figures) => {
+      const figure = figures.find((one) => one.name === name);
+      if (figure === undefined) return "not run";
+      return figure.before === before ? figure.after : `${figure.before}\n-> ${figure.after}`;
     }),
   ]);
   const headings = ["Before", ...remedies.map((_, i) => letterOf(i))];
@@ -254,12 +256,10 @@ function comparisonRow(remedies: readonly Remedy[]): SummaryRow {
     ["In the reruns", "left"] as const,
     ...headings.map((heading) => [heading, "right"] as const),
   ];
-  const table = tableRow({ columns, cells });
-  if (!cells.some((row) => row.includes("-"))) return table;
-  return { ...table, lines: [...table.lines, "A dash means that a cost did not clearly rise."] };
+  return tableRow({ columns, cells });
 }
 
-function figuresOf(remedy: Remedy): (readonly [name: string, before: string, after: string])[] {
+function figuresOf(remedy: Remedy, work: readonly LostWork[], costs: readonly Price[]): Figure[] {
   const { unit, before, after } = remedy.harm;
   const amount = (value: number): string => formatAmount(unit, value).replace("within the", "in");
   const count = (own: Count): string => formatCount(own).replace(/ \((\d+).*/, "\n$1 unknown");
@@ -268,12 +268,13 @@ function figuresOf(remedy: Remedy): (readonly [name: string, before: string, aft
       ? []
       : [[`${AMOUNTS[unit]}, worst rerun`, amount(before), amount(after)] as const]),
     ["reruns with this harm", count(remedy.without), count(remedy.with)],
-    ...remedy.lostWork.map(
-      (work) => [WORK[work.measure], grouped(work.before), grouped(work.after)] as const,
-    ),
-    ...remedy.prices.map((price) => {
+    ...work.map((one) => {
+      const name = `${WORK[one.measure]}${one.hasFaults ? "" : "\n without faults"}`;
+      return [name, grouped(one.before), grouped(one.after)] as const;
+    }),
+    ...costs.map((price) => {
       const [name, format] = PRICES[price.measure];
       return [name, format(price.before), format(price.after)] as const;
     }),
-  ];
+  ].map(([name, before, after]) => ({ name, before, after }));
 }

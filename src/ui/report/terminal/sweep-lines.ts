@@ -8,12 +8,9 @@ import { type Table, tableLines, tableRow, widthOf } from "../../../trial/summar
 import { distinctBy } from "../../../util/group-by.ts";
 import type { SweepRow, SweepTable } from "../sweep-table.ts";
 import { type DistinctFailure, failureRows } from "./campaign-findings.ts";
-import { type Commands, commandLines, replayCommand } from "./commands.ts";
+import { type Commands, commandLines, labeledOnce, replayCommand } from "./commands.ts";
 import { headlineLine, paragraphs, rowLines } from "./summary-lines.ts";
 import { type Paint, plural, screenWidth } from "./text.ts";
-
-/** The most commands without `--verbose`. */
-const COMMANDS = 3;
 
 export interface SweepScreen {
   readonly outcome: Pick<Summary, "status" | "headline">;
@@ -53,7 +50,7 @@ export function sweepLines(screen: SweepScreen, colors: Paint): string[] {
     [headlineLine(opening, colors)],
     rowLines(rows),
     screen.setup,
-    commandLines(commands.slice(0, verbose ? Infinity : COMMANDS)),
+    commandLines(labeledOnce(commands, verbose)),
   ]);
 }
 

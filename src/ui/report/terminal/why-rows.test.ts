@@ -1,7 +1,9 @@
 /** Tests the screen of `explain --why`, with hand-built explanations. */
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { isVisiblyLess } from "../../../advice/remedies/comparison.ts";
 import { BEYOND_ANY_NETWORK } from "../../../advice/remedies/throttles.ts";
+import { remedyRows } from "./remedy-rows.ts";
 import { rowLines } from "./summary-lines.ts";
 import { whyRows } from "./why-rows.ts";
 
@@ -15,6 +17,7 @@ function remedyOf(settings, after: number, changes = {}) {
     with: count(after === 0 ? 0 : 4),
     without: count(4),
     ...{ lostWork: [], prices: [], risks: [] },
+    measured: { work: [], costs: changes.prices ?? [] },
     ...changes,
   };
 }
@@ -71,6 +74,27 @@ test.each([
 ])("the screen has the cause, change or caveat: %s", (words) => {
   for (const verbose of [false, true])
     expect(screenOf(10, verbose).replace(/\s+/g, " ")).toContain(words);
+});
+
+test("every cell of the table has the measured figure, even if that cost did not rise", () => {
+  const measures = ["duplicated", "failedSends", "reprocessed"];
+  const amounts = fc.array(fc.nat(9), { minLength: 3, maxLength: 3 });
+  const property = fc.property(fc.array(amounts, { minLength: 1, maxLength: 4 }), (changes) => {
+    const remedies = changes.map((afters, value) => {
+      const costs = measures.map((measure, i) => ({ measure, before: 5, after: afters[i] }));
+      return remedyOf([{ owner: "producer", setting: "retries", value }], 0, {
+        prices: costs.filter(({ before, after }) => after > before),
+        measured: { work: [], costs },
+      });
+    });
+    const { table } = remedyRows({ remedies, untried: [] }, false).find((row) => row.table);
+    const expected = measures
+      .map((_, i) => [5, ...changes.map((afters) => afters[i])])
+      .filter((row) => Math.max(...row) > 5);
+    const printed = table.cells.slice(2).map((row) => row.slice(1).join());
+    expect(printed.sort()).toEqual(expected.map(String).sort());
+  });
+  fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test("a gain counts only if the printed figures differ", () => {
