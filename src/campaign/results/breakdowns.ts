@@ -1,4 +1,4 @@
-/** The ways in which a trial's cluster or its clients stopped working for good. */
+/** The ways in which a trial's cluster or its clients stopped working, or an application went wrong. */
 import { isCheck } from "../../checks/catalogue.ts";
 import { tierOfWaived } from "../../trial/failure/ranking.ts";
 import { causeOf } from "../../trial/judge/losses.ts";
@@ -7,7 +7,7 @@ import type { OutsideFinding } from "../../trial/result.ts";
 import type { TrialSummary } from "../workers/task.ts";
 
 /** Worst first. */
-export const BREAKDOWN_KINDS = ["settings", "cluster", "rollout", "client"] as const;
+export const BREAKDOWN_KINDS = ["settings", "cluster", "rollout", "client", "application"] as const;
 
 export interface Breakdown {
   readonly kind: (typeof BREAKDOWN_KINDS)[number];
@@ -17,7 +17,7 @@ export interface Breakdown {
   readonly reason: string;
 }
 
-export function breakdownsOf({ outside, outcome }: TrialSummary): Breakdown[] {
+export function breakdownsOf({ outside, outcome, flaws }: TrialSummary): Breakdown[] {
   const waived = outside.flatMap((finding): Breakdown[] => {
     const tier = tierOfWaived(finding, { outcome: outcome ?? {} });
     if (tier !== "severe" && tier !== "stuck") return [];
@@ -25,8 +25,12 @@ export function breakdownsOf({ outside, outcome }: TrialSummary): Breakdown[] {
     const kind = tier === "stuck" ? "client" : kindOf(finding);
     return [{ kind, cause: name, status, reason: kind === "settings" ? finding.because : reason }];
   });
-  const ofClient = (cause: string, reason: string): Breakdown => ({
-    kind: "client",
+  const ofClient = (
+    cause: string,
+    reason: string,
+    kind: Breakdown["kind"] = "client",
+  ): Breakdown => ({
+    kind,
     cause,
     status: "expected",
     reason,
@@ -40,6 +44,7 @@ export function breakdownsOf({ outside, outcome }: TrialSummary): Breakdown[] {
     ...(outcome?.lockedOut ?? []).map(({ client, group, reason }) =>
       ofClient("joins", `${client} could not join ${group}, because ${reason}`),
     ),
+    ...(flaws ? [ofClient("results", flaws.join(", "), "application")] : []),
   ];
 }
 

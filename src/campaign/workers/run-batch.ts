@@ -32,6 +32,7 @@ import {
   unexpectedErrorWarnings,
 } from "../../trial/summary/format-real.ts";
 import { notRehearsedLines, requiredEditLines } from "../../trial/summary/format-runbook.ts";
+import { applicationFlaws } from "../../trial/summary/headline.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
 import type { Extension } from "../extension.ts";
@@ -241,13 +242,15 @@ function warningsOf(result: TrialResult, failed: boolean): string[] {
 
 function damageByCause(
   result: TrialResult,
-): Pick<TrialSummary, "losses" | "damagedRecords" | "harms"> {
+): Pick<TrialSummary, "losses" | "damagedRecords" | "harms" | "flaws"> {
   const { skipped, duplicated } = result.outcome;
   const harms = harmSharesOf(result);
+  const flaws = applicationFlaws(result);
   return {
     losses: lossesOf(result),
     ...(skipped + duplicated > 0 && { damagedRecords: result.damagedRecords ?? [] }),
     ...(harms.length > 0 && { harms }),
+    ...(flaws.length > 0 && { flaws }),
   };
 }
 

@@ -101,10 +101,12 @@ export interface TrialSummary {
   readonly damagedRecords?: readonly DamagedRecords[];
   /** The other harm to records and sends, by cause. Absent if none has a cause, and in earlier journals. */
   readonly harms?: readonly HarmShare[];
+  /** What was wrong with the results of a stream application or of transfers. Absent if nothing was. */
+  readonly flaws?: readonly string[];
   readonly why: string | null;
   /**
-   * The outcome without per-partition details and with only the longest outage of each kind. Null if the trial
-   * ended early.
+   * The outcome without per-partition details and with only the longest outage of each kind. Null
+   * if the trial ended early.
    */
   readonly outcome: Outcome | null;
   /** Message and stack of an internal error. The verdict is then `unknown`. */

@@ -46,7 +46,9 @@ test("shows which setting loses records, and how to reproduce that", async () =>
   expect(out).toMatch(/^FAILED {2}2 of 4 trials .* --fail-on loss, such as crash acks=1\s+seed \d/);
   expect(out).toMatch(/Result +\d+ acknowledged records? lost with acks=1, in \d of 2 trials/);
   expect(out).toMatch(/Effect +acks mattered: acknowledged records lost \d+ with 1, 0 with all/);
-  expect(out.replace(/\s+/g, " ")).toMatch(/Result .* no writes for [\d.]+ % of the time with acks=all.* Effect/);
+  expect(out.replace(/\s+/g, " ")).toMatch(
+    /Result .* no writes for [\d.]+ % of the time with acks=all.* Effect/,
+  );
   expect(out).toMatch(/^ {2}longest outage of writes /m);
   expect(out).toMatch(/^ {2}acks +1 +all$/m);
   expect(out).toMatch(/^ {2}acknowledged records lost +\d+ +0$/m);

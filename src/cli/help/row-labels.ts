@@ -148,7 +148,8 @@ const OF_SEARCHES: Labels = {
     "For each harm, how many faults the search needed to do it, and with which cause.",
   "Kafka's own":
     "The harm that your variant shares with Kafka. It does not count against the variant.",
-  bounds: "With several answers, which faults the bounds in the table count, and in what partition.",
+  bounds:
+    "With several answers, which faults the bounds in the table count, and in what partition.",
   "disk damage": "With several answers, the harm that needs a power loss or a lost disk.",
   beyond: "The known bugs that do the harm in question, but that this search does not reach.",
   "left out": "What the answer does not cover.",

@@ -47,7 +47,11 @@ export function foundIn(answer: Answer): Found[] {
 }
 
 /** Names the topics of `some` answers, and their producers if these tell them apart from the others. */
-export function topicsOf(some: readonly Answer[], all: readonly Answer[], most = TOPICS_NAMED.sentence): string {
+export function topicsOf(
+  some: readonly Answer[],
+  all: readonly Answer[],
+  most = TOPICS_NAMED.sentence,
+): string {
   const others = all.flatMap(({ inputs }) => inputs);
   const names = some.flatMap(({ inputs }) => inputs.map((one) => inputsPhrase([one], others)));
   return formatNames([...new Set(names)], most);
@@ -112,7 +116,9 @@ export function answersTable(answers: readonly Answer[], sharing: Sharing): Summ
       [...new Set(own.map((answer) => resultOf(answer)[i]))].filter(Boolean).sort().join(" or\n"),
     ),
   );
-  const columns = ["Verdict", ...harms.map(([, label]) => label)].map((heading) => [heading, "left"] as const);
+  const columns = ["Verdict", ...harms.map(([, label]) => label)].map(
+    (heading) => [heading, "left"] as const,
+  );
   const taken = Math.max(...tableLines({ columns, cells: results }).map(({ length }) => length));
   const room = Math.max(NARROWEST_TOPICS, screenWidth() - taken - 5);
   const everywhere = commonSettings(answers);
@@ -120,7 +126,12 @@ export function answersTable(answers: readonly Answer[], sharing: Sharing): Summ
     const settings = commonSettings(own)
       .filter((setting) => !everywhere.includes(setting))
       .map((setting) => shortSetting(setting).replaceAll(" ", "\u00a0"));
-    const subject = [topicsOf(own, answers, sharing === "verdict" ? TOPICS_NAMED.sentence : TOPICS_NAMED.row), settings.join(", ")].filter(Boolean).join(": ");
+    const subject = [
+      topicsOf(own, answers, sharing === "verdict" ? TOPICS_NAMED.sentence : TOPICS_NAMED.row),
+      settings.join(", "),
+    ]
+      .filter(Boolean)
+      .join(": ");
     return [wrap(subject, room, 0).replaceAll("\n", "\n "), ...(results[i] as string[])];
   });
   return tableRow({ columns: [["Fewest faults", "left"], ...columns], cells });

@@ -73,7 +73,9 @@ export function screenOf(
     ...caveatRows(answers),
   ];
   const commands = summaries.find((one) => one.commands.length > 0)?.commands ?? [];
-  const layouts = LAYOUTS.filter(({ sharing }) => sharing !== "none" || partitions.length <= MOST_OWN_ROWS);
+  const layouts = LAYOUTS.filter(
+    ({ sharing }) => sharing !== "none" || partitions.length <= MOST_OWN_ROWS,
+  );
   const screens = layouts.map(({ sharing, hasSteps }) => {
     const table = partitions.length === 0 ? [] : [answersTable(partitions, sharing)];
     const steps = hasSteps ? worst.steps : [];

@@ -123,23 +123,31 @@ function answersOf(all) {
 }
 
 test("any number of answers share one screen, with each verdict, harm and caveat", () => {
-  const property = fc.property(fc.array(questions, { minLength: 2, maxLength: 80, size: "max" }), (all) => {
-    const answers = answersOf(all);
-    const lines = linesOf(answers);
-    const text = textOf(lines);
-    expect(lines.length, lines.join("\n")).toBeLessThanOrEqual(40);
-    expect(lines.filter((line) => line.length > 80 && !line.includes("npx"))).toEqual([]);
-    expect(text.match(/npx trial/g)?.length ?? 0).toBeLessThanOrEqual(3);
-    const word = { violated: "VIOLATED", unknown: "INCONCLUSIVE", held: "HOLDS" }[answers[0].verdict];
-    expect(lines.flatMap((line) => /^[A-Z]{5,}/.exec(line) ?? [])).toEqual([word]);
-    for (const { verdict, harm } of all) {
-      if (verdict === "violated") expect(lines.join("\n")).toContain(`\n  ${HARM_LABELS[harm]}  `);
-      if (verdict === "unknown") expect(text).toContain("the budget ended");
-    }
-    for (const caveat of ["does not use retention.ms", "no segment rolls", "at 10% of the load"])
-      expect(text.split(caveat)).toHaveLength(2);
-    expect(linesOf(answers, true).filter((line) => /^[A-Z]{5,}/.test(line))).toHaveLength(all.length);
-  });
+  const property = fc.property(
+    fc.array(questions, { minLength: 2, maxLength: 80, size: "max" }),
+    (all) => {
+      const answers = answersOf(all);
+      const lines = linesOf(answers);
+      const text = textOf(lines);
+      expect(lines.length, lines.join("\n")).toBeLessThanOrEqual(40);
+      expect(lines.filter((line) => line.length > 80 && !line.includes("npx"))).toEqual([]);
+      expect(text.match(/npx trial/g)?.length ?? 0).toBeLessThanOrEqual(3);
+      const word = { violated: "VIOLATED", unknown: "INCONCLUSIVE", held: "HOLDS" }[
+        answers[0].verdict
+      ];
+      expect(lines.flatMap((line) => /^[A-Z]{5,}/.exec(line) ?? [])).toEqual([word]);
+      for (const { verdict, harm } of all) {
+        if (verdict === "violated")
+          expect(lines.join("\n")).toContain(`\n  ${HARM_LABELS[harm]}  `);
+        if (verdict === "unknown") expect(text).toContain("the budget ended");
+      }
+      for (const caveat of ["does not use retention.ms", "no segment rolls", "at 10% of the load"])
+        expect(text.split(caveat)).toHaveLength(2);
+      expect(linesOf(answers, true).filter((line) => /^[A-Z]{5,}/.test(line))).toHaveLength(
+        all.length,
+      );
+    },
+  );
   fc.assert(property, { seed: 1, numRuns: 40 });
 });
 

@@ -135,10 +135,14 @@ function amountPhrase(
 }
 
 /** Describes the harm that an application or a reader shows, and that no figure of records counts. */
-export function flawPhrases({ outcome, streams, transfers }: SummaryInput): string[] {
+export function flawPhrases(result: SummaryInput): string[] {
+  return [...applicationFlaws(result), ...idleReaderPhrases(result.outcome)];
+}
+
+export function applicationFlaws({ outcome, streams, transfers }: SummaryInput): string[] {
   // The outcome counts each time that a record was processed again.
   const account = streams?.twice === outcome.reprocessed ? { ...streams, twice: 0 } : streams;
-  return [...streamFlaws(account), ...transferFlaws(transfers), ...idleReaderPhrases(outcome)];
+  return [...streamFlaws(account), ...transferFlaws(transfers)];
 }
 
 /** Says what came through unharmed, if no record was damaged and no client is stuck. */

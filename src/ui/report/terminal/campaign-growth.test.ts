@@ -123,10 +123,14 @@ test("each kind of harm is in the first line, and each cause and caveat is on th
       ),
     ];
     const isTold = (name: string): boolean =>
-      [name, waiversOf(name)[0]?.reason ?? summary.losses.get(name)?.reason ?? name].some((words) => screen.includes(words));
+      [name, waiversOf(name)[0]?.reason ?? summary.losses.get(name)?.reason ?? name].some((words) =>
+        screen.includes(words),
+      );
     expect(names.filter((name) => !isTold(name))).toEqual([]);
     expect(screen).not.toMatch(/\d by [a-z]+-/);
-    const labels = [...screenOf(summary).matchAll(/^ {2}(\S.*?) +npx trial/gm)].map(([, label]) => label);
+    const labels = [...screenOf(summary).matchAll(/^ {2}(\S.*?) +npx trial/gm)].map(
+      ([, label]) => label,
+    );
     expect(labels).toEqual([...new Set(labels)]);
     if (knownBugs.some(({ evidence }) => evidence === "model"))
       expect(screen).toContain("seen only in the model");
@@ -159,8 +163,15 @@ test("a cluster, rollout or client that stopped for good is in the first line, w
     for (const [i, kind] of kinds.entries()) summary.add(brokenTrial(kind, i + 1), null);
     const stuck = [{ client: "p1", of: "writes", error: null, reason: "it was fenced" }];
     const outcome = fakeOutcome({ acknowledged: 1, ...(isStuck && { stuck }) });
-    summary.add(fakeTrial("a", { seed: "9" }, { outcome }), null);
-    const [first, rows] = screenOf(summary).split("\n\n").map((text) => text.replace(/\s+/g, " "));
+    summary.add(
+      fakeTrial("a", { seed: "9" }, { outcome, flaws: ["2 transfers applied twice"] }),
+      null,
+    );
+    const [first, rows] = screenOf(summary)
+      .split("\n\n")
+      .map((text) => text.replace(/\s+/g, " "));
+    expect(first).toContain("an application had wrong results in 1 trial");
+    expect(rows).toContain("2 transfers applied twice");
     for (const kind of BREAKDOWNS) {
       expect(first.includes(kind[2])).toBe(kinds.includes(kind));
       expect(rows.includes(`(${kind[1]})`)).toBe(kinds.includes(kind));

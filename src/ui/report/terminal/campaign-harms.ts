@@ -29,6 +29,7 @@ const BREAKDOWN_LABELS = {
   cluster: "No recovery",
   rollout: "Rollout",
   client: "Stuck",
+  application: "Also damaged",
 } as const;
 
 type Cause = Omit<HarmShare, "figure">;

@@ -107,7 +107,7 @@ const sum = (numbers: readonly number[]) => numbers.reduce((a, b) => a + b, 0);
 /** Returns the lost records of each cause. */
 function lossColumn(text: string): number[] {
   const row = /^ {2}Lost {3}.*\n( {15}.*\n)*/m.exec(text)?.[0] ?? "";
-  const counts = [...row.matchAll(/ ([\d,]+) (?:in \d+ trials?:|by )/g)];
+  const counts = [...row.matchAll(/\s([\d,]+)\s(?:in \d+ trials?:|by |because )/g)];
   return counts.map(([, count = ""]) => Number(count.replace(",", "")));
 }
 
@@ -186,9 +186,7 @@ test("a large campaign fits on one screen, and its losses still add up", () => {
 
       Lost         136 in 4 trials: unclean leader election is enabled (cause-0)
                    136 in 4 trials: unclean leader election is enabled (cause-2)
-                   also 136 by cause-4, 102 by cause-10, 102 by cause-12,
-                     102 by cause-14, 102 by cause-16, 102 by cause-6,
-                     102 by cause-8
+                   also 748 because unclean leader election is enabled
       Outage       at worst 2.5s
       Warning      1 scenario did not run
       Campaign     seeds 1..

@@ -324,7 +324,10 @@ function worstExample(
   return [
     // The harm of a tour is on purpose.
     ...(summary.isTour ? knownBugs : []),
-    ...[...losses, ...breakdowns.filter(({ kind }) => kind !== "client")].sort(byStatus),
+    ...[
+      ...losses,
+      ...breakdowns.filter(({ kind }) => kind !== "client" && kind !== "application"),
+    ].sort(byStatus),
     ...breakdowns,
     ...harmed.filter((one) => !isOfSend(one)),
     ...knownBugs,
