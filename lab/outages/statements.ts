@@ -298,7 +298,7 @@ export class Statements {
         (subject) => this.#backsOff(node, subject),
       ],
       [
-        /has sent nothing since its last send failed/,
+        /has sent nothing to \S+ since a send there failed/,
         () =>
           this.#witness.runs(node) &&
           own.every(({ server, unanswered }) => server !== route || unanswered === 0),

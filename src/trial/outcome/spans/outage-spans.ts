@@ -101,7 +101,7 @@ function ofWriter(now: Instant, stall: Stall, partition: PartitionAt): Blockage 
     (now.isDuring(stall.idle ?? [])
       ? partition.blocked(
           "client-backoff",
-          `${client.node} has sent nothing since its last send failed`,
+          `${client.node} has sent nothing to ${stall.partition} since a send there failed`,
         )
       : null) ??
     ofClient(now, client, partition) ??
