@@ -27,9 +27,7 @@ expect: { verdict: held, outside: [] }
   const campaign = ["campaign", "acks.yaml", "--seeds", "1..4", "--workers", "0"];
   const demanded = await folder.trial(...campaign);
   expect(demanded.code).toBe(1);
-  expect(demanded.out).toMatch(
-    /^FAILED .*Result .*\d+ acknowledged records?\s+lost\s+in\s+\d\s+trials?/s,
-  );
+  expect(demanded.out).toMatch(/^FAILED .*Lost +\d+ in \d trials?: acks=1/s);
   folder.write("acks.yaml", file.replace(/expect: .*\n/, ""));
   expect((await folder.trial(...campaign)).code).toBe(0);
   expect((await folder.trial(...campaign, "--fail-on", "loss")).code).toBe(1);
