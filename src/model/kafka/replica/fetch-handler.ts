@@ -312,8 +312,13 @@ export class FetchHandler implements FetchCompletion {
     for (let i = 0; i < records.length; i++) bytes += (records[i] as RecordBatch).sizeInBytes;
     into.bytes = bytes;
     const next = bytes > 0 ? lastOffset(records[records.length - 1] as RecordBatch) + 1 : end;
-    if (next < end && bytes < budget && log.segmentAt(next) === log.segmentAt(fetchOffset))
-      into.partialBytes = budget - bytes;
+    if (next < end && bytes < budget) {
+      const segment = log.segmentAt(next);
+      const index = segment.indexAtOrAfter(next);
+      // A read also stops before an empty or corrupt batch, which would have fit.
+      const isCut = index < segment.length && segment.batch(index).sizeInBytes > budget - bytes;
+      if (isCut && segment === log.segmentAt(fetchOffset)) into.partialBytes = budget - bytes;
+    }
     return ErrorCode.NONE;
   }
 
