@@ -242,19 +242,25 @@ test("a campaign is the sum of its trials, on its screen and page, and after a m
     expect(status).toBe(Object.values(LABELS).find((one) => total.statuses[one] > 0));
     expect(before("passed", rows["Trials"])).toBe(total.statuses["passed"]);
     expect(before("with expected", rows["Trials"])).toBe(total.statuses["expected"]);
+    // The page always has the row `Records`. The screen has a row for each harm instead, if there is any.
+    const { outcome } = embedded("page.html", "campaign");
+    const records = outcome.rows.find(({ label }) => label === "Records")?.lines.join(" ");
+    const amountIn = (label: string) => toNumber(/^[\d,]+/.exec(rows[label] ?? "0")[0]);
+    expect(["Duplicated", "Reordered", "Skipped", "Reprocessed"].map(amountIn)).toEqual(
+      ["duplicated", "outOfOrder", "skipped", "reprocessed"].map((count) => total.outcome[count]),
+    );
     for (const [count, phrase] of Object.entries({
       ...DAMAGE,
       acknowledged: "acknowledged",
       lost: "lost",
     })) {
-      expect(before(phrase, rows["Records"]), count).toBe(total.outcome[count]);
+      expect(before(phrase, records), count).toBe(total.outcome[count]);
     }
     if (status === "expected")
       expect(before("acknowledged records? lost", headline)).toBe(total.outcome.lost);
     expectSameSends(rows, total.outcome);
-    // Only `--verbose` and the page have the row `Available`.
-    const { outcome } = embedded("page.html", "campaign");
-    const shown = outcome.rows.filter(({ label }) => label !== "Available");
+    // The screen gives the failed sends their causes.
+    const shown = outcome.rows.filter(({ label }) => label !== "Failed sends");
     expectSamePage({ ...outcome, rows: shown }, screen);
     const [, seed, fingerprint] = /--seed (\d) --fingerprint (\w+)/.exec(rows["Reproduce"]) ?? [];
     if (rows["Reproduce"] !== undefined) expect(fingerprint).toBe(trials[seed - 1].fingerprint);
