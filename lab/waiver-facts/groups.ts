@@ -45,6 +45,21 @@ function staysUnassigned(at: number, { group, log }: Slots, t: Evidence): boolea
   );
 }
 
+/** True if a heartbeat of that client had arrived after a newer one by then. */
+function wasOvertaken({ clientId, at = Infinity }: Partial<Slots>, t: Evidence): boolean {
+  return t.has(
+    "Heartbeat",
+    { clientId },
+    (late) =>
+      late.at <= at &&
+      t.has(
+        "Heartbeat",
+        { clientId: late.clientId },
+        (e) => e.order < late.order && e.id > late.id,
+      ),
+  );
+}
+
 export const GROUP_FACTS = {
   "member-id-not-stored": {
     reason: saw("InstanceFenced"),
@@ -138,6 +153,26 @@ export const GROUP_FACTS = {
     "broker {broker} threw in ConsumerGroup.fromClassicGroup at {at}",
     saw("GroupConversionFailed"),
   ),
+  "assignment-unheard": {
+    reason: (_s, t) => wasOvertaken({}, t),
+    because: {
+      "group {group} assigned {log} to {clientId} at {at}, in response to a heartbeat that a newer one had overtaken":
+        (s, t) =>
+          wasOvertaken(s, t) &&
+          t.has(
+            "MemberReconciled",
+            { group: s.group },
+            ({ member, assigned, at }) =>
+              member.clientId === s.clientId &&
+              at <= s.at &&
+              assigned.some(({ topic, partition }) => `${topic}-${partition}` === s.log),
+          ),
+    },
+    premises: {
+      "a newer heartbeat had overtaken it": { kind: "ConsumerHeartbeatArrived", correlationId: 0 },
+      "the assignment was that member's": { kind: "ConsumerHeartbeatArrived", memberId: "other" },
+    },
+  },
   "late-join-releases": {
     reason: either(saw("MemberRejoined"), saw("ClassicJoinAdmitted"), saw("Heartbeat")),
     because: {

@@ -5,6 +5,7 @@
  */
 import type {
   AssignmentStored,
+  ConsumerHeartbeatArrived,
   GroupRequestServed,
   MemberEpochAccepted,
   MemberEpochAssigned,
@@ -21,6 +22,7 @@ import type { Coordinators } from "./offsets-watcher.ts";
 type Observe = (
   step:
     | AssignmentStored
+    | (ConsumerHeartbeatArrived & { readonly broker: number })
     | GroupRequestServed
     | MemberEpochAccepted
     | MemberEpochAssigned
@@ -116,7 +118,17 @@ export class GroupWatcher {
   requested(broker: number, request: RequestFrame): void {
     if (!isGroupRequest(request)) return;
     const { groupId: group, memberId } = request.body;
-    if (request.api === "ConsumerGroupHeartbeat") this.#consumerGroups.add(group);
+    if (request.api === "ConsumerGroupHeartbeat") {
+      const { clientId, correlationId } = request;
+      this.#observe({
+        kind: "ConsumerHeartbeatArrived",
+        broker,
+        memberId,
+        clientId,
+        correlationId,
+      });
+      this.#consumerGroups.add(group);
+    }
     const home = this.#coordinators.homeOf(group);
     const term = this.#termOf(broker, group, home);
     const member = term?.members.get(memberId);

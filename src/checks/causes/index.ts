@@ -27,6 +27,7 @@ import { ADDED_AFTER_DOWNGRADE } from "./groups/added-after-downgrade.ts";
 import { ADDED_BEFORE_CONVERSION } from "./groups/added-before-conversion.ts";
 import { ADDED_UNNOTICED } from "./groups/added-unnoticed.ts";
 import { ADDED_WITHOUT_DOWNGRADE } from "./groups/added-without-downgrade.ts";
+import { ASSIGNMENT_UNHEARD } from "./groups/assignment-unheard.ts";
 import { ASSIGNORS_FORGOTTEN } from "./groups/assignors-forgotten.ts";
 import { CLASSIC_MEMBERS_NOT_TOLD } from "./groups/classic-members-not-told.ts";
 import { CONVERSION_BEFORE_FIRST_GENERATION } from "./groups/conversion-before-first-generation.ts";
@@ -257,6 +258,7 @@ export const CAUSES = [
   CLASSIC_MEMBERS_NOT_TOLD,
   CONVERSION_BEFORE_FIRST_GENERATION,
   LATE_JOIN_RELEASES,
+  ASSIGNMENT_UNHEARD,
   STICKY_GROUP,
   MEMBER_WITHOUT_SESSION,
   POSITION_OF_DELETED_TOPIC,

@@ -11,6 +11,7 @@ const GROUP_EPOCH = "\x00\x03";
 const MEMBER = "\x00\x05";
 const TARGET_EPOCH = "\x00\x06";
 const TARGET = "\x00\x07";
+const ASSIGNMENT = "\x00\x08";
 
 const TARGET_VALUE = array(struct({ topicId: uuid, partitions: array(int32) }));
 
@@ -68,6 +69,21 @@ function targetOf(value: Bytes | null): Target {
 
 const readerOf = (bytes: Bytes): Reader => new Reader(textToBytes(bytes));
 const string = (reader: Reader): string => reader.text(Math.max(0, reader.int16()));
+
+/** Decodes the partitions that a consumer group has assigned to a member. Returns null for other records. */
+export function assignmentOf({
+  key,
+  value,
+}: Record): { group: string; memberId: string; assigned: Target } | null {
+  if (value === null || !key?.startsWith(ASSIGNMENT)) return null;
+  const group = groupOf(key);
+  const reader = readerOf(value);
+  const number = reader.int16();
+  // Skip the member's two epochs and its state.
+  reader.skip(9);
+  const assigned = TARGET_VALUE.codec.read(reader, { number, flexible: true });
+  return { group, memberId: string(readerOf(key.slice(4 + group.length))), assigned };
+}
 
 /** Decodes a committed offset. `input` is the name of its partition. */
 export function offsetOf({ key, value }: Record): { input: string; offset: number } | null {

@@ -46,6 +46,8 @@ export const longOutages: Promised = (trial, except) => {
       excusedAs: "NoHangingTransactions",
     };
     if (hanging !== undefined && trial.isWaived(hanging)) return [hanging];
+    const unassigned: Breach = { ...place, ...breach, group: client, excusedAs: "unformed-group" };
+    if (of === "reads" && trial.isWaived(unassigned)) return [unassigned];
     return [{ ...place, ...breach, excusedAs: "Convergence" }];
   });
 };

@@ -13,6 +13,7 @@ import type { RequestFrame } from "../../protocol/frame.ts";
 import { OFFSETS_TOPIC } from "../../protocol/internal-topics.ts";
 import type { BrokerConfig } from "../config.ts";
 import type { GroupCoordinator } from "../coordinator/group-coordinator.ts";
+import type { ConsumerHeartbeatArrived } from "../coordinator/steps.ts";
 import type { ClientConnection } from "./client-connection.ts";
 import type { TopicCreation } from "./control-plane.ts";
 import { CoordinatorLookup } from "./coordinator-lookup.ts";
@@ -49,7 +50,14 @@ export class GroupApis {
       connection.reply(this.#findCoordinator(frame.body));
       return;
     }
-    const { clientId } = frame;
+    const { clientId, correlationId } = frame;
+    if (frame.api === "ConsumerGroupHeartbeat") {
+      const sender = { memberId: frame.body.memberId, clientId, correlationId };
+      this.#parts.context.observeStep<ConsumerHeartbeatArrived>({
+        kind: "ConsumerHeartbeatArrived",
+        ...sender,
+      });
+    }
     const { clientHost } = connection;
     this.#parts.coordinator.handle(frame, { clientId, clientHost }, (response) =>
       connection.reply(response),

@@ -24,6 +24,14 @@ export interface MemberRequestAccepted {
   readonly admittedIn?: number;
 }
 
+/** A ConsumerGroupHeartbeat request has reached a broker. */
+export interface ConsumerHeartbeatArrived {
+  readonly kind: "ConsumerHeartbeatArrived";
+  readonly memberId: string;
+  readonly clientId: string;
+  readonly correlationId: number;
+}
+
 /** A real coordinator accepted a request for one of its groups. */
 export interface GroupRequestServed {
   readonly kind: "GroupRequestServed";
@@ -297,6 +305,7 @@ export type CoordinatorStep =
   | MemberRequestAccepted
   | AssignmentComputed
   | PendingOffsetsStep
+  | ConsumerHeartbeatArrived
   | GroupRequestServed
   | AssignmentStored
   | MemberKept
