@@ -179,9 +179,7 @@ const isAbout = (shown: Micros, counted: Micros, parts = 1): boolean =>
 
 function ofOutages({ rows }: Screen, { outcome }: TrialResult): string[] {
   const row = rows.get("Outage") ?? "";
-  const [told = ""] = row.split(
-    / (?:At least )?\d+ outages cover | In other outages, | Other outages /,
-  );
+  const [told = ""] = row.split(/ (?:At least )?\d+ outages cover | Other outages /);
   const paragraphs = told.split(/ (?=\S+ could not (?:write|read))/);
   const ofKinds = (["writes", "reads"] as const).flatMap((kind) => {
     const outages = outcome.outages.filter(({ of }) => of === kind);

@@ -22,6 +22,7 @@ import { partitionOf } from "./event-log.ts";
 import { type CheckSources, failedCheckSentences } from "./failed-check.ts";
 import { type LostWrite, lossSteps } from "./loss-steps.ts";
 import { PartitionPast } from "./partition-past.ts";
+import { recordSentence } from "./record-sentences.ts";
 import { PRIORITY, type Sentence } from "./sentence.ts";
 
 export interface StorySources extends Recorded, CustomSources, CheckSources {
@@ -180,6 +181,17 @@ function findingSentences(finding: TrialFinding, sources: StorySources): Sentenc
   if (harm === "skip")
     return tell(`${client} moves past unprocessed records of ${partitionOf(finding)}`);
   if (harm !== "duplicate" && harm !== "reorder") return [];
+  // Only a close-up has the appends.
+  const appends = sources.log.entries
+    .filter(
+      ({ event }) =>
+        event.kind === "LogAppended" &&
+        event.asLeader &&
+        event.batch.records.some(({ value }) => value === finding.record),
+    )
+    .flatMap(recordSentence)
+    .map((sentence) => ({ ...sentence, priority }));
+  if (appends.length > 1) return appends;
   return tell(
     `${client} is done with the first record that is ${harm === "duplicate" ? "duplicated" : "reordered"}`,
   );

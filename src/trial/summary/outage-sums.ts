@@ -99,8 +99,8 @@ export function outageLines(
   const others = otherWaits(longestFirst, shown, named, names);
   const { states } = others;
   const total = totalOf(longestFirst, isComplete);
-  const introduction =
-    others.listed.length === 0 ? "" : "In other outages, clients waited for up to:";
+  const subject = total === "" ? "Other outages" : "Others";
+  const introduction = others.listed.length === 0 ? "" : `${subject} had waits of up to:`;
   return [
     ...lines,
     `${total} ${introduction}`.trim(),
