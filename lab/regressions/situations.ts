@@ -373,6 +373,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
     detect: ({ on }) => on("MetadataTruncated", ({ to, known }) => to === known),
   },
   "unreplicated-marker": { seed: "4094", detect: restartWithUnreplicatedMarker },
+  "fetch-outlasts-request": { seed: "88207", isIdle: true },
   "voter-added-again": { seed: "2", isIdle: true },
   "wiped-twice": { seed: "22070" },
 };

@@ -18,6 +18,7 @@ import {
   assertTruncated,
 } from "./assertions.ts";
 import type { Elections } from "./elections.ts";
+import { metadataFetchWaitMs } from "./fetch-wait.ts";
 import type { LeaderState } from "./leader-state.ts";
 import { ParkedFetches } from "./parked-fetches.ts";
 import type { Peers, ResponseOutcome } from "./peers.ts";
@@ -271,8 +272,7 @@ export class Replication {
       fetchOffset: log.endOffset,
       lastFetchedEpoch: log.lastEpoch,
       highWatermark: this.highWatermark,
-      // 500 ms by default, so that a response arrives within the fetch timeout.
-      maxWaitMs: Math.floor(this.#fetchTimeout / 4),
+      maxWaitMs: metadataFetchWaitMs(this.#quorum.options.config),
     };
     this.#peers.ask(voter, "FetchMetadata", request, (response) => this.#onResponse(response));
   }
