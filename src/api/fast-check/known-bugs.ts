@@ -3,6 +3,9 @@
  * predicate passes on the same result without that bug's findings and harmed records.
  */
 import { KNOWN_BUGS } from "../../checks/bugs/catalog.ts";
+import { isCheck } from "../../checks/catalogue.ts";
+import type { PublicFinding } from "../../checks/finding.ts";
+import { UNREAD_LOG, withoutGap } from "../../trial/judge/coverage.ts";
 import type { HarmedRecords } from "../../trial/judge/lost-records.ts";
 import { knownBugsOf, statusOf } from "../../trial/judge/status-rules.ts";
 import { RECORD_FIGURES } from "../../trial/outcome/harm-names.ts";
@@ -48,7 +51,13 @@ export function withoutBugs(result: TrialResult, bugs: readonly string[]): Trial
   );
   const outcome = lazyCopy(minus(result.outcome, removed), { partitions });
   const outside = result.outside.filter(({ bug }) => !isOfBug(bug?.name));
+  const unread = removed.filter(({ figure }) => figure === "unreadable");
+  const isOnlyObstacle =
+    unread.length > 0 &&
+    outcome.unreadable === 0 &&
+    !outside.some((finding) => unread.some((records) => stalls(finding, records)));
   const rest = lazyCopy(result, {
+    coverage: isOnlyObstacle ? withoutGap(result.coverage, UNREAD_LOG) : result.coverage,
     outcome,
     outside,
     harmedRecords: harmedRecords.filter(({ cause }) => !isOfBug(cause?.name)),
@@ -56,6 +65,13 @@ export function withoutBugs(result: TrialResult, bugs: readonly string[]): Trial
     damagedRecords: damagedRecords.filter(({ cause }) => !isOfBug(cause)),
   });
   return lazyCopy(rest, { status: statusOf(rest) });
+}
+
+/** A record has only one cause in the result, although several may keep it from being read. */
+function stalls(finding: PublicFinding, { first }: HarmedRecords): boolean {
+  const { check, topic = first.topic, partition = first.partition } = finding;
+  const isStall = isCheck(check, "Convergence") || isCheck(check, "unseen");
+  return isStall && topic === first.topic && partition === first.partition;
 }
 
 function minus<Counts extends object>(counts: Counts, removed: readonly HarmedRecords[]): Counts {

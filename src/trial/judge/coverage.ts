@@ -66,6 +66,20 @@ export function isProbedOnly(coverage: Coverage, check: string): boolean {
   return Object.hasOwn(INVARIANTS, check) && BEFORE_PROBE.get(coverage)?.has(check) === false;
 }
 
+/** The part of NoAcknowledgedWriteLost that unreadable records leave unchecked. */
+export const UNREAD_LOG = "the final log, because it could not be read to its end";
+
+/** Returns the coverage without the gaps that consist of this part and nothing else. */
+export function withoutGap(coverage: Coverage, part: string): Coverage {
+  const rest = {
+    ...coverage,
+    partial: coverage.partial?.filter(({ except }) => except !== part) ?? [],
+  };
+  const beforeProbe = BEFORE_PROBE.get(coverage);
+  if (beforeProbe !== undefined) BEFORE_PROBE.set(rest, beforeProbe);
+  return rest;
+}
+
 /** Collects the coverage while a trial runs. A check that never reports here did not get its turn. */
 export class CoverageRecorder {
   /** The reason why each check was skipped, or null if it was evaluated. */

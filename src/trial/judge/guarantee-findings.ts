@@ -11,6 +11,7 @@ import { formatTime } from "../../sim/index.ts";
 import { State } from "../outcome/records.ts";
 import type { Tally } from "../outcome/tally.ts";
 import { topicOfKey } from "../outcome/topic-incarnations.ts";
+import { UNREAD_LOG } from "./coverage.ts";
 import type { Found } from "./findings.ts";
 import { type AccountSources, placeOfRecord } from "./record-account.ts";
 
@@ -116,9 +117,7 @@ export function unreadableFinding(trial: FinishedTrial): Finding | null {
 function uncheckedWrites({ ops, tally: { records } }: FinishedTrial): string | null {
   const isUnread = (state: number, value: number): boolean =>
     state === State.Unreadable && isDurable(ops, records.acknowledgment[value] as number);
-  return records.state.some(isUnread)
-    ? "the final log, because it could not be read to its end"
-    : null;
+  return records.state.some(isUnread) ? UNREAD_LOG : null;
 }
 
 /**
