@@ -106,7 +106,7 @@ export class LateLoad implements Participant {
     return true;
   }
 
-  /** True if no reader has had a record, and the topics that exist have never had one. */
+  /** True if a topic was deleted, no reader has had a record, and the topics that exist have none. */
   #isUnwritten(): boolean {
     const { scenario, recorder, clients } = this.#parts;
     const { topics } = clients.cluster.view;
@@ -114,7 +114,9 @@ export class LateLoad implements Participant {
       .flatMap(({ name }) => topics.get(name) ?? [])
       .flatMap(({ assignment, newestLeader }) => (assignment && newestLeader) ?? []);
     const isEmpty = logs.every((log) => log.logEndOffset === 0);
-    return logs.length > 0 && isEmpty && recorder.counts().polled === 0;
+    // A log is also empty once it has lost all its records, and that is a result.
+    const hasDeletion = scenario.admin.some((action) => action["delete-topic"] !== undefined);
+    return hasDeletion && logs.length > 0 && isEmpty && recorder.counts().polled === 0;
   }
 
   contribution(): Contribution {
