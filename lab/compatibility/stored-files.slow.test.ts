@@ -131,10 +131,11 @@ describe("failure files and histories", () => {
 
   test("shrinking runs the copy of a predicate", async () => {
     cpSync(fixture("9590d62a/predicate"), folder.path, { recursive: true });
-    const { out } = await folder.trial("shrink", "failure.json");
-    expect(out).toMatch(/observed .*The predicate returned false/);
+    const { out } = await folder.trial("shrink", "failure.json", "--json");
+    const { finding, opsBefore, opsAfter } = JSON.parse(out);
+    expect(finding.observed).toMatch(/The predicate returned false/);
     // The predicate allows one lost record, so both sends have to stay.
-    expect(out).toMatch(/operations +2 -> 2/);
+    expect([opsBefore, opsAfter]).toEqual([2, 2]);
   });
 
   test("a command sequence replays", async () => {

@@ -227,7 +227,7 @@ describe.runIf(present)("the report of a trial", () => {
   it("names the waiver of an expected loss", async () => {
     const page = await open("outside.html");
     expect(await text(page, ".badge")).toBe("EXPECTED");
-    expect(await text(page, ".claim .summary")).toMatch(/Lost\s+550 in .*: unclean-election: /);
+    expect(await text(page, ".claim .summary")).toMatch(/Lost\s+550 in .*\(unclean-election\)/);
     await page.close();
   });
 

@@ -268,7 +268,7 @@ test.each(["duplicate", "failed-send", "outage", "lag"])(
     for (const { screen } of [run, await trial("replay", "both.json")]) {
       expect(screen).toMatch(new RegExp(`^FAILED.* Waived .* Story .*${Object.keys(fault)[0]}`));
       expect(screen).toMatch(/ Lost \d+ in [^:]+: [\w-]+/);
-      const causes = screen.match(/(?<= Duplicated \d+ in [^:]+: )[\w-]+/g) ?? [];
+      const causes = screen.match(/(?<= Duplicated \d+ in [^:]+: [^(]+\()[\w-]+/g) ?? [];
       expect(causes).toEqual(harm === "duplicate" ? ["sent-again"] : []);
     }
   },

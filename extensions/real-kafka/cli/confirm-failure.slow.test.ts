@@ -36,6 +36,7 @@ async function confirm(path, figures = {}, changes = {}) {
     cwd: folder.path,
     extensions: folder.extensions,
     color: false,
+    now: () => 0,
     out: (text) => (printed.out += text),
     err: (text) => (printed.err += text),
   };

@@ -98,7 +98,7 @@ describe("shrink", () => {
       /^SHRUNK {2}1 of 1 acknowledged record was lost.*faults:\n +- \{ partition: b\d.*- \{ kill: b\d.*unclean.*Story .*partition b\d.*kill b\d.*is elected/s,
     );
     expect(short.trimEnd().split("\n").length).toBeLessThanOrEqual(30);
-    const { out } = await folder.trial("shrink", "store/latest/failure.json", "--verbose");
+    const { out } = await folder.trial(...command, "--verbose");
     expect(out).toMatch(/^ {2}Kept .*\(waived, C-8\)/m);
     expect(out).toMatch(/FAULT: kill b\d/);
     expect(out).toMatch(/waived {2}C-8: broker \d was not in the ISR/);

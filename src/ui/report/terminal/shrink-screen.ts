@@ -54,7 +54,7 @@ export interface ShrinkScreen extends Shrunk {
 export function shrinkLines(screen: ShrinkScreen, verbose: boolean, colors: Paint): string[] {
   const { result, original, summary, scenarioFile } = screen;
   const label = "SHRUNK";
-  const headline = joined([summary.headline, formatReduction(result, original)]);
+  const headline = joined([summary.headline.replace(/\.$/, ""), formatReduction(result, original)]);
   const { harm, failOn } = result.target;
   // The headline is enough for outages that merely accompany a worse failure.
   const mayBeOfOutage =
