@@ -270,7 +270,7 @@ function followsFormerEpoch({ on, view }: Detector): void {
 export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "aborted-below-log-start": {
     seed: "82014750",
-    detect: cleansDeleted(({ aborted }) => aborted === true),
+    detect: cleansDeleted(({ batch }) => batch.isControl),
   },
   "commit-after-abort-marker": { seed: "82004413", waiver: "unreplicated-decision" },
   "commit-for-deleted-topic": { seed: "5232" },

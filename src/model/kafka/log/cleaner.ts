@@ -167,8 +167,8 @@ export class LogCleaner {
     // would count as aborted.
     const cleaning = (start: number) =>
       new TransactionCleaning(producers.aborted.between(start, to), this.#decisions);
-    // The first segment is cleaned whole, including what is below the log start offset.
-    const transactions = cleaning((log.segments[0] as LogSegment).baseOffset);
+    // Kafka collects aborts only from the log start offset, although it cleans the first segment whole.
+    const transactions = cleaning(log.logStartOffset);
     const rules: CleaningRules = {
       latest: latestOffsets(log.segments, from, to, cleaning(from)),
       transactions,
