@@ -21,7 +21,19 @@ const BLAME: readonly (readonly [RegExp, readonly string[]])[] = [
   [/full disk/, ["disk-full"]],
   [/failing disk/, ["io-error"]],
   [/is paused(?! by)/, ["pause"]],
-  [/is down/, ["kill", "stop", "power-off", "wipe-disk", "crash-point", "disk-full", "io-error"]],
+  [
+    /is down/,
+    [
+      "kill",
+      "stop",
+      "power-off",
+      "wipe-disk",
+      "crash-point",
+      "disk-full",
+      "io-error",
+      "new-address",
+    ],
+  ],
 ];
 
 /** A cause leaves out shorter phases, whereas a span names any pause or cut. */

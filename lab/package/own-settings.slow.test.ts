@@ -51,7 +51,7 @@ test("without automatic commits, a member that dies does not reprocess records",
 test("a Compose file's only broker takes the topic down with it", async () => {
   const compose = "services: { kafka: { image: 'apache/kafka:4.4.0' } }";
   const { out } = await trial("run outage.yaml --seed 1", compose, "compose.yaml");
-  expect(out).toMatch(/no writes for 2\d\.\ds .* 1 broker;/);
+  expect(out).toMatch(/no writes for 2\d\.\ds .* 1 broker\b/);
 });
 
 test.each(["run outage.yaml --seed 1", "campaign outage.yaml --seeds 1 --workers 0"])(
