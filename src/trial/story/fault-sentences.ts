@@ -21,7 +21,7 @@ const GROUP_NAMES = {
   controller: "controllers",
 };
 
-/** A trial with more faults than this has only those told that are blamed. */
+/** With more faults than this, a short story has only those that are blamed. */
 const FEW_FAULTS = 3;
 
 /** A trigger can fire very often. Further firings are told as far as there is room. */

@@ -5,7 +5,7 @@ import { mostImportant } from "./budget.ts";
 /** A trial with more faults than this has many. */
 const FEW_FAULTS = 3;
 
-/** Up to this many actions of the operator are all told. */
+/** A short story has all of the operator's actions if there are at most this many. */
 const FEW_OPERATIONS = 2;
 
 /** Further events would be an arbitrary sample of a trial with more faults. */

@@ -127,7 +127,7 @@ function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow
   return { label, lines: [...lines, ...remarksOn(parts, printing)] };
 }
 
-/** What decides whether a loss or a reordering breaks a guarantee. */
+/** Returns the facts that decide whether a loss or a reordering breaks a guarantee. */
 function remarksOn(parts: readonly TrialFinding[], { result }: Printing): string[] {
   const figure = parts[0]?.figure;
   const { outOfOrder, outOfOrderPerKey = outOfOrder } = result.outcome;

@@ -48,7 +48,7 @@ export function headlineOf(result: SummaryInput, findings = findingsOf(result)):
 /** Words the clients that never recovered, and all damage other than a loss. */
 function lastingHarms(result: SummaryInput, findings: readonly TrialFinding[]): string[] {
   const { outcome } = result;
-  // Records that nobody tried to read back were not harmed, as far as we know.
+  // Records that the trial never read back are unchecked, which is no harm.
   const counts =
     outcome.isReadBackSkipped && result.verdict !== "held"
       ? { ...outcome, unreadable: 0 }

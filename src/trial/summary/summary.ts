@@ -296,7 +296,7 @@ function clientRows({ result, findings, verbose }: Printing): SummaryRow[] {
   const twins = groups.flatMap((group) => group.twins ?? []).map(formatTwins);
   const late = groups.flatMap((group) => group.late ?? []).map(formatLateMember);
   const { backlogs = [], outages, readers } = outcome;
-  // A backlog that an outage built up, and that was soon gone, is no news of its own.
+  // The row `Outage` already explains a backlog that an outage built up and that was soon gone.
   const isOfOutage = ({ client, at }: Backlog): boolean =>
     outages.some((own) => own.client === client && own.from <= at && at <= own.to);
   const isRoutine = !findings.some(({ harm }) => harm === "lag") && backlogs.every(isOfOutage);
