@@ -150,8 +150,7 @@ function harmPhrases(summary: CampaignSummary): string[] {
     sum.lost > 0 && lossPhrase(summary),
     sum.acknowledged > 0 && znodes !== undefined && znodes.lost > 0 && formatZnodeWrites(znodes),
     ...breakdownPhrases(summary),
-    damage.length > 2 &&
-      `${sum.lost > 0 ? "others" : "records"} ${damage.slice(0, -1).join(", ")} and ${damage.at(-1)}`,
+    damage.length > 2 && `records ${damage.slice(0, -1).join(", ")} and ${damage.at(-1)}`,
     damage.length > 0 && damage.length <= 2 && damagePhrases(sum).join(", "),
     ...stuckPhrases(sum),
   ].filter((phrase) => phrase !== false);

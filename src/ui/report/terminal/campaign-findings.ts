@@ -92,19 +92,24 @@ export function describedBugs(
 export function knownBugRow(outcome: CampaignOutcome, verbose: boolean): SummaryRow {
   const { knownBugs } = outcome;
   const described = describedBugs(outcome, verbose);
-  const byEvidence = groupBy(knownBugs.slice(described.length), (bug) => {
-    if (bug.evidence === "model") return " (suspected, seen only in the model)";
-    if (bug.onlyInModelOf !== undefined) return " (suspected here, reproduced on another release)";
-    return bug.isUnconfirmedForm ? " (not yet reproduced in this form)" : "";
-  });
   const lines = [
     ...described.map(
       (bug) =>
         `${formatBug(bug)}: ${waiversOf(bug.name)[0]?.reason ?? bug.summary}; ${formatOccurrences(bug)}`,
     ),
-    ...[...byEvidence]
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([evidence, bugs]) => `also ${bugs.map(({ name }) => name).join(", ")}${evidence}`),
+    ...namesByEvidence(knownBugs.slice(described.length)).map((names) => `also ${names}`),
   ];
-  return { label: "Known bugs", lines };
+  const brief = described.length < knownBugs.length ? namesByEvidence(knownBugs) : lines;
+  return { label: "Known bugs", lines, brief };
+}
+
+function namesByEvidence(knownBugs: CampaignOutcome["knownBugs"]): string[] {
+  const byEvidence = groupBy(knownBugs, (bug) => {
+    if (bug.evidence === "model") return " (suspected, seen only in the model)";
+    if (bug.onlyInModelOf !== undefined) return " (suspected here, reproduced on another release)";
+    return bug.isUnconfirmedForm ? " (not yet reproduced in this form)" : "";
+  });
+  return [...byEvidence]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([evidence, bugs]) => `${bugs.map(({ name }) => name).join(", ")}${evidence}`);
 }

@@ -113,14 +113,19 @@ test("each kind of harm is in the first line, and each cause and caveat is on th
     const { headline, losses, knownBugs } = campaignOutcome(summary);
     for (const harm of kinds.flatMap(({ harms }) => harms))
       expect(headline).toMatch(new RegExp(HARM_WORDS[harm]));
+    // A very long screen has its causes by name, and leaves out the waivers that harmed nothing.
+    const isBrief = !screen.includes(" Campaign ");
+    const waived = isBrief ? [] : summary.sortedOutside("cause");
     const names = [
-      ...[...losses, ...summary.sortedOutside("cause")].map(({ cause }) => cause),
+      ...[...losses, ...waived].map(({ cause }) => cause),
       ...knownBugs.map(({ name }) => name),
       ...summary.failures.map(({ check }) => check),
       ...kinds.flatMap(({ caveats }) => caveats),
-      ...kinds.flatMap(({ harms }) =>
-        harms.filter((harm) => harm !== "lost").map((harm) => `a reason for ${harm}`),
-      ),
+      ...(isBrief
+        ? [...summary.harms.values()].map(({ cause }) => cause)
+        : kinds.flatMap(({ harms }) =>
+            harms.filter((harm) => harm !== "lost").map((harm) => `a reason for ${harm}`),
+          )),
     ];
     const isTold = (name: string): boolean =>
       [name, waiversOf(name)[0]?.reason ?? summary.losses.get(name)?.reason ?? name].some((words) =>

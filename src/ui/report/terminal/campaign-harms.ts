@@ -34,7 +34,10 @@ const BREAKDOWN_LABELS = {
 
 type Cause = Omit<HarmShare, "figure">;
 
-/** The lost records in these rows add up to the campaign's total. */
+/**
+ * The lost records in these rows add up to the campaign's total. A row's brief form has its causes only by
+ * name, apart from the main cause of loss.
+ */
 export function harmRows(
   summary: CampaignSummary,
   outcome: CampaignOutcome,
@@ -53,26 +56,44 @@ export function harmRows(
     return [{ label: "Causes", lines: named.length === 0 ? [] : [named.join(", ")] }];
   }
   return [
-    { label: "Lost", lines: lossLines(outcome, verbose) },
+    { label: "Lost", lines: lossLines(outcome, verbose), brief: briefLossLines(outcome) },
     ...breakdownRows(outcome),
     ...Object.entries(FIGURES).map(([label, figures]) => ({
       label,
       lines: damageLines(summary, figures, verbose),
+      brief: briefDamageLines(summary, figures),
     })),
-    { label: "Waived", lines: verbose ? [] : waiverLines(waivers) },
+    { label: "Waived", lines: verbose ? [] : waiverLines(waivers), brief: [] },
   ];
 }
 
 function breakdownRows({ breakdowns }: CampaignOutcome): SummaryRow[] {
-  return BREAKDOWN_KINDS.map((kind) => ({
-    label: BREAKDOWN_LABELS[kind],
-    lines: breakdowns
-      .filter((one) => one.kind === kind)
-      .map((one) => {
-        const cause = formatCause(one, waiversOf(one.cause).length > 0);
-        return `in ${formatOccurrences(one)}: ${cause}`;
-      }),
-  }));
+  return BREAKDOWN_KINDS.map((kind) => {
+    const own = breakdowns.filter((one) => one.kind === kind);
+    const lines = own.map((one) => {
+      const cause = formatCause(one, waiversOf(one.cause).length > 0);
+      return `in ${formatOccurrences(one)}: ${cause}`;
+    });
+    const causes = own.map(({ cause, reason }) => (waiversOf(cause).length > 0 ? cause : reason));
+    const brief = own.length < 2 ? lines : [[...new Set(causes)].join("; ")];
+    return { label: BREAKDOWN_LABELS[kind], lines, brief };
+  });
+}
+
+function briefLossLines({ losses }: CampaignOutcome): string[] {
+  const [main, ...others] = losses;
+  if (main === undefined) return [];
+  const share = others.length === 0 ? "" : `for ${grouped(main.records)} of them, `;
+  const also = others.length === 0 ? "" : `; also ${others.map(({ cause }) => cause).join(", ")}`;
+  return [`${grouped(recordsOf(losses))}: ${share}${formatCause(main, false)}${also}`];
+}
+
+function briefDamageLines(summary: CampaignSummary, figures: readonly RecordFigure[]): string[] {
+  const sum = summary.outcomes.summary();
+  const total = figures.reduce((all, figure) => all + (sum[figure] ?? 0), 0);
+  const shares = [...summary.harms.values()].filter(({ figure }) => figures.includes(figure));
+  const names = summedBy(shares, ({ cause }) => cause).map(({ cause }) => cause);
+  return total === 0 ? [] : [`${grouped(total)}: ${names.join(", ") || "the cause is unknown"}`];
 }
 
 function recordsOf(causes: readonly Cause[]): number {

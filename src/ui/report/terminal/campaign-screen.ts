@@ -12,7 +12,7 @@ import { shapeOf } from "../../../trial/summary/alike.ts";
 import { withFailures } from "../../../trial/summary/failed-summary.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
 import { changeLines } from "../../../trial/summary/format-real.ts";
-import { warningRow } from "../../../trial/summary/row.ts";
+import { inBriefForm, warningRow } from "../../../trial/summary/row.ts";
 import { formatNames, type SummaryRow } from "../../../trial/summary/summary.ts";
 import { tableRow } from "../../../trial/summary/table.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
@@ -72,6 +72,9 @@ export interface CampaignScreen {
 /** The most commands, scenarios in the table, and gaps in a patch's coverage without `--verbose`. */
 const BRIEF = { commands: 3, scenarios: 6, methods: 5 };
 
+/** A longer screen has its rows in their brief form. */
+const MOST_LINES = 35;
+
 export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
   const { summary, verbose, journal } = screen;
   const limit = (list: keyof typeof BRIEF): number => (verbose ? Infinity : BRIEF[list]);
@@ -99,20 +102,27 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
     ...outcome.rows.filter(({ label }) => label === "Outage"),
     ...(summary.scenarios.size <= limit("scenarios") ? scenarioRows(summary) : []),
     warningRow(warningsOf(screen, outcome)),
-    { label: "Campaign", lines: [screen.title] },
-    ...(opening.hasFailed ? totals.map(withoutRequirements) : totals),
+    { label: "Campaign", lines: [screen.title], brief: [] },
+    ...(opening.hasFailed ? totals.map(withoutRequirements) : totals).map((row) =>
+      // The first line has the number of trials with the worst status.
+      row.role === "statuses" && failures.length === 0 ? { ...row, brief: [] } : row,
+    ),
     ...rerunRows(summary, verbose),
     ...(verbose ? detailRows(summary) : []),
     { label: "Journal", lines: journal === null ? [] : [journal] },
   ];
   const commands = distinctBy(nextCommands(screen, outcome, failures), ([, command]) => command);
-  return paragraphs([
-    [headlineLine(opening, colors)],
-    stepLines(summary.crashes),
-    summary.grid === null ? [] : gridLines(summary.grid, verbose),
-    [...rowLines(rows), ...settingLines(screen.notes)],
-    commandLines(labeledOnce(commands, verbose).slice(0, limit("commands"))),
-  ]);
+  const linesOf = (shown: readonly SummaryRow[]): string[] =>
+    paragraphs([
+      [headlineLine(opening, colors)],
+      stepLines(summary.crashes),
+      summary.grid === null ? [] : gridLines(summary.grid, verbose),
+      [...rowLines(shown), ...settingLines(screen.notes)],
+      commandLines(labeledOnce(commands, verbose).slice(0, limit("commands"))),
+    ]);
+  const full = linesOf(rows);
+  const isTooLong = !verbose && full.join("\n").split("\n").length > MOST_LINES;
+  return isTooLong ? linesOf(rows.map(inBriefForm)) : full;
 }
 
 /** The labels of the totals that repeat the first line or the harms, or matter little beside them. */
