@@ -9,6 +9,7 @@ import { slowsSyncs } from "../../observe/declared-effects.ts";
 import type { Span } from "../../observe/spans.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import { blame, delayOf, faultsOfStop, isActive, isSevere, isSlight } from "./blame.ts";
 import type { ClusterWatch, RecordedState } from "./cluster-watch.ts";
 import { lostQuorum } from "./lost-quorum.ts";
@@ -21,7 +22,7 @@ import {
 } from "./root-causes.ts";
 import { topicOfKey } from "./topic-incarnations.ts";
 import type { ConnectionLog, Holdup } from "./traffic/connection-log.ts";
-import { targetsBehind } from "./traffic/fault-effects.ts";
+import { suspectsOf, targetsBehind } from "./traffic/fault-effects.ts";
 
 export interface Recorded {
   readonly watch: ClusterWatch;
@@ -73,6 +74,8 @@ export class PastState {
   readonly #now: Micros;
   #ignoresSlight: boolean | undefined;
   #quorum: RootCause | null | undefined;
+  /** One chain asks about the same nodes and connections many times. */
+  readonly #roots = new Map<string, RootCause | null>();
 
   /** `since` is when the wait started. */
   constructor(recorded: Recorded, at: Micros, since: Micros, now = at) {
@@ -182,6 +185,10 @@ export class PastState {
   }
 
   nodeFault(node: string): RootCause | null {
+    return getOrCreate(this.#roots, node, () => this.#findNodeFault(node));
+  }
+
+  #findNodeFault(node: string): RootCause | null {
     const stop = this.#absenceOf(node);
     if (stop !== null && stop.isOver !== true) return stop;
     // The node has not started yet.
@@ -189,7 +196,7 @@ export class PastState {
       return stoppedNodes("down", [node]);
     const own = this.recorded.faults
       .filter(
-        (fault) => KINDS[fault.kind].obstacle?.of === "machine" && fault.targets.includes(node),
+        (fault) => fault.targets.includes(node) && KINDS[fault.kind].obstacle?.of === "machine",
       )
       .filter((fault) => this.#heldUp(fault, node) && !this.#isIgnored(fault))
       .reverse();
@@ -280,12 +287,14 @@ export class PastState {
 
   /** Returns the fault that hindered a node's requests to another, or their responses. */
   connectionFault(opener: string, acceptor: string): RootCause | null {
-    const holdups = this.recorded.watch.traffic.holdupsOf(opener, this.span);
-    return (
-      this.#faultBehind(
-        holdups.filter(({ connection }) => connection.acceptor.name === acceptor),
-      ) ?? this.#saturation(opener, acceptor, this.span)
-    );
+    return getOrCreate(this.#roots, `${opener} to ${acceptor}`, () => {
+      const holdups = this.recorded.watch.traffic.holdupsOf(opener, this.span);
+      return (
+        this.#faultBehind(
+          holdups.filter(({ connection }) => connection.acceptor.name === acceptor),
+        ) ?? this.#saturation(opener, acceptor, this.span)
+      );
+    });
   }
 
   faultOn(connection: ConnectionLog, span: Span): RootCause | null {
@@ -307,9 +316,10 @@ export class PastState {
   #faultBehind(holdups: readonly Holdup[]): RootCause | null {
     if (holdups.length === 0) return null;
     const longestFirst = holdups.toSorted((a, b) => b.delay - a.delay || 0);
-    const roots = this.recorded.faults.map((fault) => {
+    const roots = suspectsOf(holdups, this.recorded.faults).map((fault) => {
+      if (fault.at > this.at) return null;
       const holdup = longestFirst.find((candidate) => targetsBehind(candidate, fault).length > 0);
-      if (holdup === undefined || fault.at > this.at || this.#isIgnored(fault)) return null;
+      if (holdup === undefined || this.#isIgnored(fault)) return null;
       const root = this.#rootOf(fault, targetsBehind(holdup, fault));
       if (effectsOf(fault).link?.hindrance !== "old-address") return root;
       const { opener, acceptor } = holdup.connection;

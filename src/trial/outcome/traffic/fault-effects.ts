@@ -27,12 +27,31 @@ export function isCutting(fault: AppliedFault): boolean {
   return hindranceOf(fault) === "blocked";
 }
 
+/** Returns the earliest time at which a fault can have caused the holdup. */
+function onsetOf({ hindrance, connection, from }: Holdup): Micros {
+  // A connection stays half open, and may be used only much later.
+  return hindrance === "dead-path" ? connection.from : from;
+}
+
+/** Leaves out the faults that cannot be behind any of the holdups, because of their kind or time. */
+export function suspectsOf(
+  holdups: readonly Holdup[],
+  faults: readonly AppliedFault[],
+): AppliedFault[] {
+  const hindrances = new Set<Hindrance | undefined>();
+  let [from, to] = [Infinity, 0];
+  for (const holdup of holdups) {
+    hindrances.add(holdup.hindrance);
+    from = Math.min(from, onsetOf(holdup));
+    to = Math.max(to, holdup.lastAt);
+  }
+  return faults.filter((fault) => isActive(fault, from, to) && hindrances.has(hindranceOf(fault)));
+}
+
 /** Returns the fault's targets at which it caused the holdup. The list is empty if it did not. */
 export function targetsBehind(holdup: Holdup, applied: AppliedFault): string[] {
-  const { hindrance, connection, isFromOpener, from, lastAt } = holdup;
-  if (hindranceOf(applied) !== hindrance) return [];
-  // A connection stays half open, and may be used only much later.
-  if (!isActive(applied, hindrance === "dead-path" ? connection.from : from, lastAt)) return [];
+  const { hindrance, connection, isFromOpener, lastAt } = holdup;
+  if (!isActive(applied, onsetOf(holdup), lastAt) || hindranceOf(applied) !== hindrance) return [];
   const sender = isFromOpener ? connection.opener : connection.acceptor;
   const receiver = isFromOpener ? connection.acceptor : connection.opener;
   return targetsBetween(sender, receiver, applied);
