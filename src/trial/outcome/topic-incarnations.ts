@@ -186,7 +186,7 @@ class Attribution {
   /** Locations by original key and value, in chronological order. */
   readonly #places = new Map<string, Map<string, OffsetInIncarnation[]>>();
   /** Acknowledged offsets by original key and value. */
-  readonly #acknowledged = new Map<string, Map<string, number>>();
+  readonly #acknowledged = new Map<string, Map<string, { offset: number; at: Micros }>>();
   /** The completion of each invocation. A transaction lists its sends only there. */
   readonly #completions = new Map<Op, Op>();
   readonly #invokedAt = new Map<Op["process"], Micros>();
@@ -255,12 +255,12 @@ class Attribution {
     this.#deletions.push({ at: deletionEnded, op: { ...op, type: "ok", time: deletionEnded } });
   }
 
-  #noteAcknowledged({ type, value }: Op): void {
+  #noteAcknowledged({ type, value, time }: Op): void {
     if (type !== "ok") return;
     for (const part of value) {
       if (part.f !== "send" || part.offset === null || !this.#topicOf.has(part.key)) continue;
       const offsets = getOrCreate(this.#acknowledged, part.key, () => new Map());
-      offsets.set(part.value, part.offset);
+      offsets.set(part.value, { offset: part.offset, at: time });
     }
   }
 
@@ -330,21 +330,25 @@ class Attribution {
   }
 
   #incarnationOfSend(key: string, value: string, at: Micros): Incarnation | null {
-    return this.#incarnationOf(key, value, this.#acknowledged.get(key)?.get(value) ?? null, at);
+    const acknowledged = this.#acknowledged.get(key)?.get(value);
+    return this.#incarnationOf(key, value, acknowledged?.offset ?? null, at, acknowledged?.at);
   }
 
-  /** Returns null if the key's topic was never deleted. */
+  /** Returns null if the key's topic was never deleted. `seenAt` is when a client learned the offset. */
   #incarnationOf(
     key: string,
     value: string,
     offset: number | null,
     at: Micros,
+    seenAt: Micros = at,
   ): Incarnation | null {
     const topic = this.#topicOf.get(key);
     if (topic === undefined) return null;
     const places = this.#places.get(key)?.get(value) ?? [];
-    const exact = places.findLast((place) => place.offset === offset);
-    const stored = exact ?? places.at(-1);
+    const exact = places.filter((place) => place.offset === offset);
+    // A retry may store the record at the same offset of an incarnation that did not exist yet.
+    const existing = exact.findLast(({ incarnation }) => incarnation.bornAt <= seenAt);
+    const stored = existing ?? exact.at(-1) ?? places.at(-1);
     if (stored !== undefined) return stored.incarnation;
     // The value was never stored, so use the incarnation that existed at the time.
     return (
