@@ -274,6 +274,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   },
   "commit-after-abort-marker": { seed: "82004413", waiver: "unreplicated-decision" },
   "commit-for-deleted-topic": { seed: "5232" },
+  "commit-forgotten-by-truncation": { seed: "83002177", waiver: "transaction-reopened" },
   "compacted-fetch-not-padded": { seed: "1", detect: ({ on }) => on("LogCleaned", () => true) },
   "controller-gives-up-session": { seed: "27", detect: electionWithoutSession },
   "controller-replaced": { seed: "25776", detect: partitionedControllerReplaced },

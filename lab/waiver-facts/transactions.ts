@@ -41,6 +41,17 @@ export const TRANSACTION_FACTS = {
         },
     },
   },
+  "transaction-reopened": {
+    reason: saw("LogTruncated"),
+    because: {
+      "broker {broker} truncated {log} at {at} after its producers had expired, and reopened the transaction at offset {first}, which had ended at {offset}":
+        (s, t) => {
+          const appended = t.all("LogAppended", { broker: s.broker, log: s.log });
+          const marker = appended.findLast((e) => e.at <= s.at && e.batch.baseOffset === s.offset);
+          return t.has("LogTruncated", s) && marker?.batch.isControl === true;
+        },
+    },
+  },
   "unreplicated-decision": {
     reason: anywhere(
       saw("TransactionsLoaded", (e) =>

@@ -29,6 +29,7 @@ export const BUG_HARMS = {
   "makes replicas diverge; that it loses records is only suspected": ["loss"],
   "corrupts a partition's state; that it loses records is only suspected": ["loss"],
   "leaves a partition offline, and loses records": ["loss", "outage"],
+  "blocks read_committed consumers, and can lose committed records": ["loss", "transaction-outage"],
   "reorders records": ["reorder"],
   "duplicates records": ["duplicate"],
   "duplicates or reorders records": ["duplicate", "reorder"],

@@ -113,6 +113,7 @@ import { OPEN_UNTIL_TIME_OUT } from "./transactions/open-until-time-out.ts";
 import { SEQUENCE_REUSED_AFTER_ABORT } from "./transactions/sequence-reused-after-abort.ts";
 import { SKIPPED_MARKER } from "./transactions/skipped-marker.ts";
 import { TAKEN_FOR_DELETED } from "./transactions/taken-for-deleted.ts";
+import { TRANSACTION_REOPENED } from "./transactions/transaction-reopened.ts";
 import { TRANSACTIONS_TORN } from "./transactions/transactions-torn.ts";
 import { UNREPLICATED_DECISION } from "./transactions/unreplicated-decision.ts";
 import { CONFIG_WITHOUT_NOTIFICATION } from "./zookeeper/config-without-notification.ts";
@@ -236,6 +237,7 @@ export const CAUSES = [
   TRANSACTIONS_TORN,
   UNREPLICATED_DECISION,
   END_FORGOTTEN,
+  TRANSACTION_REOPENED,
   TAKEN_FOR_DELETED,
   SKIPPED_MARKER,
   OPEN_UNTIL_TIME_OUT,

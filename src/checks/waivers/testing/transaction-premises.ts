@@ -1,7 +1,8 @@
 import { offsetKey, offsetValue } from "../../../model/kafka/coordinator/offset-records.ts";
 import { markerBatch } from "../../../model/protocol/transaction-marker.ts";
 import { newBatch, type RecordBatch, stampBatch } from "../../../protocol/records.ts";
-import type { Stream } from "../../testing/stream.ts";
+import { MILLISECOND } from "../../../sim/index.ts";
+import { Stream } from "../../testing/stream.ts";
 import {
   batchAt,
   cluster,
@@ -13,7 +14,7 @@ import {
   transactional,
   X,
 } from "./client-situations.ts";
-import { configured, emit, type PremiseCases, stall, waiverOf } from "./premises.ts";
+import { configured, emit, emitStep, type PremiseCases, stall, waiverOf } from "./premises.ts";
 
 const TRANSACTION_LOG = { topic: "__transaction_state", partition: 0 };
 const ORDERS = [{ name: "orders", partitions: [0] }];
@@ -52,6 +53,27 @@ function afterMarkers({ markers = 2, pause = 0, coordinatorRuntime = false }): s
     excusedAs: "offsets-before-marker",
   });
 }
+/** Broker 1 has a committed transaction for an open one. Producers expire after one second. */
+function reopened({ idle = 1_000, isTruncated = true }): Stream {
+  const stream = ended(
+    transactional(new Stream({ producerIdExpirationMs: 1_000 }).committed("a")),
+    true,
+  );
+  stream.at += idle * MILLISECOND;
+  return emitStep(stream, "LogInspected", {
+    after: isTruncated ? "truncation" : "load",
+    logEndOffset: 3,
+    epochs: [],
+    aborted: [],
+    producers: [{ producerId: 5, currentTxnStartOffset: 1 }],
+  });
+}
+const markedAgain = (stream: Stream, committed: boolean): Stream =>
+  stream.append(
+    1,
+    stampBatch(markerBatch({ ...T1, committed, coordinatorEpoch: 0 }, 0), 3, 0),
+    true,
+  );
 const decidedUnder = (maxBytes: number): Stream =>
   changed(configured(cluster(), { "max.message.bytes": `${maxBytes}` }), "PrepareAbort");
 /** A record fails after a call, and the next transaction's record gets its sequence number. */
@@ -192,6 +214,16 @@ export const TRANSACTION_PREMISES = {
       stream.commit(1, premise ? 2 : 3);
       return waiverOf(stream, "OpenTransactionsHidden", { ...X, brokers: [1] });
     },
+  },
+  "transaction-reopened": {
+    "every producer has expired": (premise) => stall(reopened({ idle: premise ? 1_000 : 500 })),
+    "the log was truncated": (premise) => stall(reopened({ isTruncated: premise })),
+    "the transaction is still open": (premise) =>
+      stall(premise ? reopened({}) : markedAgain(reopened({}), true)),
+    "the next marker aborts it": (premise) =>
+      waiverOf(markedAgain(reopened({}), !premise), "lost-write", X),
+    "the record is its producer's": (premise) =>
+      waiverOf(markedAgain(reopened({}), false), "lost-write", premise ? X : { record: "a" }),
   },
   "epoch-bumped-twice": {
     "the release has the bug": (premise) => abortedInEpoch(1, premise),
