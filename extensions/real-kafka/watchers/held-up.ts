@@ -2,7 +2,10 @@
 import type { SimNode } from "../../../src/sim/index.ts";
 import type { RealDisk } from "../nodes/real-disk.ts";
 
-/** A thread that waits for a sync or is stalled may be halfway through a change, and may hold locks. */
+/**
+ * A thread that waits for a sync or is stalled may be halfway through a change, and may hold locks.
+ * Meanwhile, its server's deadlines do not run, and its log state is not compared with its files.
+ */
 export function isHeldUp({ disk, process }: SimNode): boolean {
   return (disk as RealDisk).isSyncing || process?.hasStalledThread === true;
 }

@@ -17,6 +17,12 @@ function restart(struck: StruckNode): void {
   struck.down(() => struck.world.kill(struck.node)).undo();
 }
 
+/**
+ * Even writes to the page cache block. A graceful shutdown or a start waits until the volume
+ * responds again, but SIGKILL still ends the process. In KRaft, the broker cannot learn of a new
+ * active controller, so it is fenced if that changes. For a combined node that was itself the
+ * active controller, only the model has shown this fencing.
+ */
 export const DISK_HANG = nodeFault({
   kind: "disk-hang",
   description:

@@ -45,7 +45,11 @@ const ROUTINE: readonly number[] = [
   ErrorCode.REBALANCE_IN_PROGRESS,
 ];
 
-/** Collects the brokers' error responses: by partition for Produce, and otherwise by client or group. */
+/**
+ * Collects the brokers' error responses: by partition for Produce, and otherwise by client or
+ * group. Fetch, ListOffsets and Metadata requests are left out. Only the model reports
+ * `RequestRejected`, so real brokers show only the errors of Produce and OffsetCommit.
+ */
 export function watchRejections(world: World): ErrorCounts {
   const { observers } = world;
   const counts = new ErrorCounts();
