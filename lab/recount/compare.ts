@@ -104,7 +104,7 @@ function inputOf(result: TrialResult, trace: Trace, trial: Trial): RecountInput 
   };
 }
 
-/** The ranges of process numbers are those in docs/reference/your-tests.md. */
+/** The ranges of process numbers are those of src/trial/assemble and src/trial/own-parts.ts. */
 function clientOf(
   process: number,
   consumers: readonly Client[],
