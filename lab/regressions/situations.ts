@@ -272,6 +272,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
     seed: "82014750",
     detect: cleansDeleted(({ batch }) => batch.isControl),
   },
+  "cleaner-before-settings": { seed: "83004253" },
   "commit-after-abort-marker": { seed: "82004413", waiver: "unreplicated-decision" },
   "commit-for-deleted-topic": { seed: "5232" },
   "commit-forgotten-by-truncation": { seed: "83002177", waiver: "transaction-reopened" },

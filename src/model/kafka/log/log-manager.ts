@@ -313,6 +313,8 @@ export class LogManager {
     const checkpointOf = (log: Log) => this.#directoryOf(log.identity.home.root)?.cleaner;
     this.#cleaner = new LogCleaner(identity, config, {
       eachLog: (visit) => {
+        // `LogManager.startup` starts the cleaner after it has loaded the logs with their configs.
+        if (!this.#topicConfigs.areRead) return;
         for (const { logs } of this.#live()) for (const log of logs) visit(log);
       },
       isLive: (log) => !log.identity.home.offline && this.get(log.topic, log.partition) === log,
