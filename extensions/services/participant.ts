@@ -76,6 +76,7 @@ export class ApplicationsParticipant implements Participant {
     return this.applications.isDone(node);
   }
 
+  /** A running member is stuck if it has neither fetched from nor committed a partition's end. */
   settle(isStopped: () => boolean): UnreadInput[] {
     return this.applications.finish(isStopped);
   }

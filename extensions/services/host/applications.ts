@@ -366,10 +366,7 @@ export class Applications {
     return this.#done.has(node);
   }
 
-  /**
-   * Lets the applications finish their work and stops them. Returns what their groups never fetched.
-   * A running member is stuck if it has neither fetched from nor committed the end of a partition.
-   */
+  /** Lets the applications finish their work and stops them. Returns what their groups never fetched. */
   finish(isStopped: () => boolean): UnreadInput[] {
     const { world } = this.#parts.cluster;
     if (this.#host === null || this.#instances.length === 0) return [];
