@@ -349,6 +349,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "reset-to-empty-log": { seed: "4904", detect: resetToEmptyLog },
   "restart-with-failed-directory": { seed: "82017765", detect: startsWithFailedDirectory },
   "restoration-behind-hanging-transaction": { seed: "1", waiver: "hanging-transaction" },
+  "retry-into-recreated-topic": { seed: "83004949", waiver: "overtaken-retry" },
   "same-offset-in-recreated-topic": { seed: "83001972", detect: topicRecreated },
   "second-shutdown": { seed: "3298", detect: stopsTwice },
   "send-behind-held-fetches": { seed: "82023689" },

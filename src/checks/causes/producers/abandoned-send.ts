@@ -12,7 +12,7 @@ export const ABANDONED_SEND = defineCause({
   waives: ["OrderPerKey", "nonmonotonic-send"],
   watch({ observers, facts, shadow, use, waive }) {
     // For OrderPerKey, the trial finds the cause in the final logs.
-    const abandoned = use(SentRecords).list(waive, ["nonmonotonic-send"]);
+    const abandoned = use(SentRecords).listSends(waive, ["nonmonotonic-send"]);
     observers.on("RecordFailed", (o, _node, at) => {
       if (o.definite || o.value === null || o.partition < 0) return;
       // A reordering dates from the sends, so the waivers open now, even if their cause comes later.

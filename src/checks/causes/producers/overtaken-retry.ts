@@ -16,7 +16,7 @@ export const OVERTAKEN_RETRY = defineCause({
   waives: ORDER,
   watch(context) {
     const { use, waive } = context;
-    const overtaken = use(SentRecords).list(waive);
+    const overtaken = use(SentRecords).listSends(waive);
     onRetry(context, ({ partition, value, at, because, producer }) => {
       const own = overtaken.of(partition, at);
       if (producer === undefined) own.set(value, because);

@@ -12,7 +12,7 @@ export const SENT_AGAIN = defineCause({
   remedies: ["idempotence", "longer-request-timeout"],
   waives: ["duplicate"],
   watch(context) {
-    const again = context.use(SentRecords).list(context.waive);
+    const again = context.use(SentRecords).listSends(context.waive);
     onRetry(context, (o) => again.of(o.partition, o.at).set(o.value, o.because));
   },
 });

@@ -12,7 +12,7 @@ import type {
   Subject,
   Waive,
 } from "../cause.ts";
-import { identityOf, perIncarnation, SECOND, Signal, time } from "../cause.ts";
+import { beginsTopic, identityOf, perIncarnation, SECOND, Signal, time } from "../cause.ts";
 
 /** How long a client may keep writing to a stale leader [CLI-4]. */
 export const METADATA_AGE = 60 * SECOND;
@@ -29,9 +29,23 @@ export class SentRecords {
   /** A reordering dates from the sends, so all states begin at the first record that interests any cause. */
   readonly #begin = perIncarnation((partition, at) => this.#begun.emit(partition, at));
 
-  track<State>(create: (partition: PartitionShadow, at: Micros) => State): Tracked<State> {
+  constructor({ shadow }: Context) {
+    const used = new Set<PartitionShadow>();
+    this.#begun.listen((partition) => used.add(partition));
+    // A request that is in flight when the topic is recreated may be stored in the new one.
+    shadow.onStateWritten((partition, write) => {
+      if (used.has(partition) && beginsTopic(write)) this.#begin(partition, write.at);
+    });
+  }
+
+  /** `former` is the state of the previous incarnation of the topic. */
+  track<State>(
+    create: (partition: PartitionShadow, at: Micros, former?: State) => State,
+  ): Tracked<State> {
     const known = new Map<PartitionShadow, State>();
-    this.#begun.listen((partition, at) => known.set(partition, create(partition, at)));
+    this.#begun.listen((partition, at) =>
+      known.set(partition, create(partition, at, known.get(partition))),
+    );
     const of = (partition: PartitionShadow, at: Micros): State => {
       this.#begin(partition, at);
       return known.get(partition) as State;
@@ -40,14 +54,30 @@ export class SentRecords {
   }
 
   /** Opens a waiver per partition, for the records that the caller then lists with their explanations. */
-  list(waive: Waive, checks?: readonly CheckName[]): Tracked<Map<string, string>> {
-    return this.track((partition, at) => {
-      const records = new Map<string, string>();
-      const because = (finding: Subject) => explanationFor(records, finding);
-      waive({ at, partition, records, because, ...(checks && { checks }) });
-      return records;
-    });
+  list(waive: Waive, checks?: readonly CheckName[]): Tracked<Explanations> {
+    return this.track((partition, at) => listed(waive, { at, partition }, new Map(), checks));
   }
+
+  /** Like `list`, for a cause in the producer, which applies in whichever incarnation stores the record. */
+  listSends(waive: Waive, checks?: readonly CheckName[]): Tracked<Explanations> {
+    return this.track<Explanations>((partition, at, former) =>
+      listed(waive, { at, partition }, former ?? new Map(), checks),
+    );
+  }
+}
+
+/** By record. */
+type Explanations = Map<string, string>;
+
+function listed(
+  waive: Waive,
+  start: { readonly at: Micros; readonly partition: PartitionShadow },
+  records: Explanations,
+  checks?: readonly CheckName[],
+): Explanations {
+  const because = (finding: Subject) => explanationFor(records, finding);
+  waive({ ...start, records, because, ...(checks && { checks }) });
+  return records;
 }
 
 /** The explanation for one of the finding's records. */
