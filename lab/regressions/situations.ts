@@ -351,6 +351,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "restoration-behind-hanging-transaction": { seed: "1", waiver: "hanging-transaction" },
   "retry-into-recreated-topic": { seed: "83004949", waiver: "overtaken-retry" },
   "same-offset-in-recreated-topic": { seed: "83001972", detect: topicRecreated },
+  "retries-end-before-transaction": { seed: "1" },
   "second-shutdown": { seed: "3298", detect: stopsTwice },
   "send-behind-held-fetches": { seed: "82023689" },
   "session-end-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },

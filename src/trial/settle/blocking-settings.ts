@@ -1,6 +1,8 @@
 /** Finds the settings under which a wait for convergence proves nothing about Kafka. */
 
 import type { Finding } from "../../checks/finding.ts";
+import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
+import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import {
   mainSaturation,
@@ -119,14 +121,32 @@ const COMMIT_TIMEOUTS = ["COORDINATOR_NOT_AVAILABLE", "REQUEST_TIMED_OUT", "NETW
 
 /** Describes the settings under which a follower's fetch can be held for as long as a commit waits for it. */
 export function expiringCommits(scenario: Scenario, error: string): string | null {
-  const [bytes, wait, timeout] = [
-    "replica.fetch.min.bytes",
-    "replica.fetch.wait.max.ms",
-    "offsets.commit.timeout.ms",
-  ] as const;
-  const config = brokerConfigs(scenario).find(
-    (own) => own[bytes] > BATCH_OVERHEAD && own[wait] >= own[timeout],
-  );
+  const timeout = "offsets.commit.timeout.ms";
+  const config = holdingFetches(scenario).find((own) => own[FETCH_WAIT] >= own[timeout]);
   if (config === undefined || !COMMIT_TIMEOUTS.includes(error)) return null;
-  return `a follower's fetch waits for ${bytes}=${config[bytes]} or ${wait}=${config[wait]}, and ${timeout}=${config[timeout]} ends the commit first`;
+  return `${formatHeldFetch(config)}, and ${timeout}=${config[timeout]} ends the commit first`;
+}
+
+/**
+ * Describes the settings under which a producer uses up its retries while the coordinator completes its
+ * previous transaction. With transaction version 2, that wait counts against the retries of a batch [TV2-21].
+ */
+export function exhaustedRetries(scenario: Scenario, error: string): string | null {
+  const producer = { ...PRODUCER_DEFAULTS, ...scenario.transfers?.config };
+  const retrying = producer.retries * producer["retry.backoff.ms"];
+  const config = holdingFetches(scenario).find((own) => own[FETCH_WAIT] > retrying);
+  if (config === undefined || error !== "CONCURRENT_TRANSACTIONS") return null;
+  return `${formatHeldFetch(config)}, and retries=${producer.retries} ends a send before the previous transaction is complete`;
+}
+
+const FETCH_BYTES = "replica.fetch.min.bytes";
+const FETCH_WAIT = "replica.fetch.wait.max.ms";
+
+/** The settings of the brokers whose fetches may be held although the leader has a new batch. */
+function holdingFetches(scenario: Scenario): BrokerConfig[] {
+  return brokerConfigs(scenario).filter((config) => config[FETCH_BYTES] > BATCH_OVERHEAD);
+}
+
+function formatHeldFetch(config: BrokerConfig): string {
+  return `a follower's fetch waits for ${FETCH_BYTES}=${config[FETCH_BYTES]} or ${FETCH_WAIT}=${config[FETCH_WAIT]}`;
 }

@@ -7,7 +7,8 @@ import type { Finding } from "../../checks/finding.ts";
 import { every } from "../../cluster/convergence.ts";
 import { clusterFacts, transferNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { SECOND, type World } from "../../sim/index.ts";
+import { type Micros, SECOND, type World } from "../../sim/index.ts";
+import { exhaustedRetries } from "./blocking-settings.ts";
 import { checksRecovery, homeOf, PATIENCE, takesWrites, unfulfilled } from "./recovery-probe.ts";
 import { producerPatience, type Unrecovered, whyPermanent, whyUnserved } from "./stuck.ts";
 
@@ -27,6 +28,8 @@ export class LastTransfers {
   readonly #open = new Map<string, string>();
   /** The error of each client's latest transfer, or of one of its sends. */
   readonly #errors = new Map<string, string>();
+  /** Each client's latest failed send, even if it has started another transfer since. */
+  readonly #failedSends = new Map<string, { readonly code: string; readonly at: Micros }>();
 
   /** Returns undefined if the scenario has no transfers. */
   static of(
@@ -49,8 +52,9 @@ export class LastTransfers {
       this.#open.set(client, transfer);
       this.#errors.delete(client);
     });
-    world.observers.on("RecordFailed", ({ producer, code }) => {
+    world.observers.on("RecordFailed", ({ producer, code }, _node, at) => {
       this.#errors.set(producer, code);
+      this.#failedSends.set(producer, { code, at });
     });
     world.observers.on("TransferEnded", ({ client, code, how }) => {
       this.#open.delete(client);
@@ -97,7 +101,10 @@ export class LastTransfers {
         of: "transactions",
         place: homeOf(client, scenario),
         error: this.#errors.get(client) ?? null,
-        reason: this.#whyHopeless(client) ?? this.#whyForgotten(client),
+        reason:
+          this.#whyHopeless(client) ??
+          this.#whyForgotten(client) ??
+          this.#whyOutOfRetries(client, world.now - patience / 2),
       })),
       findings: stuck.filter(isAtFault).map((client) => this.#findingOf(client)),
     };
@@ -115,6 +122,12 @@ export class LastTransfers {
     return expires && this.#errors.get(client) === "INVALID_PRODUCER_ID_MAPPING"
       ? "transactional.id.expiration.ms is shorter than the time between its transactions"
       : null;
+  }
+
+  /** Only a client whose sends still failed after `since` keeps trying. Any other is hanging. */
+  #whyOutOfRetries(client: string, since: Micros): string | null {
+    const { code = "", at = -Infinity } = this.#failedSends.get(client) ?? {};
+    return at > since ? exhaustedRetries(this.#scenario, code) : null;
   }
 
   #isHanging(client: string): boolean {
