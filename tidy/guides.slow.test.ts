@@ -114,6 +114,7 @@ const LEFT_TO_SOAK: { readonly [guide: string]: string } = {
   "changing-replication.md": "trial campaign",
   "checking-a-claim.md": "--faults 2",
   "rehearsing-a-migration.md": "migration-revert",
+  "rehearsing-a-rack-failure.md": "trial campaign",
   "testing-a-change-to-kafka.md": "--assertions",
   "testing-a-service.md": "trial run .",
 };

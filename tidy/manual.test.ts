@@ -34,3 +34,10 @@ it("starts the changelog with the package's version", () => {
   expect(/^## (\d\S+)/m.exec(read("CHANGELOG.md"))[1]).toBe(version);
   expect(JSON.parse(read("package-lock.json")).version).toBe(version);
 });
+
+it("has no guide on the reading path that sends its reader to the reference", () => {
+  const [path] = read("docs/README.md").split("## Reference");
+  const guides = [...path.matchAll(/\((guides\/[^)]+)\)/g)].map(([, page]) => `docs/${page}`);
+  expect(guides).toHaveLength(8);
+  expect(guides.filter((guide) => /\]\(\.\.\/(reference|design)\//.test(read(guide)))).toEqual([]);
+});
