@@ -272,6 +272,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
     seed: "82014750",
     detect: cleansDeleted(({ batch }) => batch.isControl),
   },
+  "cancellation-cut-short": { seed: "83010027", waiver: "nobody-left-to-elect" },
   "cleaner-before-settings": { seed: "83004253" },
   "commit-after-abort-marker": { seed: "82004413", waiver: "unreplicated-decision" },
   "commit-for-deleted-topic": { seed: "5232" },

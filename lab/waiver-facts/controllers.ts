@@ -43,6 +43,20 @@ function sawMissing(interrupted: string): ReturnType<typeof saw> {
   return saw("ZkTransactionsMissing", (event) => event.interrupted === interrupted);
 }
 
+const canceledWithoutIsr: Test = saw("ReassignmentStarted", (e, s, t) => {
+  const isr = t.statesSince(e)[0]?.isr ?? [];
+  return e.replaces && `${isr}` === `${s.isr ?? isr}` && !isr.some((id) => e.replicas.includes(id));
+});
+
+const removedAloneInIsr: Test = (s, t) =>
+  t.has("Assigned", { log: s.log, at: s.since }, (e) =>
+    t
+      .statesSince(e)
+      .some(
+        ({ isr }) => `${isr}` === `${s.isr ?? isr}` && !isr.some((id) => e.replicas.includes(id)),
+      ),
+  );
+
 export const CONTROLLER_FACTS = {
   "topic-config-unseen": {
     reason: saw("TopicConfigUnseen"),
@@ -209,15 +223,15 @@ export const CONTROLLER_FACTS = {
         reason === "reassignment" && !t.has("TopicDeleted", { topic }, (e) => e.at > at),
     ),
   ),
-  "nobody-left-to-elect": single(
-    "a reassignment of {log} was canceled or replaced at {at}, when the ISR held only the replicas [{isr}] that this removed; none of the remaining replicas [{replicas}] can be elected",
-    saw("ReassignmentStarted", (e, s, t) => {
-      const isr = t.statesSince(e)[0]?.isr ?? [];
-      return (
-        e.replaces && `${isr}` === `${s.isr ?? isr}` && !isr.some((id) => e.replicas.includes(id))
-      );
-    }),
-  ),
+  "nobody-left-to-elect": {
+    reason: either(canceledWithoutIsr, removedAloneInIsr),
+    because: {
+      "a reassignment of {log} was canceled or replaced at {at}, when the ISR held only the replicas [{isr}] that this removed; none of the remaining replicas [{replicas}] can be elected":
+        canceledWithoutIsr,
+      "a reassignment of {log} was canceled or replaced at {since}, but the replicas [{isr}] that this removed stayed in the ISR, which had no others at {at}":
+        removedAloneInIsr,
+    },
+  },
   "leader-reassigned-away": single(
     "a reassignment of {log} was replaced at {at} by one to [{members}], which removed the leader {leader}; the controller elects no other before that one completes",
     saw("ReassignmentStarted", (e, s, t) => {

@@ -17,6 +17,7 @@ import {
   stall,
   waiverOf,
 } from "./premises.ts";
+import { REASSIGNMENT_PREMISES } from "./reassignment-premises.ts";
 
 const cluster = (options: StreamOptions = {}): Stream => new Stream(options).committed("a", "b");
 const alone = (options?: StreamOptions): Stream => cluster(options).isr(1, 1, [1]).lead(1, 1, [1]);
@@ -192,12 +193,6 @@ function throttled({
   return waiverOf(stream, "Convergence");
 }
 
-/** A reassignment is replaced by one to brokers 1 and 2. */
-function replaced(leader: number, isr: number[]): Stream {
-  const lists = { replicas: [1, 2], addingReplicas: [2], removingReplicas: [], replaces: true };
-  return emit(cluster().isr(leader, 1, isr), "ReassignmentStarted", lists);
-}
-
 /** Broker 2 caches this leader of orders-0, and these live brokers. */
 function cached(stream: Stream, leader: number, alive: readonly number[] = [1, 2, 3]): Stream {
   const topics = new Map([[PLACE.topic, { partitions: [{ leader }] }]]);
@@ -214,6 +209,7 @@ function toldLeader(isNextLate: boolean): Stream {
 }
 
 export const REPLICATION_PREMISES: PremiseCases = {
+  ...REASSIGNMENT_PREMISES,
   throttled: {
     "the replica is listed": (holds) => throttled({ list: holds ? "*" : "0:2,1:3" }),
     "its broker has a rate": (holds) => throttled({ broker: holds ? "3" : "2" }),
@@ -537,21 +533,6 @@ export const REPLICATION_PREMISES: PremiseCases = {
       stream.txn({ type: "create", path: "/admin/delete_topics/orders", ...node });
       return stall(emit(stream, "TopicDeletionIneligible", { broker: 3, reason: "reassignment" }));
     },
-  },
-  "nobody-left-to-elect": {
-    "no remaining replica is in the ISR": (premise) => {
-      const lists = { replicas: [1, 2], addingReplicas: [], removingReplicas: [], replaces: true };
-      return stall(
-        emit(cluster().isr(-1, 1, premise ? [3] : [2, 3]), "ReassignmentStarted", lists),
-      );
-    },
-  },
-  "leader-reassigned-away": {
-    "the new replicas lack the leader": (premise) => stall(replaced(premise ? 3 : 1, [1, 3])),
-    "a replica of the new target is not in sync": (premise) =>
-      stall(replaced(3, premise ? [1, 3] : [1, 2, 3])),
-    "no other leader has been elected": (premise) =>
-      stall(replaced(3, [1, 3]).isr(premise ? -1 : 1, 2, [1])),
   },
   "first-state-unanswered": {
     "the controller's connection broke": (premise) =>
