@@ -87,7 +87,7 @@ function withCounts(scenario: Scenario, counts: Counts): ChangedScenario {
 /** What a rerun on another cluster keeps from the trial. */
 export interface Exposure {
   readonly placements: Placements;
-  /** The faults, in which a majority or a minority is chosen again. */
+  /** The faults, in which a majority is chosen again. */
   readonly resizedFaults: Scenario["faults"];
 }
 

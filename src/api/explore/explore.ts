@@ -29,7 +29,10 @@ export interface ExploreOptions {
   readonly set?: { readonly [key: string]: string | number | boolean };
   /** Your change to Kafka, as a value or the path of its file. */
   readonly variant?: Variant | string;
-  /** The most faults in a sequence. The default is 3 for a partition, and depends on the size of a quorum. */
+  /**
+   * The most faults in a sequence. The default for a partition is 3, but lower with more than three
+   * replicas, with reassignments or for a claim. For a quorum, it depends on the size.
+   */
   readonly faults?: number;
   /** The real time after which the search stops, such as `"60s"`. */
   readonly budget?: string;

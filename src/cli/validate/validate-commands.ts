@@ -135,7 +135,7 @@ function registerExplore({ command, flags, end, io }: Registrar): void {
     )
     .option(
       "--faults <count>",
-      "the most faults in a sequence (default: 3 for a partition, 1 to 4 for a quorum, or as many as --budget allows)",
+      "the most faults in a sequence (default: 3 for a partition, but fewer with more than three replicas, reassignments or a claim; 1 to 4 for a quorum; or as many as --budget allows)",
     )
     .option(
       "--budget <duration>",

@@ -16,7 +16,7 @@ export function endingFields(wrap: <T extends z.ZodType>(schema: T) => T) {
     checkRecovery: wrap(z.boolean())
       .optional()
       .describe(
-        "Requires every client to make progress once the cluster has recovered. The default is `true` with a `nemesis` and in a focused trial",
+        "Requires every client to make progress once the cluster has recovered. The default is `true` with a `nemesis`, in a focused trial, in `overlaps`, and once your variant has differed from Kafka",
       ),
     checkReplicas: wrap(z.boolean())
       .optional()

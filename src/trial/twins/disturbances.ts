@@ -13,11 +13,11 @@ export interface Disturbance extends Pick<Scenario, "faults" | "admin"> {
   /** When it first happened in the trial. The times in `faults` and `admin` count from the load's start. */
   readonly at: Micros;
   readonly description: string;
-  /** Its faults for a cluster of another size, if their number of targets follows from that size. */
+  /** Its faults for a cluster of another size, if they hit a majority of some nodes. */
   readonly resized?: Scenario["faults"];
 }
 
-const SHARE_OF_NODES = /\b(majority|minority)\(/;
+const MAJORITY = /\bmajority\(/;
 
 /**
  * Returns them in time order. A fault keeps its role and its trigger, so that it means the same under
@@ -32,7 +32,7 @@ export function disturbancesOf({ injector, scenario, phases }: Trial): Disturban
     const target = [...new Set(applied.flatMap(({ targets }) => targets))].join(", ");
     const shown = applied.length === 1 ? first.fault : { ...fault, target };
     const kept = isRandom ? applied.map((step) => step.fault) : [fault];
-    const resized = SHARE_OF_NODES.test(JSON.stringify(fault)) && { resized: [relative(fault)] };
+    const resized = MAJORITY.test(JSON.stringify(fault)) && { resized: [relative(fault)] };
     const description = describeFault(shown);
     return [{ at: first.at, description, faults: kept.map(relative), admin: [], ...resized }];
   });
