@@ -81,6 +81,8 @@ export function chooseTriggers(
       enabledKinds.has(kind) || (isCertain && onlyKills(KINDS[kind].effects));
     const isPossible = needs.every((kind) => kindsLike([kind], possible).length > 0);
     const kinds = isPossible ? kindsLike(all, possible).filter(isUsable) : [];
+    // A trigger is on in half of the seeds. An eager one, or an application's, is on in three of
+    // four.
     const drawn = random.chance(1, 2) || (isEager && random.chance(1, 2));
     const on = (drawn || isCertain) && kinds.length > 0;
     const perMille = random.pick(rate?.perMille ?? usual);

@@ -125,6 +125,7 @@ export class JvmDisk {
   ): "lost" | "torn" | null {
     const { isMapped, lastWriteEnd } = this.#habits;
     const content = unsynced === "kept" ? undefined : this.#contents.get(inode);
+    // Overwriting synced content with the same bytes does not put it at risk again.
     if (content !== undefined && !content.equals(readFileSync(path).subarray(0, content.length))) {
       writeFileSync(path, content);
       return "lost";

@@ -74,6 +74,7 @@ function keyOf(
 ): number[] {
   const { harm, figure, cause, outage, waived, amount = 0 } = finding;
   const tier = tierOf(finding, result);
+  // Conditions keep their order on the command line, so shrinking follows the first that was met.
   if (tier === "property" || tier === "demand") return [TIERS.indexOf(tier)];
   const alike = all.filter(
     (other) => figure && other.figure === figure && other.cause?.name === cause?.name,

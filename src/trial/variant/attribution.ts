@@ -96,6 +96,7 @@ export function attributeWaived(check: string, waiver: string, twins: Twins): At
     worst === 0
       ? `${check} fails under ${share} with it, and under none without it`
       : `it loses more than ${LOSS_FACTOR * worst} records under ${share}, and Kafka at most ${worst}`;
+  // The variant is to blame only if it is worse under most timings, which is five of the eight.
   if (2 * worse.length > TIMINGS.length)
     return {
       check,

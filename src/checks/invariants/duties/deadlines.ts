@@ -148,6 +148,7 @@ export class Deadlines<Key> {
     const worked = this.#workingTimes.get(node);
     if (worked !== undefined) return worked > (this.#dueAt.get(duty) ?? NEVER) + TASK_MARGIN;
     const { since, within } = duty;
+    // The margin for drift is 10% of the time that the protocol allows.
     const allowed = within + Math.floor((within * HARMLESS_DRIFT_PPM) / 500_000) + SLACK;
     if (at - since <= allowed) return false;
     return at - Math.max(this.#freeSince(node), this.#freeSince(ANY_NODE)) > allowed;

@@ -121,6 +121,7 @@ export class ClientRules {
 
   #apply(clients: Clients, input: ClientInput): Requested | null {
     const { pipeline } = clients;
+    // With acks=0, the records come only from the two separate producers.
     const mayPipeline = clients.written === 1 && this.#getsResponses;
     switch (input.kind) {
       case "write": {

@@ -291,6 +291,8 @@ export class ReplicaFetcher implements FollowerOperations {
       const state = listed[i] as FollowerState;
       if (state.removed) continue;
       const { topic, topicId, index } = state.partition;
+      // A follower pauses only if it is below the leader's high watermark, or has yet to fetch in
+      // the leader's epoch.
       const mayBeThrottled = state.lag !== 0 && this.#quota.lists(topic, index);
       if (
         state.truncating ||
