@@ -30,6 +30,7 @@ import { quorumStepComplaints } from "../steps/quorum-step-complaints.ts";
 import { stepComplaints } from "../steps/step-complaints.ts";
 import { impossibleOperation, topicsForOperations } from "./admin-operations.ts";
 import { ensembleComplaints } from "./ensemble.ts";
+import { internalTopicComplaints } from "./internal-topics.ts";
 import { settingConflicts } from "./setting-conflicts.ts";
 
 export function contradictions(scenario: Scenario): readonly Complaint[] {
@@ -66,7 +67,7 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
     });
   }
   found.push(...settingsWithoutLibrary(scenario), ...stepComplaints(scenario));
-  found.push(...quorumStepComplaints(scenario));
+  found.push(...quorumStepComplaints(scenario), ...internalTopicComplaints(scenario));
   const { topic: accounts } = scenario.transfers ?? {};
   if (accounts !== undefined && !names.includes(accounts)) {
     fail(["transfers", "topic"], `no topic "${accounts}".${suggestion(accounts, names)}`);

@@ -18,6 +18,7 @@ import {
 } from "../../model/clients/api.ts";
 import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.ts";
 import { isThrottledRate } from "../../model/kafka/config.ts";
+import { isInternal } from "../../model/protocol/internal-topics.ts";
 import type { ReplacedByVariant } from "../../model/variants/registry.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import { changelogOf } from "../../scenario/clients/streams.ts";
@@ -249,9 +250,9 @@ export function operatorOptions(
   };
 }
 
-/** Without an explicit list, clients use every topic except a stream application's changelog. */
+/** Without an explicit list, clients use every topic except Kafka's own and a stream application's changelog. */
 function isMeant(scenario: Scenario, names: readonly string[] | undefined, topic: string): boolean {
-  return names === undefined ? topic !== changelogOf(scenario) : names.includes(topic);
+  return names?.includes(topic) ?? (topic !== changelogOf(scenario) && !isInternal(topic));
 }
 
 /** A member that lists no topics subscribes to those that the scenario starts with. */
