@@ -47,6 +47,17 @@ cluster: { config: { log.retention.ms: 60000, log.retention.bytes: -1, log.initi
     }
   });
 
+  it("leave a fetch of metadata time to return, however uneven the timeouts are", () => {
+    const file = parseScenarioFile(
+      "mode: kraft\ntimeouts: medium\nextras: [uneven-timeouts]\ntopics: [{ name: orders }]",
+      "own.yaml",
+    );
+    const timeouts = SEEDS.map((seed) => resolveScenario(file, seed).scenario.cluster.config)
+      .filter((config) => config["controller.quorum.fetch.timeout.ms"] === 2_000)
+      .flatMap((config) => config["controller.quorum.request.timeout.ms"] ?? []);
+    expect(Math.min(...timeouts)).toBe(750);
+  });
+
   it("give a dense trial a reader before they delete its topic", () => {
     const changes = [{ key: "extras", value: "recreated-topic" }];
     const dense = SEEDS.map((seed) => resolveScenario(swarm, seed, changes)).filter(

@@ -1,6 +1,7 @@
 /** Extras with other waits and limits than those of a preset of timeouts. */
 import type { ConsumerConfig } from "../../model/clients/config.ts";
 import type { BrokerConfig, BrokerConfigKey } from "../../model/kafka/config.ts";
+import { metadataFetchWaitMs } from "../../model/kafka/quorum/fetch-wait.ts";
 import type { ZooKeeperConfig } from "../../model/zookeeper/config.ts";
 import type { Choices, Extras, Host } from "./extra.ts";
 
@@ -43,6 +44,11 @@ export const TIMING: Extras = {
         "controller.quorum.fetch.timeout.ms",
         "controller.quorum.request.timeout.ms",
       ]);
+      // A quorum whose idle fetches all expire may never boot.
+      const { config } = trial;
+      const wait = metadataFetchWaitMs(config);
+      if (config["controller.quorum.request.timeout.ms"] <= wait)
+        trial.setBrokers({ "controller.quorum.request.timeout.ms": Math.ceil(wait * 1.5) });
     },
   },
   "quorum-timing": {

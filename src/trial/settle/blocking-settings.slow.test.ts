@@ -21,7 +21,17 @@ const LINGERING = {
   producers: [{ rate: 2, config: { "linger.ms": 60_000, "delivery.timeout.ms": 120_000 } }],
 };
 
+const EXPIRING_FETCHES = {
+  "controller.quorum.fetch.timeout.ms": 2_000,
+  "controller.quorum.request.timeout.ms": 500,
+  "metadata.max.idle.interval.ms": 0,
+};
+
 test.each([
+  [
+    "controller.quorum.request.timeout.ms=500",
+    { timeouts: "medium", cluster: { controllers: 3, config: EXPIRING_FETCHES } },
+  ],
   ["linger.ms=60000", LINGERING],
   ["request.timeout.ms=0", { producers: [{ rate: 9, config: { "request.timeout.ms": 0 } }] }],
   ["request.timeout.ms=0", { consumers: [{ group: "g", config: { "request.timeout.ms": 0 } }] }],

@@ -3,6 +3,7 @@
 import type { Finding } from "../../checks/finding.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
+import { metadataFetchWaitMs } from "../../model/kafka/quorum/fetch-wait.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import {
   mainSaturation,
@@ -111,6 +112,15 @@ export function expiringSessions(scenario: Scenario): string[] {
           `${key}=${config[key]} is not below ${timeout}=${config[timeout]}, so healthy brokers can be fenced`,
       ),
   );
+}
+
+/** Describes a request timeout that ends each fetch of an idle KRaft quorum before its response. */
+export function expiringFetches(scenario: Scenario): string | null {
+  const timeout = "controller.quorum.request.timeout.ms";
+  if (scenario.cluster.controllers === undefined) return null;
+  const config = brokerConfigs(scenario).find((own) => metadataFetchWaitMs(own) >= own[timeout]);
+  if (config === undefined) return null;
+  return `${timeout}=${config[timeout]} is not above the ${metadataFetchWaitMs(config)}ms for which an idle leader holds a fetch of metadata, so such fetches expire`;
 }
 
 /**
