@@ -180,6 +180,11 @@ function formatNothingFound(
   if (note !== undefined) return note + other;
   if (file !== null && hasDemands(file))
     return `the trial no longer fails: nothing to shrink.${other}`;
-  const why = result.verdict === "unknown" ? `inconclusive (${result.why})` : result.verdict;
-  return `the verdict is ${why}, with no findings: nothing to shrink`;
+  if (result.verdict !== "unknown")
+    return `the verdict is ${result.verdict}, with no findings: nothing to shrink`;
+  return (
+    `the trial is inconclusive, and no check failed, so there is nothing to shrink: ${result.why}. ` +
+    'To see what happened, run it again with "trial replay" or "trial run", and add --verbose or --log short.' +
+    other
+  );
 }

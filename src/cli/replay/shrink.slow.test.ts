@@ -104,6 +104,17 @@ describe("shrink", () => {
     expect(out).toMatch(/waived {2}C-8: broker \d was not in the ISR/);
   });
 
+  test("says what to do with an inconclusive trial, whose screen does not offer it", async () => {
+    const linger = ["linger.ms=60000", "delivery.timeout.ms=120000", "duration=2s", "converge=5s"];
+    const settings = linger.flatMap((setting) => ["--set", setting]);
+    const { out } = await folder.trial("run", "healthy", "--seed", "1", ...settings);
+    expect(out).toMatch(/^INCONCLUSIVE/);
+    expect(out).not.toContain("trial shrink");
+    const { code, err } = await folder.trial("shrink", "store/latest/failure.json");
+    expect(code).toBe(2);
+    expect(err).toMatch(/is inconclusive.*nothing to shrink: linger.ms=60000.*"trial replay"/);
+  });
+
   test("exits with 2 if there is nothing to shrink", async () => {
     const { code, err } = await folder.trial(
       "shrink",

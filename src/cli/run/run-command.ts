@@ -151,7 +151,10 @@ async function print(
   const name = { ...parsed.name, fingerprint: result.fingerprint, failOn: options.failOn };
   const sameTrial = wanted === null ? null : wanted === result.fingerprint;
   const file = writeFailureFile(result, parsed, options, io);
-  const commands = trialCommands(name, file, worstOf(result), newestCommands(result, file));
+  const commands = trialCommands(name, file, worstOf(result), newestCommands(result, file)).filter(
+    // Shrinking preserves a finding, and not the reason why a trial is inconclusive.
+    ([label]) => label !== "Shrink" || result.verdict !== "unknown" || result.outcome.lost > 0,
+  );
   const { expected = {}, unenforced } = trial.scenario;
   const demands = { failOn: options.failOn, expected, unenforced };
   const summary = summarize(result, output.verbose, demands);
