@@ -27,10 +27,12 @@ export function traced(batch: RecordBatch): TracedBatch {
   return batch as TracedBatch;
 }
 
-/** Attaches the batches that compaction removed just before this one. */
+/** Attaches the batches that compaction removed just before this one. It may list them already. */
 export function behindRemoved(batch: TracedBatch, removed: readonly RecordBatch[]): TracedBatch {
   const { cleaned } = batch;
-  const removedBefore = [...removed, ...(cleaned?.removedBefore ?? [])];
+  const offsets = new Set(removed.map(({ baseOffset }) => baseOffset));
+  const others = cleaned?.removedBefore.filter(({ baseOffset }) => !offsets.has(baseOffset)) ?? [];
+  const removedBefore = [...removed, ...others];
   const kept = cleaned?.kept ?? batch.records.map((_, position) => position);
   const deleteHorizonMs = cleaned?.deleteHorizonMs ?? -1;
   return { ...batch, cleaned: { kept, deleteHorizonMs, removedBefore } };

@@ -156,16 +156,17 @@ function epochCacheProblem(
   ) {
     return failure("empty", `has records but an empty epoch cache after the ${after}`);
   }
+  // A former leader that has lost records fetches them again without a truncation.
+  const unknownBelow =
+    forgottenBelow > 0 && replica.shortenings.some(({ kind }) => kind === "lost")
+      ? forgottenBelow
+      : 0;
   for (const [i, { epoch, startOffset }] of epochs.entries()) {
     const next = epochs[i + 1];
     if (next !== undefined && (next.epoch <= epoch || next.startOffset <= startOffset)) {
       const text = `has epoch ${next.epoch} from offset ${next.startOffset} after epoch ${epoch} from ${startOffset}`;
       return failure("out-of-order", text);
     }
-    // A former leader that has lost records fetches them again without a truncation.
-    const unknownBelow = replica.shortenings.some(({ kind }) => kind === "lost")
-      ? forgottenBelow
-      : 0;
     const from = Math.max(startOffset, logStartOffset, unknownBelow);
     const to = (next?.startOffset ?? logEndOffset) - 1;
     for (const offset of from <= to ? [from, to] : []) {
