@@ -380,6 +380,8 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   },
   "unreplicated-marker": { seed: "4094", detect: restartWithUnreplicatedMarker },
   "fetch-outlasts-request": { seed: "88207", isIdle: true },
+  "marker-needs-more-replicas": { seed: "1", waiver: "misconfigured" },
+  "stream-needs-more-replicas": { seed: "1", waiver: "misconfigured" },
   "voter-added-again": { seed: "2", isIdle: true },
   "wiped-twice": { seed: "22070" },
 };

@@ -162,7 +162,18 @@ const DEATHS = ["NodeKilled", "NodePoweredOff", "NodeExited"] as const;
 
 export const PRODUCER_FACTS = {
   // Its reason only sums up the setting that its sentence names.
-  misconfigured: { reason: () => true, because: LIMITS },
+  misconfigured: {
+    reason: () => true,
+    because: {
+      ...LIMITS,
+      "the transaction of {transactionalId} needed a marker on {log} at {at}, but before Kafka 3.7 a replication factor of {count} cannot meet min.insync.replicas={size}":
+        ({ transactionalId, log, count, size }, t) =>
+          count < size &&
+          topicValues(t.scenario, log, "min.insync.replicas").includes(`${size}`) &&
+          t.has("TransactionChanged", { transactionalId }, (e) => e.to.startsWith("Prepare")) &&
+          t.has("ProduceAnswered", { log, errorCode: 19 }),
+    },
+  },
   "acks-0": {
     reason: acknowledged(0),
     because: {

@@ -64,6 +64,14 @@ describe("every printed waiver is true", () => {
     expect(falseIn(result)).toEqual([]);
   });
 
+  test("if a partition has too few replicas for a marker", () => {
+    const path = "../regressions/trials/marker-needs-more-replicas.yaml";
+    const file = parseSource(findScenario(path, import.meta.dirname));
+    const { result, falseIn } = watched(resolveScenario(file, "1"), "1");
+    expect(result.outside.map(({ waiver }) => waiver)).toContain("misconfigured");
+    expect(falseIn(result)).toEqual([]);
+  });
+
   test.each([
     "transfers: { count: 1, config: { buffer.memory: 10000 } }",
     "cluster: { config: { message.max.bytes: 300 } }\nconsumers: [{ group: g, count: 3 }]",

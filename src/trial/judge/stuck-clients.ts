@@ -5,6 +5,7 @@
 import type { Finding } from "../../checks/finding.ts";
 import { openBatches } from "../../checks/invariants/transactions/hanging-transactions.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
+import { partitionOfKey, topicOfKey } from "../../trial/outcome/topic-incarnations.ts";
 import { listOf } from "../../util/maps.ts";
 import { partitionName } from "../../workloads/history-recorder.ts";
 import type { StuckClient } from "../outcome/outcome.ts";
@@ -64,10 +65,16 @@ function withLastWait(stuck: StuckClient, tally: Tally): StuckClient {
   return isUnknown(chain) ? stuck : { ...stuck, reason: formatChain(chain.subject, chain) || null };
 }
 
-/** The transaction that a client waits for may be open in another partition, such as that of its offsets. */
+/**
+ * The transaction that a client waits for may be open in another partition, such as that of its offsets, or
+ * lack its marker there.
+ */
 function waivedTransaction(stuck: StuckClient, tally: Tally, trial: Judging): string | null {
-  const { transaction } = tally.lastWaitOf(stuck);
-  return transaction === undefined ? null : waivedReason(stuck, transaction.place, trial);
+  const { transaction, unmarked } = tally.lastWaitOf(stuck);
+  if (transaction !== undefined) return waivedReason(stuck, transaction.place, trial);
+  if (unmarked === undefined) return null;
+  const place = { topic: topicOfKey(unmarked), partition: partitionOfKey(unmarked), offset: -1 };
+  return waivedReason(stuck, place, trial);
 }
 
 /** Reports the stall if a waiver covers it, and returns that waiver's reason. */

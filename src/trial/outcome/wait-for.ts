@@ -41,6 +41,8 @@ export interface WaitChain {
   readonly operation?: { readonly at: Micros; readonly description: string };
   /** The open transaction that the client waited for. */
   readonly transaction?: OpenTransaction;
+  /** The partition whose marker a coordinator needed to complete a transaction. */
+  readonly unmarked?: string;
   /** It needs no fault, because Kafka or the application works that way. */
   readonly isOrdinary?: true;
   /** The request has ended, and its obstacle is gone. */

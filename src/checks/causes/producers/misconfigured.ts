@@ -1,11 +1,12 @@
 /**
- * Settings under which a client can never make progress, whatever the faults. The waiver covers only
- * findings that are marked as its own, so it hides no other stall.
+ * Settings under which a client can never make progress, whatever the faults. Except for a rejected marker,
+ * the waiver covers only findings that are marked as its own, so it hides no other stall.
  */
 import type { Excuse } from "../../excuse.ts";
 import type { Finding } from "../../finding.ts";
 import type { CheckName, Micros, ObservationOf, Subject, Waiver, Watch } from "../cause.ts";
 import { defineCause, time } from "../cause.ts";
+import { BLOCKED_MARKER, watchBlockedMarkers } from "../shared/blocked-markers.ts";
 import { sizeOf, type WriteLimit } from "../shared/limits.ts";
 
 export const MISCONFIGURED = defineCause({
@@ -14,14 +15,15 @@ export const MISCONFIGURED = defineCause({
   reason: "the cluster cannot work as configured",
   fact: "a topic has fewer replicas than `min.insync.replicas` before Kafka 3.7, or a size limit or compaction rejects every record of a producer, or `buffer.memory` is below `batch.size`, or a group's metadata was rejected as too large",
   reach:
-    "that producer's writes to that topic; for `__consumer_offsets`, groups that cannot finish a rebalance",
+    "that producer's writes to that topic; for `__consumer_offsets`, groups that cannot finish a rebalance; a partition that rejects a marker and that transaction's ID, while it does",
   remedies: ["three-replicas", "two-in-sync", "larger-messages"],
-  waives: ["Convergence", "WritesProceed"],
+  waives: BLOCKED_MARKER,
   watch(context) {
     const { facts, use, waive } = context;
     const { groupLimit: because } = facts;
     if (because !== undefined) waive({ at: 0, because, checks: ["unformed-group"] });
     watchOversizedGroups(context);
+    watchTooFewReplicas(context);
     use(BlockedWrites).watch(context);
   },
 });
@@ -105,6 +107,26 @@ function watchOversizedGroups({ observers, shadow, waive }: Watch): void {
     open.get(group)?.close(at);
     open.delete(group);
   });
+}
+
+/** A marker is written with acks=all. A reassignment or a change of settings can make that impossible. */
+function watchTooFewReplicas(context: Watch): void {
+  const { observers, shadow, facts } = context;
+  const review = watchBlockedMarkers(context, (topics) => {
+    if (facts.features.minIsrCapped !== false) return [];
+    return topics.flatMap(({ name, partitions }) =>
+      partitions.flatMap((index) => {
+        const partition = shadow.partition(name, index);
+        const replicas = partition.assigned?.length ?? Infinity;
+        const required = shadow.view.settings.minIsrOn(partition.state?.leader ?? -1, name) ?? 0;
+        const clause = `but before Kafka 3.7 a replication factor of ${replicas} cannot meet min.insync.replicas=${required}`;
+        return replicas < required ? { partition, clause } : [];
+      }),
+    );
+  });
+  shadow.view.onAssigned((_partition, _before, { at }) => review(at));
+  for (const kind of ["TopicConfigApplied", "BecameLeader"] as const)
+    observers.on(kind, (_o, _node, at) => review(at));
 }
 
 function explains(

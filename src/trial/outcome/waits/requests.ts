@@ -165,18 +165,20 @@ export function completion(state: PastState, home: string): WaitChain | null {
   function* obstacles(broker: string): Generator<WaitChain | null> {
     yield uncommitted(state, home);
     yield tooFewInSync(state, home);
-    const step = (name: string) =>
-      wait("transaction", [broker], `had a transaction marker to write to ${name}`);
+    const ofMarker = (name: string, rest: WaitChain | null): WaitChain => {
+      const step = wait("transaction", [broker], `had a transaction marker to write to ${name}`);
+      return { ...through([step], rest), unmarked: name };
+    };
     // A marker that is rejected for good is not sent again.
     const since = Math.min(state.at - RETRIED_WITHIN, ...decided.map(({ from }) => from));
     for (const exchange of exchangesAt(state, broker, since)) {
       if (exchange.request?.api !== "WriteTxnMarkers") continue;
       for (const name of partitionsIn(exchange.request))
-        yield through([step(name)], followRequest(state, exchange, name));
+        yield ofMarker(name, followRequest(state, exchange, name));
     }
     // A marker is not sent while its partition has no leader.
     for (const { partition: name } of decided)
-      yield through([step(name)], unwritable(state, name, broker));
+      yield ofMarker(name, unwritable(state, name, broker));
   }
   return firstExplained(obstacles(coordinator));
 }
