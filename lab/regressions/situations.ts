@@ -23,6 +23,11 @@ const nameOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
 const currentEpoch = (view: ClusterView, { topic, partition }: Place): number =>
   view.partition(topic, partition).state?.leaderEpoch ?? -1;
 
+function zooKeeperClientSpins({ on }: Detector): void {
+  let responses = 0;
+  on("ZkClientAnswer", () => ++responses > 5_000);
+}
+
 function stopsTwice({ on }: Detector): void {
   const stopped = new Set<number>();
   on("ShutdownDelayed", ({ broker }) => stopped.has(broker) || stopped.add(broker));
@@ -382,6 +387,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "fetch-outlasts-request": { seed: "88207", isIdle: true },
   "marker-needs-more-replicas": { seed: "1", waiver: "misconfigured" },
   "stream-needs-more-replicas": { seed: "1", waiver: "misconfigured" },
+  "loop-after-lost-znodes": { seed: "83003749", detect: zooKeeperClientSpins },
   "voter-added-again": { seed: "2", isIdle: true },
   "wiped-twice": { seed: "22070" },
 };

@@ -13,8 +13,14 @@ test("a stalled cluster runs for three more seconds, and the result says why it 
   ]);
 });
 
-/** Recovers for 100,000 events, in which a client sends one type of message at a fixed interval. */
-function recover(type: string, interval: number, operationsPerEvent: number): void {
+/** Recovers while a client sends one type of message at a fixed interval. */
+function recover(
+  type: string,
+  interval: number,
+  operationsPerEvent: number,
+  bug = null,
+  messages = 50_000,
+) {
   const world = new World({ seed: "1" });
   const service = { name: "test", typeOf: () => type, digest: () => 0, sizeOf: () => 1 };
   const handler = { onMessage() {}, onClose() {}, onOpen() {} };
@@ -36,14 +42,23 @@ function recover(type: string, interval: number, operationsPerEvent: number): vo
     };
     context.after(SECOND, send);
   });
-  new LivelockGuard(world, () => world.events * operationsPerEvent).watchRecovery();
-  world.runUntil(50_000 * interval);
+  const guard = new LivelockGuard(world, () => world.events * operationsPerEvent);
+  guard.watchRecovery(() => bug);
+  world.runUntil(messages * interval);
+  return guard;
 }
 
 test("a request that repeats without a backoff ends the recovery, and is named", () => {
   expect(() => recover("Metadata.request", 1000, 0)).toThrow(
     /loop: c1 sent Metadata.request to b1 \d+ times/,
   );
+});
+
+test("a loop after a known bug is slowed down once, and ends the trial if that does not help", () => {
+  expect(recover("Metadata.request", 1000, 0, "some-bug", 30_000).warnings).toEqual([
+    expect.stringMatching(/after the bug some-bug.*from c1 to b1 took 50ms longer/),
+  ]);
+  expect(() => recover("Metadata.request", 1000, 0, "some-bug")).toThrow(/in a loop/);
 });
 
 test.each([

@@ -12,7 +12,7 @@ import {
   SECOND,
   type World,
 } from "../sim/index.ts";
-import { Repetitions } from "./repetitions.ts";
+import { type Loop, Repetitions, type Route } from "./repetitions.ts";
 
 /**
  * A token bucket of events, which fills as time passes and as clients make progress. An ordinary trial
@@ -38,14 +38,18 @@ const WINDOW = 10_000;
 /** Messages per second, of one type between two nodes. A backoff of more than 5 ms stays below it. */
 const SPINNING_RATE = 200;
 
+/** Brings a loop well below that rate, and stays far below every timeout. */
+const BRAKE = 50 * MILLISECOND;
+
 /** Enough to read the partitions that work. */
 const AFTER_STALL = 3 * SECOND;
 
 export class LivelockGuard {
-  /** Says that the trial was cut short. Empty if it was not. */
+  /** Says that the trial was cut short, or that a loop was slowed down. */
   readonly warnings: string[] = [];
   readonly #world: World;
   readonly #operations: () => number;
+  readonly #slowed = new Set<string>();
   #isArmed = false;
 
   /** `operations` returns the length of the clients' history. */
@@ -92,8 +96,11 @@ export class LivelockGuard {
     });
   }
 
-  /** Called when the faults end. A loop that outlasts them would fill every wait for recovery. */
-  watchRecovery(): void {
+  /**
+   * Called when the faults end. A loop that outlasts them would fill every wait for recovery. If `bugBehind`
+   * names a known bug for it, the loop is slowed down instead, so that the trial can still be checked.
+   */
+  watchRecovery(bugBehind: (route: Route) => string | null = () => null): void {
     const world = this.#world;
     const elapsed: Micros = Math.max(world.now, SECOND);
     const allowed = RECOVERY_EVENTS + world.events * Math.max(2, RECOVERY_TIME / elapsed);
@@ -111,8 +118,10 @@ export class LivelockGuard {
       const loop = messages?.mostFrequent() ?? null;
       const isBusy = EVENTS_PER_OPERATION * (this.#operations() - operations) >= length;
       const isSpinning = loop !== null && loop.perSecond >= SPINNING_RATE && !isBusy;
-      if (isSpinning && wasSpinning) this.#cutShort(`it was in a loop: ${loop.description}`);
-      wasSpinning = isSpinning;
+      const isLasting: boolean = isSpinning && wasSpinning;
+      if (isSpinning && isLasting && !this.#slowDown(loop, bugBehind))
+        this.#cutShort(`it was in a loop: ${loop.description}`);
+      wasSpinning = isSpinning && !isLasting;
       windowEnd = world.events + length;
       messages = new Repetitions(world);
       operations = this.#operations();
@@ -127,6 +136,23 @@ export class LivelockGuard {
     this.#world.at(this.#world.now + AFTER_STALL, () =>
       this.#cutShort("the cluster did not recover"),
     );
+  }
+
+  /** Returns false if no known bug explains the loop, or if its link has been slowed down before. */
+  #slowDown({ route, description }: Loop, bugBehind: (route: Route) => string | null): boolean {
+    const bug = route === undefined ? null : bugBehind(route);
+    if (route === undefined || bug === null) return false;
+    const name = `${route.from.name} to ${route.to.name}`;
+    if (this.#slowed.has(name)) return false;
+    this.#slowed.add(name);
+    const { network, now } = this.#world;
+    const link = network.link(route.from.id, route.to.id);
+    link.latency = { ...link.latency, minimum: link.latency.minimum + BRAKE };
+    this.warnings.push(
+      `${description} after the bug ${bug}, so from ${formatTime(now)} on, messages from ${name} ` +
+        `took ${BRAKE / MILLISECOND}ms longer to let the trial end`,
+    );
+    return true;
   }
 
   #afterEachEvent(listener: () => void): void {

@@ -2,19 +2,28 @@
 
 import { isControlPacket } from "../sim/control-packets.ts";
 import type { Endpoint } from "../sim/endpoint.ts";
-import { formatTime, type Micros, SECOND, type World } from "../sim/index.ts";
+import { formatTime, type Micros, SECOND, type SimNode, type World } from "../sim/index.ts";
 import { EventKind } from "../sim/kernel.ts";
+
+/** The sender and the receiver of a message. */
+export interface Route {
+  readonly from: SimNode;
+  readonly to: SimNode;
+}
 
 /** The most frequent action in a stretch of a trial. */
 export interface Loop {
   readonly perSecond: number;
   readonly description: string;
+  /** Set if the action is a message. */
+  readonly route: Route | undefined;
 }
 
 export class Repetitions {
   readonly #world: World;
   readonly #since: Micros;
   readonly #counts = new Map<string, number>();
+  readonly #routes = new Map<string, Route>();
 
   constructor(world: World) {
     this.#world = world;
@@ -35,7 +44,10 @@ export class Repetitions {
     if (type === exceptType) return;
     // Plain bytes, such as an application's queries, may differ each time.
     if (type.endsWith(".response") || type.startsWith("TCP.")) return;
-    this.count(`${world.node(peerNode).name} sent ${type} to ${world.node(node).name}`);
+    const [from, to] = [world.node(peerNode), world.node(node)];
+    const action = `${from.name} sent ${type} to ${to.name}`;
+    this.count(action);
+    this.#routes.set(action, { from, to });
   }
 
   /** Returns null if nothing was counted. */
@@ -47,6 +59,7 @@ export class Repetitions {
     return {
       perSecond: (count * SECOND) / Math.max(elapsed, 1),
       description: `${action} ${count} times in ${formatTime(elapsed)}`,
+      route: this.#routes.get(action),
     };
   }
 }

@@ -19,6 +19,7 @@ import {
   saturatedNode,
   watchBlockingSettings,
 } from "./blocking-settings.ts";
+import { bugBehindLoop } from "./known-loops.ts";
 import { retryFailedProducers } from "./producers.ts";
 import { CatchingUp } from "./readers.ts";
 import { checksRecovery, probeRecovery, stalledStreams, unfulfilled } from "./recovery-probe.ts";
@@ -96,7 +97,8 @@ export class Ending {
       if (used && !node.running && !isDone) world.start(node);
     }
     this.#finishRollout(hasFault);
-    reporter.livelock.watchRecovery();
+    const { cluster, view } = this.#parts;
+    reporter.livelock.watchRecovery((route) => bugBehindLoop(cluster, view, route));
     const until = world.now + LATE_LOAD_LIMIT;
     const isBlocked = this.#parts.lateLoad.watchBlockedWriters();
     const written = (): boolean => reporter.stopped || !isBlocked();
