@@ -3,6 +3,7 @@ import type { LogCleaned } from "../../src/model/kafka/observations.ts";
 import { epochOf } from "../../src/model/zookeeper/txn.ts";
 import type { ClusterView } from "../../src/observe/state/cluster-view.ts";
 import type { Observers } from "../../src/sim/index.ts";
+import { getOrCreate } from "../../src/util/maps.ts";
 
 /** The situation is reached once a listener returns true. */
 interface Detector extends Pick<Observers, "on" | "onStep"> {
@@ -26,6 +27,20 @@ const currentEpoch = (view: ClusterView, { topic, partition }: Place): number =>
 function zooKeeperClientSpins({ on }: Detector): void {
   let responses = 0;
   on("ZkClientAnswer", () => ++responses > 5_000);
+}
+
+/** One incarnation of a broker is registered with two epochs. */
+function registersTwice({ on }: Detector): void {
+  const epochs = new Map<string, number>();
+  on("MetadataCommitted", ({ batches }) =>
+    batches
+      .flatMap(({ records }) => records)
+      .some((record) => {
+        if (record.type !== "RegisterBroker") return false;
+        const { incarnationId, brokerEpoch } = record;
+        return getOrCreate(epochs, incarnationId, () => brokerEpoch) !== brokerEpoch;
+      }),
+  );
 }
 
 function stopsTwice({ on }: Detector): void {
@@ -388,6 +403,12 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "marker-needs-more-replicas": { seed: "1", waiver: "misconfigured" },
   "stream-needs-more-replicas": { seed: "1", waiver: "misconfigured" },
   "loop-after-lost-znodes": { seed: "83003749", detect: zooKeeperClientSpins },
+  "recovery-point-above-rot": {
+    seed: "1",
+    detect: ({ onStep }) =>
+      onStep("RecoveryPointSet", (step) => step.recoveryPoint > step.syncedEnd),
+  },
+  "registered-again-after-removal": { seed: "83011334", detect: registersTwice, isIdle: true },
   "voter-added-again": { seed: "2", isIdle: true },
   "wiped-twice": { seed: "22070" },
 };

@@ -145,7 +145,25 @@ function watchAppliedMetadata({ observers, kafka, check }: CheckContext, quorum:
   }
 }
 
-function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView): void {
+function checkElected(
+  { kafka, check }: CheckContext,
+  record: MetadataRecord,
+  fenced: ReadonlySet<number>,
+  at: Micros,
+): void {
+  if (record.type !== "PartitionChange" || !fenced.has(record.leader ?? -1)) return;
+  const { leader = -1, topicId, partitionId } = record;
+  const partition = kafka.partitions.find(
+    ({ view, partition: index }) => view.topicId === topicId && index === partitionId,
+  );
+  if (partition === undefined) return;
+  const observed = `broker ${leader} was elected leader of ${partition.name} while fenced`;
+  const subject = { partition, brokers: [leader] };
+  check("FencedBrokersLeadNothing").fail(at, failure("elected", observed), subject);
+}
+
+function watchRegistrations(context: CheckContext, quorum: QuorumView): void {
+  const { kafka, check } = context;
   const rises = check("BrokerEpochsRise");
   const idle = check("FencedBrokersLeadNothing");
   const incarnations = new Map<number, { readonly epoch: number; readonly incarnation: string }>();
@@ -177,6 +195,9 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
         // If its crash went unnoticed, it is still in its old ISRs [BRK-11].
         if (isNew) fenced.delete(brokerId);
         if (record.fenced) outside.add(brokerId);
+      } else if (record.type === "UnregisterBroker") {
+        // The controller forgets the incarnation, so a late copy of its request gets a new epoch.
+        incarnations.delete(record.brokerId);
       } else if (record.type === "BrokerRegistrationChange" && record.fenced !== undefined) {
         for (const set of [fenced, outside]) {
           if (record.fenced) set.add(record.brokerId);
@@ -185,20 +206,9 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
         changed = true;
       } else if (record.type === "PartitionChange" || record.type === "Partition") changed = true;
     }
-    if (outside.size > 0) for (const record of records) checkElected(record, at);
+    if (outside.size > 0) for (const record of records) checkElected(context, record, outside, at);
     if (changed && fenced.size > 0) checkFenced(at);
   });
-
-  function checkElected(record: MetadataRecord, at: Micros): void {
-    if (record.type !== "PartitionChange" || !outside.has(record.leader ?? -1)) return;
-    const { leader = -1, topicId, partitionId } = record;
-    const partition = kafka.partitions.find(
-      ({ view, partition: index }) => view.topicId === topicId && index === partitionId,
-    );
-    if (partition === undefined) return;
-    const observed = `broker ${leader} was elected leader of ${partition.name} while fenced`;
-    idle.fail(at, failure("elected", observed), { partition, brokers: [leader] });
-  }
 
   function checkFenced(at: Micros): void {
     idle.evaluated++;

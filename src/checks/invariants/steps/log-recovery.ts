@@ -2,6 +2,7 @@
 import type { CheckpointsTruncated, SegmentsRecovered } from "../../../model/kafka/steps.ts";
 import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { DAMAGED_LOG, DiskDamage } from "../restarts/disk-damage.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
@@ -23,11 +24,27 @@ function watchLogRecovery({ observers, kafka, check }: CheckContext): void {
   const rule = replicaRule(kafka, check("RecoveryPointSynced"));
   /** The highest offset that each log has synced since its last truncation. */
   const synced = new Map<ReplicaShadow, number>();
+  /**
+   * How far a log had been synced before its disk lost some of that. Kafka leaves the old recovery point in
+   * its checkpoint file for a while, so another restart applies it to the records that were fetched again.
+   */
+  const formerEnds = new Map<ReplicaShadow, number>();
+  const damage = new DiskDamage(observers, () => {});
 
+  observers.onStep("LogOpened", (step, node) => {
+    const replica = replicaOf(kafka, step);
+    const end = synced.get(replica) ?? 0;
+    const directory = `${step.root}${step.topic}-${step.partition}/`;
+    if (step.logEndOffset < end && damage.affects(node, directory)) formerEnds.set(replica, end);
+  });
   observers.onStep("RecoveryPointSet", (step, _node, at) => {
     const { recoveryPoint, syncedEnd } = step;
     const replica = replicaOf(kafka, step);
     synced.set(replica, Math.max(syncedEnd, synced.get(replica) ?? 0));
+    if (recoveryPoint > syncedEnd && recoveryPoint <= (formerEnds.get(replica) ?? 0)) {
+      check("RecoveryPointSynced").suspend(DAMAGED_LOG);
+      return;
+    }
     const problem =
       recoveryPoint > syncedEnd
         ? `treats its log as flushed up to offset ${recoveryPoint}, but has synced it only up to ${syncedEnd}`
@@ -37,6 +54,7 @@ function watchLogRecovery({ observers, kafka, check }: CheckContext): void {
   observers.onStep("CheckpointsTruncated", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     synced.set(replica, Math.min(step.logEndOffset, synced.get(replica) ?? 0));
+    formerEnds.delete(replica);
     rule(step, at, staleCheckpoint(step));
   });
   observers.onStep("SegmentsRecovered", (step, _node, at) => {
@@ -45,7 +63,7 @@ function watchLogRecovery({ observers, kafka, check }: CheckContext): void {
     if (known !== undefined) rule(step, at, recoveryProblem(step, known));
   });
   observers.on("ReplicaStopped", (o) => {
-    if (o.deleted) synced.delete(replicaOf(kafka, o));
+    if (o.deleted) for (const ends of [synced, formerEnds]) ends.delete(replicaOf(kafka, o));
   });
 }
 
