@@ -369,6 +369,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   },
   "reset-to-empty-log": { seed: "4904", detect: resetToEmptyLog },
   "restart-with-failed-directory": { seed: "82017765", detect: startsWithFailedDirectory },
+  "restart-with-former-isr": { seed: "3", waiver: "stale-leadership" },
   "restoration-behind-hanging-transaction": { seed: "1", waiver: "hanging-transaction" },
   "retry-into-recreated-topic": { seed: "83004949", waiver: "overtaken-retry" },
   "same-offset-in-recreated-topic": { seed: "83001972", detect: topicRecreated },

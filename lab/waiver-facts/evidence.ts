@@ -23,6 +23,7 @@ const STEPS = [
   "LateStopReplica",
   "LateUpdateMetadata",
   "LeaderHintTaken",
+  "LeadsUnregistered",
   "MemberRejoined",
   "MetadataLoadFailed",
   "MetadataLogCorrupted",

@@ -407,9 +407,14 @@ export const REPLICATION_FACTS = {
     },
   },
   "stale-leadership": {
-    reason: anywhere(either(saw("Lost"), saw("EpochsForgotten"))),
+    reason: anywhere(either(saw("Lost"), saw("EpochsForgotten"), saw("LeadsUnregistered"))),
     because: {
       ...EPOCH_START,
+      "broker {broker} restarted, and at {at} replayed old metadata in which it was the whole ISR of {log}, although the ISR was [{members}]":
+        saw(
+          "LeadsUnregistered",
+          (e, s, t) => e.isr.length === 1 && `${t.statesSince(e)[0]?.isr}` === `${s.members}`,
+        ),
       "broker {broker} lost power and unflushed metadata at {since}; at {at} it replayed old metadata and led {log} in epoch {epoch} again, so its leader epoch cache forgot the epochs of offsets {from} to {last}":
         saw(
           "EpochsForgotten",

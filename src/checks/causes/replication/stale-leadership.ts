@@ -25,7 +25,7 @@ export const STALE_LEADERSHIP = defineCause({
   reason: "a restarted broker led again in an old epoch",
   fact: "a broker lost records or metadata, replayed old metadata and led again in a previous epoch, in which its coordinators can write",
   reach:
-    "the partition from that broker's log end offset, in leader epochs up to that one; earlier offsets whose epoch its cache forgets; stalls while a replica cannot fetch or its coordinator cannot load the log",
+    "the partition from that broker's log end offset, in leader epochs up to that one; earlier offsets whose epoch its cache forgets; its uncommitted records, if it was alone in an earlier ISR; stalls while a replica cannot fetch or its coordinator cannot load the log",
   remedies: ["flush"],
   waives: [...LACKS, ...LOGS_DIFFER, ...STALLED, "HighWatermarkInLog", "EpochCacheMatchesLog"],
   bug: {
@@ -59,6 +59,7 @@ export const STALE_LEADERSHIP = defineCause({
       shadow.view.isKRaft ? replicas.lostBy(partition, broker, offset) : null,
     );
     watchForgottenEpochs(context);
+    watchFormerIsr(context);
     const causes = new Map<ReplicaShadow, string>();
     // If that broker is elected, its coordinator may fail to replay a log with mixed or missing records.
     observers.onStep("CoordinatorLoadFailed", (step, _node, at) => {
@@ -154,5 +155,28 @@ function watchForgottenEpochs({ observers, shadow, use, waive }: Watch): void {
         );
       });
     waive({ ...extent, checks: STALLED, isReached: misleads });
+  });
+}
+
+/**
+ * A restarted broker whose metadata is from a time when it was the whole ISR raises its high watermark to its
+ * log end, although the ISR has other members now [BRK-1, REP-41].
+ */
+function watchFormerIsr({ observers, shadow, waive }: Watch): void {
+  observers.onStep("LeadsUnregistered", ({ broker, isr, ...step }, _node, at) => {
+    const partition = shadow.partition(step.topic, step.partition);
+    const current = partition.state?.isr ?? [];
+    if (isr.length > 1 || current.every((id) => id === broker)) return;
+    const former = partition.writes.findLast(
+      ({ state }) => state.leader === broker && state.isr.every((id) => id === broker),
+    );
+    const { log } = partition.replica(broker);
+    const from = partition.sharedEnd(partition.committed.log, log);
+    if (former === undefined || from >= log.end) return;
+    const because =
+      `broker ${broker} restarted, and at ${time(at)} replayed old metadata in which it was the whole ISR of ` +
+      `${partition.name}, although the ISR was [${current.join(", ")}]`;
+    const records = { partition, from, to: log.end, epochs: former.state.leaderEpoch };
+    waive({ at, because, ...records, checks: LACKS, isUnconfirmedForm: true });
   });
 }

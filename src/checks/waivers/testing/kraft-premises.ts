@@ -154,6 +154,14 @@ function returnsWithDisk({ fault = "wipe-disk", last = 1, leader = -1 }): string
   return stall(story.stream);
 }
 
+/** Broker 1 restarts with an uncommitted record at offset 2, and takes itself for the whole ISR. */
+function leadsAlone(formerIsr: number[], offset: number): string | null {
+  const story = cluster().change({ isr: formerIsr });
+  const { stream } = story.change({ isr: [1, 2] });
+  emitStep(stream.write(1, "c").kill(1).restart(1, 3), "LeadsUnregistered", { isr: [1] });
+  return waiverOf(stream, "HighWatermarkBelowIsr", { offset, brokers: [2, 1] });
+}
+
 export const KRAFT_PREMISES: PremiseCases = {
   "new-disk-not-elected": {
     "the disk is new": (holds) => returnsWithDisk({ fault: holds ? "wipe-disk" : "slow-disk" }),
@@ -303,6 +311,10 @@ export const KRAFT_PREMISES: PremiseCases = {
       return waiverOf(stream, "HighWatermarkBelowIsr", { offset: 0, brokers: [1] });
     },
     "the broker that forgot epochs had lost metadata": (premise) => forgotEpochs(premise, 5),
+    "the broker that leads alone was once the whole ISR": (premise) =>
+      leadsAlone(premise ? [1] : [1, 3], 2),
+    "the record that it commits alone was not committed": (premise) =>
+      leadsAlone([1], premise ? 2 : 1),
     "it is still behind the metadata that it had": (premise) => forgotEpochs(true, premise ? 5 : 9),
     "a replica with different records has stopped fetching": (premise) => {
       const stream = staleWriter(true);
