@@ -242,3 +242,24 @@ producers:
     }
   });
 });
+
+test.each(["3.9", "4.4"])("a broker of Kafka %s has no log once its disk is wiped", (kafka) => {
+  const text = `kafka: "${kafka}"
+timeouts: fast
+duration: 5s
+topics: [{ name: orders, replicas: [[2, 1, 3]] }]
+producers: [{ rate: 10 }]
+faults: [{ wipe-disk: b2, at: 2s, for: 200ms }]`;
+  const wiped = { scenario: resolveScenario(parseScenarioFile(text, "w.yaml"), "1"), seed: "1" };
+  const loadAt = runTrial(wiped).phases[0].to;
+  const endsAt = (at) =>
+    momentOf(wiped, loadAt + at)
+      .partitions.find(({ topic }) => topic === "orders")
+      .replicas.map(({ logEndOffset }) => logEndOffset);
+  expect(endsAt(1_990_000)).toEqual([20, 20, 20]);
+  expect(endsAt(2_300_000)).toEqual([0, 20, 20]);
+  expect(endsAt(60_000_000)).toEqual([50, 50, 50]);
+  const { lives } = traceRecord(wiped, { topic: "orders", partition: 0, offset: 3 });
+  const lost = lives[0].events.filter(({ kind }) => kind === "not-recovered");
+  expect(lost).toMatchObject([{ node: "b2", at: loadAt + 2_200_000 }]);
+});

@@ -6,9 +6,11 @@
  * successor writes others in their place. A version is one batch as written by one leader (its content
  * and leader epoch). The trial is rerun with observers, so no prior recording is needed.
  */
+
 import type { RecordEffect } from "../../checks/stream-account.ts";
 import type { TransferEffect } from "../../checks/transfer-account.ts";
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
+import { onEmptyRestart } from "../../observe/wipes.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros, Observation, ObservationOf, Observers, SimNode } from "../../sim/index.ts";
 import { listOf } from "../../util/maps.ts";
@@ -180,6 +182,10 @@ class RecordTracer {
       if (fact.logEndOffset > offset && !hole) return;
       const detail = hole ? "a hole in the log" : `the log now ends at ${fact.logEndOffset}`;
       this.#gone(name, { kind: "not-recovered", at, leaderEpoch: -1, detail });
+    });
+    onEmptyRestart(observers, (id, at) => {
+      const detail = "its disk was wiped";
+      this.#gone(this.#nameOf(id), { kind: "not-recovered", at, leaderEpoch: -1, detail });
     });
     on("LogStartMoved", (fact, name, at) => {
       if (fact.logStartOffset <= record.offset) return;

@@ -4,6 +4,7 @@
  */
 import type { Fault } from "../../faults/plan.ts";
 import { brokerName } from "../../observe/state/roles.ts";
+import { onDiskWiped } from "../../observe/wipes.ts";
 import type { Micros, SimNode, World } from "../../sim/index.ts";
 import { EventKind } from "../../sim/kernel.ts";
 import { outagesAt } from "../outcome/outages.ts";
@@ -79,6 +80,8 @@ export function momentOf(options: TrialOptions, at: Micros): Moment {
 
 type Seen = Omit<Moment, "unavailable">;
 
+const EMPTY_LOG = { logEndOffset: 0, highWatermark: 0 } as const;
+
 const PHASES = ["boot", "chaos", "heal", "converge", "final reads"] as const;
 
 class Watch {
@@ -87,6 +90,8 @@ class Watch {
   readonly #inFlight: InFlightWatch;
   /** By node, the incarnation that was last elected as the controller. */
   readonly #elected = new Map<number, number>();
+  /** For each broker whose disk was wiped, the partitions that have had a log there since. */
+  readonly #logsSinceWipe = new Map<string, Set<string>>();
 
   constructor(trial: Trial) {
     this.#trial = trial;
@@ -95,6 +100,13 @@ class Watch {
     trial.world.observers.on("ControllerElected", (_, node) => {
       this.#elected.set(node, trial.world.node(node).incarnation);
     });
+    const nameOf = (node: number): string => trial.world.node(node).name;
+    onDiskWiped(trial.world.observers, (node) => this.#logsSinceWipe.set(nameOf(node), new Set()));
+    for (const kind of ["LogLoaded", "LogAppended"] as const) {
+      trial.world.observers.on(kind, ({ topic, partition }, node) => {
+        this.#logsSinceWipe.get(nameOf(node))?.add(`${topic}-${partition}`);
+      });
+    }
   }
 
   /** A node that has restarted since its election is no controller, although none has replaced it yet. */
@@ -132,8 +144,10 @@ class Watch {
       leader: roles.leader(topic, partition)?.name ?? null,
       isr,
       replicas: (own.assignment?.replicas ?? []).map((id) => {
-        const { role, leaderEpoch, logEndOffset, highWatermark } = own.replica(id);
+        const { role, leaderEpoch } = own.replica(id);
         const broker = brokerName(id);
+        const hasLog = this.#logsSinceWipe.get(broker)?.has(`${topic}-${partition}`) ?? true;
+        const { logEndOffset, highWatermark } = hasLog ? own.replica(id) : EMPTY_LOG;
         const inSync = isr.includes(broker);
         return { broker, inSync, role, leaderEpoch, logEndOffset, highWatermark };
       }),

@@ -6,6 +6,7 @@ import type {
   RecordsPolled,
 } from "../../../model/clients/observations.ts";
 import type { LogAppended } from "../../../model/kafka/observations.ts";
+import { onEmptyRestart } from "../../../observe/wipes.ts";
 import { type RecordBatch, recordAt } from "../../../protocol/records.ts";
 import type { Observers } from "../../../sim/index.ts";
 import type { LostPlace } from "../../../trial/judge/judge.ts";
@@ -90,6 +91,7 @@ export class LogRecorder {
       this.#change(at, node, fact, LogChange.Load, fact.logEndOffset);
       this.#change(at, node, fact, LogChange.HighWatermark, fact.highWatermark);
     });
+    onEmptyRestart(observers, (node, at) => this.#emptied(node, at));
     observers.on("RecordSent", (fact, node, at) => this.#sent(fact, node, at));
     observers.on("RecordAcknowledged", (fact, _node, at) =>
       this.#ended(fact, at, SendOutcome.Ok, fact.offset, null),
@@ -108,9 +110,22 @@ export class LogRecorder {
 
   #change(at: number, node: number, of: OfPartition, change: number, value: number): void {
     const partition = this.partition(of);
-    if (partition < 0) return;
+    if (partition >= 0)
+      this.#addChange(at, node * this.#partitions.length + partition, change, value);
+  }
+
+  /** Empties every log that the node has had. */
+  #emptied(node: number, at: number): void {
+    for (const replica of new Set(this.#log.replica)) {
+      if (Math.floor(replica / this.#partitions.length) !== node) continue;
+      this.#addChange(at, replica, LogChange.Load, 0);
+      this.#addChange(at, replica, LogChange.HighWatermark, 0);
+    }
+  }
+
+  #addChange(at: number, replica: number, change: number, value: number): void {
     this.#log.at.push(at);
-    this.#log.replica.push(node * this.#partitions.length + partition);
+    this.#log.replica.push(replica);
     this.#log.change.push(change);
     this.#log.value.push(value);
   }
