@@ -4,9 +4,12 @@ import { afterAll, expect, test } from "vitest";
 import { readJournalTrials, trialLine } from "../../../campaign/files/journal.ts";
 import { CampaignSummary } from "../../../campaign/results/summary.ts";
 import { fakeTrial } from "../../../campaign/testing/fake-trial.ts";
+import { KNOWN_BUGS } from "../../../checks/bugs/catalog.ts";
+import { waiversOf } from "../../../checks/waivers/table.ts";
 import { TestFolder } from "../../../cli/testing/captured.ts";
 import { possibleBugsOf } from "../../../trial/judge/possible-bugs.ts";
 import { campaignJson } from "../files/json.ts";
+import { knownBugRow } from "./campaign-findings.ts";
 import { campaignLines } from "./campaign-screen.ts";
 import { paint } from "./text.ts";
 
@@ -36,4 +39,14 @@ test.each([
   };
   expect(campaignLines(screen, paint(false)).join("\n")).toContain(`Possible bug ${name} (`);
   expect(campaignJson(summary, {}).failures).toMatchObject([{ possibleBugs: [{ name }] }]);
+});
+
+test("a campaign never describes a bug by a cause that its trials may not have had", () => {
+  const bugs = KNOWN_BUGS.filter(({ name }) => waiversOf(name).length > 1);
+  expect(bugs.map(({ name }) => name)).toContain("zookeeper-write-retried");
+  for (const bug of bugs) {
+    const knownBugs = [{ ...bug, trials: 1, scenario: "a", seed: "1" }];
+    const [line] = knownBugRow({ knownBugs }, false).lines;
+    expect(line).toContain(bug.summary.slice(0, -1));
+  }
 });

@@ -93,14 +93,17 @@ export function knownBugRow(outcome: CampaignOutcome, verbose: boolean): Summary
   const { knownBugs } = outcome;
   const described = describedBugs(outcome, verbose);
   const lines = [
-    ...described.map(
-      (bug) =>
-        `${formatBug(bug)}: ${waiversOf(bug.name)[0]?.reason ?? bug.summary}; ${formatOccurrences(bug)}`,
-    ),
+    ...described.map((bug) => `${formatBug(bug)}: ${describeBug(bug)}; ${formatOccurrences(bug)}`),
     ...namesByEvidence(knownBugs.slice(described.length)).map((names) => `also ${names}`),
   ];
   const brief = described.length < knownBugs.length ? namesByEvidence(knownBugs) : lines;
   return { label: "Known bugs", lines, brief };
+}
+
+/** A bug with several causes needs its summary, because the trials may have had any of them. */
+function describeBug({ name, summary }: CampaignOutcome["knownBugs"][number]): string {
+  const [only, ...others] = waiversOf(name);
+  return only !== undefined && others.length === 0 ? only.reason : summary.replace(/\.$/, "");
 }
 
 function namesByEvidence(knownBugs: CampaignOutcome["knownBugs"]): string[] {
