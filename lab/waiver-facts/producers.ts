@@ -296,6 +296,7 @@ export const PRODUCER_FACTS = {
   "producer-renumbered": {
     reason: either(
       leaderChanged,
+      saw("ProduceAnswered", (e) => e.errorCode === OUT_OF_ORDER_SEQUENCE_NUMBER),
       saw("LogStartMoved"),
       saw("LogCleaned"),
       saw("Lost"),

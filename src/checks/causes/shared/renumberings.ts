@@ -23,7 +23,7 @@ import { limitOn } from "./rejections.ts";
 import { METADATA_AGE } from "./sent-records.ts";
 
 /** The checks import no values from the model. */
-const OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
+export const OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
 /** Errors that fail a batch for good, so that the batches after it are renumbered [PRD-12, PRD-13]. */
 const FATAL_ERRORS: ReadonlyMap<number, string> = new Map([
   [10, "MESSAGE_TOO_LARGE"],
@@ -35,6 +35,12 @@ const FATAL_ERRORS: ReadonlyMap<number, string> = new Map([
 interface Renumbering extends Occurrence {
   /** True if the leader's state of the producer has expired. */
   readonly isExpired: boolean;
+}
+
+/** A leader has accepted a batch although earlier ones of its producer are missing. */
+export interface Overtaking extends Renumbering {
+  readonly partition: PartitionShadow;
+  readonly producerId: number;
 }
 
 /** A record was sent again in a later epoch than `firstEpoch`. */
@@ -76,6 +82,7 @@ export class Renumberings {
   readonly resent = new Signal<[Resend]>();
   /** A leader whose state has expired accepts a batch out of sequence. */
   readonly jumped = new Signal<[PartitionShadow, Occurrence]>();
+  readonly overtook = new Signal<[Overtaking]>();
   readonly #shadow: KafkaShadow;
   readonly #facts: ClusterFacts;
   /** The latest reason for a producer to reset its sequence numbers in each partition. */
@@ -224,6 +231,8 @@ export class Renumberings {
       // Earlier batches that are still in flight now arrive out of sequence.
       if (baseSequence > 0) this.#causes.set(partition, cause);
       if (baseSequence > 0 && !isExpired) mapIn(this.#overtaken, producerId).set(partition, cause);
+      if (baseSequence > 0 && (last === undefined || !follows(batch, last)))
+        this.overtook.emit({ ...cause, partition, producerId });
       // This leader may lack batches that a deposed one has appended.
       if (isExpired && (isRepeated || isGap || !follows(batch, last)))
         this.jumped.emit(partition, { at, because });

@@ -62,6 +62,13 @@ producers:
 faults: [{ drop-messages: p1, type: Produce.response, at: 1900ms, for: 500ms }]
 cluster: { config: { log.segment.bytes: 200, log.cleaner.backoff.ms: 500 } }`;
 
+/** The waiver for an outage, some time after a leader without producer state has rejected a batch. */
+function overtaken(firstSequence: number, delay: number): string | null {
+  const stream = idempotent().write(1, "x", { sequence: firstSequence });
+  emit(stream, "ProduceAnswered", { broker: 1, errorCode: 45 });
+  return waiverOf(stream, "OwedOutcome", { excusedAs: "Convergence", at: stream.at + delay });
+}
+
 export const PRODUCER_PREMISES = {
   misconfigured: {
     "the rejected metadata is that of the stalled group": (premise) => {
@@ -191,6 +198,8 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
     "a batch that was rejected as too large exceeds the limit": (premise) =>
       renumbered(10, 1, premise ? 201 : 200),
     "the retry has a new epoch": (premise) => renumbered(45, premise ? 1 : 0),
+    "a later batch has overtaken the rejected one": (premise) => overtaken(premise ? 1 : 0, 0),
+    "the leader still rejects that batch": (premise) => overtaken(1, premise ? 0 : 1),
     "the leader has no state for this producer": (premise) => {
       const stream = idempotent().write(1, "x", { sequence: 0 });
       if (premise) stream.truncate(1, 2, "reset");
