@@ -411,6 +411,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
       onStep("RecoveryPointSet", (step) => step.recoveryPoint > step.syncedEnd),
   },
   "registered-again-after-removal": { seed: "83011334", detect: registersTwice, isIdle: true },
+  "fetch-below-min-bytes": { seed: "1", waiver: "misconfigured" },
   "voter-added-again": { seed: "2", isIdle: true },
   "wiped-twice": { seed: "22070" },
 };

@@ -166,6 +166,12 @@ export const PRODUCER_FACTS = {
     reason: () => true,
     because: {
       ...LIMITS,
+      "broker {broker} has replica.fetch.max.bytes={count}, below replica.fetch.min.bytes={size}, so its leader holds each fetch of {log}":
+        ({ broker, log, count, size }, t) =>
+          count < size &&
+          brokerHas(t, "replica.fetch.max.bytes", count) &&
+          brokerHas(t, "replica.fetch.min.bytes", size) &&
+          t.has("LogAppended", { broker, log, asLeader: false }),
       "the transaction of {transactionalId} needed a marker on {log} at {at}, but before Kafka 3.7 a replication factor of {count} cannot meet min.insync.replicas={size}":
         ({ transactionalId, log, count, size }, t) =>
           count < size &&

@@ -64,8 +64,11 @@ describe("every printed waiver is true", () => {
     expect(falseIn(result)).toEqual([]);
   });
 
-  test("if a partition has too few replicas for a marker", () => {
-    const path = "../regressions/trials/marker-needs-more-replicas.yaml";
+  test.each([
+    ["a partition has too few replicas for a marker", "marker-needs-more-replicas"],
+    ["a leader holds each fetch of a follower", "fetch-below-min-bytes"],
+  ])("if %s", (_, name) => {
+    const path = `../regressions/trials/${name}.yaml`;
     const file = parseSource(findScenario(path, import.meta.dirname));
     const { result, falseIn } = watched(resolveScenario(file, "1"), "1");
     expect(result.outside.map(({ waiver }) => waiver)).toContain("misconfigured");

@@ -1,21 +1,31 @@
 /**
- * Settings under which a client can never make progress, whatever the faults. Except for a rejected marker,
- * the waiver covers only findings that are marked as its own, so it hides no other stall.
+ * Settings under which a client can never make progress, whatever the faults. Except for a rejected marker
+ * and a slow follower, the waiver covers only findings that are marked as its own, so it hides no
+ * other stall.
  */
 import type { Excuse } from "../../excuse.ts";
 import type { Finding } from "../../finding.ts";
-import type { CheckName, Micros, ObservationOf, Subject, Waiver, Watch } from "../cause.ts";
-import { defineCause, time } from "../cause.ts";
+import type {
+  CheckName,
+  Micros,
+  ObservationOf,
+  ReplicaShadow,
+  Subject,
+  Waiver,
+  Watch,
+} from "../cause.ts";
+import { defineCause, MILLISECOND, SECOND, time } from "../cause.ts";
 import { BLOCKED_MARKER, watchBlockedMarkers } from "../shared/blocked-markers.ts";
 import { sizeOf, type WriteLimit } from "../shared/limits.ts";
+import { waiveSlowFollowers } from "../shared/slow-followers.ts";
 
 export const MISCONFIGURED = defineCause({
   name: "misconfigured",
   clause: "C-3",
   reason: "the cluster cannot work as configured",
-  fact: "a topic has fewer replicas than `min.insync.replicas` before Kafka 3.7, or a size limit or compaction rejects every record of a producer, or `buffer.memory` is below `batch.size`, or a group's metadata was rejected as too large",
+  fact: "a topic has fewer replicas than `min.insync.replicas` before Kafka 3.7, or a size limit or compaction rejects every record of a producer, or `buffer.memory` is below `batch.size`, or a group's metadata was rejected as too large, or a follower that is still copying has a `replica.fetch.max.bytes` below its `replica.fetch.min.bytes`",
   reach:
-    "that producer's writes to that topic; for `__consumer_offsets`, groups that cannot finish a rebalance; a partition that rejects a marker and that transaction's ID, while it does",
+    "that producer's writes to that topic; for `__consumer_offsets`, groups that cannot finish a rebalance; a partition that rejects a marker and that transaction's ID, while it does; the partition that such a follower copies",
   remedies: ["three-replicas", "two-in-sync", "larger-messages"],
   waives: BLOCKED_MARKER,
   watch(context) {
@@ -24,6 +34,7 @@ export const MISCONFIGURED = defineCause({
     if (because !== undefined) waive({ at: 0, because, checks: ["unformed-group"] });
     watchOversizedGroups(context);
     watchTooFewReplicas(context);
+    watchHeldFetches(context);
     use(BlockedWrites).watch(context);
   },
 });
@@ -127,6 +138,38 @@ function watchTooFewReplicas(context: Watch): void {
   shadow.view.onAssigned((_partition, _before, { at }) => review(at));
   for (const kind of ["TopicConfigApplied", "BecameLeader"] as const)
     observers.on(kind, (_o, _node, at) => review(at));
+}
+
+const [MIN_BYTES, MAX_BYTES] = ["replica.fetch.min.bytes", "replica.fetch.max.bytes"] as const;
+
+/**
+ * A leader counts a partition's bytes only up to the follower's maximum. If that is below the minimum, it holds
+ * each fetch for the whole wait, however far behind the follower is.
+ */
+function watchHeldFetches(context: Watch): void {
+  const { observers, shadow } = context;
+  const appendedAt = new Map<ReplicaShadow, Micros>();
+  const open = (): void => {
+    observers.on("LogAppended", ({ topic, partition, broker }, _node, at) => {
+      appendedAt.set(shadow.partition(topic, partition).replica(broker), at);
+    });
+    waiveSlowFollowers(context, (partition, follower, at) => {
+      const config = shadow.view.settings.propertiesOf(follower);
+      if (config === undefined || config[MAX_BYTES] >= config[MIN_BYTES]) return null;
+      // A follower that has stopped copying is stuck for another reason.
+      const interval = config["replica.fetch.wait.max.ms"] * MILLISECOND + SECOND;
+      if (at - (appendedAt.get(partition.replica(follower)) ?? -Infinity) > interval) return null;
+      return `broker ${follower} has ${MAX_BYTES}=${config[MAX_BYTES]}, below ${MIN_BYTES}=${config[MIN_BYTES]}, so its leader holds each fetch of ${partition.name}`;
+    });
+  };
+  let isOpen = false;
+  for (const kind of ["BrokerConfigured", "PropertiesRead"] as const) {
+    observers.onStep(kind, ({ config }) => {
+      if (isOpen || config[MAX_BYTES] >= config[MIN_BYTES]) return;
+      isOpen = true;
+      open();
+    });
+  }
 }
 
 function explains(

@@ -1,8 +1,8 @@
 /** A replica that a replication throttle keeps behind (KIP-73). */
 import type { ThrottleSide } from "../../../model/kafka/config.ts";
-import { isCheck } from "../../catalogue.ts";
-import type { Context, Micros, PartitionShadow, Subject } from "../cause.ts";
+import type { Context, Micros, PartitionShadow } from "../cause.ts";
 import { defineCause, getOrCreate, SECOND } from "../cause.ts";
+import { SLOW_FOLLOWERS, waiveSlowFollowers } from "../shared/slow-followers.ts";
 
 /** A leader's responses count even without records, and can use up a rate below this by themselves. */
 const EMPTY_RESPONSE_RATE = 1_000;
@@ -15,19 +15,11 @@ export const THROTTLED = defineCause({
   reach:
     "the convergence of that partition, for as long as all of that is true, and its writes and reads if records that the whole ISR has are still above the high watermark",
   remedies: ["no-throttle"],
-  waives: ["Convergence", "WritesProceed", "EverybodyGoesOn", "unseen"],
-  watch({ observers, shadow, use, waive }) {
+  waives: SLOW_FOLLOWERS,
+  watch(context) {
+    const { observers, shadow, use } = context;
     const budgets = use(Budgets);
     const { settings } = shadow.view;
-    const reasonFor = ({ check, topic, partition, offset, at }: Subject): string | null => {
-      if (topic === undefined || partition === undefined) return null;
-      const stalled = shadow.partition(topic, partition);
-      if (isCheck(check, "Convergence"))
-        return budgets.whyBehind(stalled, stalled.state?.leader, at);
-      // A stalled write is also reported when the next leader is elected, before anyone follows that one.
-      const acting = stalled.view.newestLeader?.broker;
-      return awaitsOutsiders(stalled, offset) ? budgets.whyBehind(stalled, acting, at) : null;
-    };
     let isOpen = false;
     settings.onChanged(() => {
       if (isOpen || !settings.hasThrottles) return;
@@ -36,30 +28,10 @@ export const THROTTLED = defineCause({
         if (!asLeader)
           budgets.copied(shadow.partition(topic, partition), broker, batch.sizeInBytes, at);
       });
-      waive({
-        at: 0,
-        because: (finding) => reasonFor(finding) ?? "",
-        isReached: (_, finding) => finding !== undefined && reasonFor(finding) !== null,
-      });
+      waiveSlowFollowers(context, (...follower) => budgets.whyHeld(...follower));
     });
   },
 });
-
-/**
- * True if only replicas outside the ISR hold the high watermark back. A leader waits for them below
- * `min.insync.replicas`. It also waits for one that was recently caught up, and does not look again while no
- * log grows.
- */
-function awaitsOutsiders({ view }: PartitionShadow, offset: number = Infinity): boolean {
-  const { state, newestLeader } = view;
-  if (state === null || newestLeader === null) return false;
-  const { highWatermark, logEndOffset } = newestLeader;
-  return (
-    highWatermark < logEndOffset &&
-    highWatermark <= offset &&
-    state.isr.every((broker) => view.replica(broker).logEndOffset === logEndOffset)
-  );
-}
 
 /** Counts the bytes that followers have appended, so that no broker excuses itself. */
 class Budgets {
@@ -89,19 +61,7 @@ class Budgets {
     }
   }
 
-  /** Returns null unless a throttle explains every replica that is out of sync. */
-  whyBehind(partition: PartitionShadow, leader: number | undefined, at: Micros): string | null {
-    const { state, assigned } = partition;
-    const away = (assigned ?? []).filter((broker) => state?.isr.includes(broker) === false);
-    const reasons = away.map((broker) => {
-      const replica = partition.replica(broker);
-      const follows = replica.role === "follower" && replica.leader === leader;
-      return follows ? this.#whyHeld(partition, broker, at) : null;
-    });
-    return reasons.includes(null) ? null : (reasons[0] ?? null);
-  }
-
-  #whyHeld(partition: PartitionShadow, follower: number, at: Micros): string | null {
+  whyHeld(partition: PartitionShadow, follower: number, at: Micros): string | null {
     const throttles = sidesOf(partition, follower).flatMap(([side, broker]) => {
       const throttle = this.#context.shadow.view.settings.throttleOn(broker, side, partition);
       return throttle === null ? [] : { side, broker, ...throttle };

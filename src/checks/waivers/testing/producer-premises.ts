@@ -1,6 +1,7 @@
 /** For each waiver about producers: the same situation with and without its premise. */
 
 import { effectsOf } from "../../../faults/plan.ts";
+import { brokerConfig } from "../../../model/kafka/config.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { runTrial } from "../../../trial/trial.ts";
@@ -69,8 +70,21 @@ function overtaken(firstSequence: number, delay: number): string | null {
   return waiverOf(stream, "OwedOutcome", { excusedAs: "Convergence", at: stream.at + delay });
 }
 
+/** Broker 3 is outside the ISR, and copies one batch. */
+function heldFetches({ maxBytes = 150, idleFor = 0 }): string | null {
+  const limits = { "replica.fetch.min.bytes": 200, "replica.fetch.max.bytes": maxBytes };
+  const stream = emitStep(cluster(), "PropertiesRead", { broker: 3, config: brokerConfig(limits) });
+  stream.isr(1, 0, [1, 2]).write(1, "c").fetch(3, 1).write(1, "d");
+  stream.at += idleFor;
+  return waiverOf(stream, "Convergence");
+}
+
 export const PRODUCER_PREMISES = {
   misconfigured: {
+    "the follower may fetch less than its minimum": (premise) =>
+      heldFetches({ maxBytes: premise ? 150 : 200 }),
+    "that follower still copies records": (premise) =>
+      heldFetches({ idleFor: premise ? 0 : 5_000_000 }),
     "the rejected metadata is that of the stalled group": (premise) => {
       const stream = cluster();
       const step = { kind: "GroupRecordTooLarge", broker: 1, group: "g" };
