@@ -1,10 +1,12 @@
 /** Collects a trial's findings. All are counted, and the first few of each kind are kept. */
+
 import { onModelOf } from "../../checks/bugs/releases.ts";
 import { isCheck } from "../../checks/catalogue.ts";
 import { type Finding, toPublic } from "../../checks/finding.ts";
 import type { InvariantSet } from "../../checks/invariants/index.ts";
 import type { Outside } from "../../checks/waivers/waivers.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
+import { DEFAULT_KAFKA } from "../../scenario/cluster/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { withFormerNames } from "../../util/former-names.ts";
 import type { OutsideFinding, ReportedFinding, TrialResult } from "../result.ts";
@@ -68,8 +70,8 @@ export function onReleaseOf(
   trial: { readonly scenario: Scenario; readonly cluster: Parameters<typeof realKafkaOf>[0] },
   outside: readonly OutsideFinding[],
 ): readonly OutsideFinding[] {
-  const { kafka } = trial.scenario;
-  if (kafka === undefined || realKafkaOf(trial.cluster) !== null) return outside;
+  if (realKafkaOf(trial.cluster) !== null) return outside;
+  const { kafka = DEFAULT_KAFKA.name } = trial.scenario;
   const release = typeof kafka === "string" ? kafka : kafka.version;
   return outside.map((one) => (one.bug ? { ...one, bug: onModelOf(release, one.bug) } : one));
 }
