@@ -358,6 +358,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "producer-compacted-away": { seed: "1", detect: compactedProducerForgotten },
   "producer-compacted-on-replicas": { seed: "1", detect: compactedProducerForgotten },
   "producer-compacted-twice": { seed: "1", detect: compactedProducerForgotten },
+  "producer-expired-before-clock-set-back": { seed: "83016173" },
   "reader-behind-lost-marker": { seed: "82015721", waiver: "transactions-torn" },
   "reader-behind-torn-transaction": { seed: "2", waiver: "transactions-torn" },
   "rejecting-replica-removed": { seed: "780490", waiver: "deleted-unread" },

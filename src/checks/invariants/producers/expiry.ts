@@ -13,8 +13,14 @@ export function trackExpiry({
 }: Pick<CheckContext, "observers" | "facts">): MayHaveExpired {
   /** By broker: the latest time that its clock has shown when it looked for expired producers. */
   const clocks = new Map<number, number>();
-  observers.onStep("ProducersScanned", ({ broker, nowMillis }) => {
-    clocks.set(broker, Math.max(nowMillis, clocks.get(broker) ?? nowMillis));
+  const note = (broker: number, nowMillis: number): void =>
+    void clocks.set(broker, Math.max(nowMillis, clocks.get(broker) ?? nowMillis));
+  observers.onStep("ProducersScanned", ({ broker, nowMillis }) => note(broker, nowMillis));
+  // A log also drops them when it restores a snapshot.
+  observers.onStep("LogInspected", ({ broker, after, expiredAt }) => {
+    const { producerIdExpirationMs } = facts;
+    if (after !== "election" && producerIdExpirationMs !== undefined)
+      note(broker, expiredAt + producerIdExpirationMs);
   });
   return (broker, { maxTimestamp }, at) => {
     const { producerIdExpirationMs = Infinity, startDate = 0 } = facts;

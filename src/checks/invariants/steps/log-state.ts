@@ -7,6 +7,7 @@ import type { LogInspected, ProducerEntry } from "../../../model/kafka/steps.ts"
 import type { RecordBatch } from "../../../protocol/records.ts";
 import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { trackExpiry } from "../producers/expiry.ts";
 import { lastSequenceOf } from "../producers/producer-sequence.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { endOf } from "../shadow/replica-log.ts";
@@ -35,6 +36,7 @@ function watchLogState(context: CheckContext): void {
   const epochs = replicaRule(kafka, check("EpochCacheMatchesLog"));
   const producers = replicaRule(kafka, check("ProducerStateMatchesLog"));
   const bounds = replicaRule(kafka, check("HighWatermarkInLog"));
+  const mayHaveExpired = trackExpiry(context);
 
   // The cache forgets offsets below a log start that a restart may undo [LOG-32]. It also forgets where an
   // epoch started when a former leader appends more batches of that older epoch [EPO-1].
@@ -95,7 +97,11 @@ function watchLogState(context: CheckContext): void {
     }
     const tail = replica.log.batches.slice(-COMPARED_BATCHES);
     const batches = tail.filter(({ baseOffset }) => baseOffset >= step.logStartOffset);
-    const problem = producerProblem(step, batches, replica) ?? indexProblem(step, batches, replica);
+    // A clock that is set back does not restore a producer.
+    const isExpired = (last: RecordBatch): boolean =>
+      last.maxTimestamp <= step.expiredAt || mayHaveExpired(step.broker, last, at);
+    const problem =
+      producerProblem(step, batches, replica, isExpired) ?? indexProblem(step, batches, replica);
     producers(step, at, problem && { ...problem, text: `${problem.text} after the ${step.after}` });
   });
 }
@@ -185,11 +191,12 @@ function producerProblem(
   step: LogInspected,
   batches: readonly RecordBatch[],
   replica: ReplicaShadow,
+  isExpired: (last: RecordBatch) => boolean,
 ): Problem | null {
   const lastBatches = new Map<number, RecordBatch>();
   for (const batch of batches) if (batch.producerId >= 0) lastBatches.set(batch.producerId, batch);
   for (const [producerId, batch] of lastBatches) {
-    if (replica.emptied.has(batch) || batch.maxTimestamp <= step.expiredAt) continue;
+    if (replica.emptied.has(batch) || isExpired(batch)) continue;
     const entry = step.producers.find((one) => one.producerId === producerId);
     const mismatch =
       entry === undefined ? failure("no-state", "no state") : mismatchOf(entry, batch);
