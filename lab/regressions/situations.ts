@@ -347,6 +347,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "old-metadata-names-stale-leader": { seed: "82023422", waiver: "log-taken-for-stray" },
   "older-epoch-appended": { seed: "990690", detect: formerLeaderAppendsOlderEpoch },
   "older-marker": { seed: "60237", detect: olderMarkerReplicated },
+  "open-transaction-forgotten": { seed: "83016353", waiver: "transaction-reopened" },
   "outdated-leader-served": {
     seed: "14400852",
     detect: lateUpdateMetadata,

@@ -50,6 +50,14 @@ export const TRANSACTION_FACTS = {
           const marker = appended.findLast((e) => e.at <= s.at && e.batch.baseOffset === s.offset);
           return t.has("LogTruncated", s) && marker?.batch.isControl === true;
         },
+      "broker {broker} truncated {log} at {at} after its producers had expired, and did not notice that the transaction at offset {first} was open again":
+        saw("LogTruncated", (e, { broker, log, first }, t) =>
+          t.has(
+            "LogAppended",
+            { broker, log },
+            ({ batch }) => batch.isTransactional && batch.baseOffset === first && first < e.to,
+          ),
+        ),
     },
   },
   "unreplicated-decision": {

@@ -1,13 +1,25 @@
 /**
  * A truncation restores the newest producer snapshot, but replays the batches after it only if the log
- * knew a producer. A transaction that ended after the snapshot is then open again [PID-11, PID-12].
+ * knew a producer. A transaction that ended after the snapshot is then open again, and one whose
+ * marker was truncated is not [PID-11, PID-12].
  */
 import { trackExpiry } from "../../invariants/producers/expiry.ts";
 import type { ReplicaLog } from "../../invariants/shadow/replica-log.ts";
-import type { Micros, PartitionShadow, RecordBatch, Watch } from "../cause.ts";
-import { commits, defineCause, GONE, MISSED, nextMarker, SKIPS, STALLED, time } from "../cause.ts";
+import type { Micros, Occurrence, PartitionShadow, RecordBatch, Watch } from "../cause.ts";
+import {
+  commits,
+  defineCause,
+  endOf,
+  GONE,
+  MISSED,
+  nextMarker,
+  SKIPS,
+  STALLED,
+  time,
+  transactionOf,
+} from "../cause.ts";
 
-const UNREAD = [...GONE, ...SKIPS] as const;
+const EXPOSED = ["OpenTransactionsHidden", "AbortedNotRead", "G1a"] as const;
 
 interface Reopening {
   readonly partition: PartitionShadow;
@@ -24,15 +36,24 @@ interface Reopening {
 export const TRANSACTION_REOPENED = defineCause({
   name: "transaction-reopened",
   clause: "C-55",
-  reason: "a truncation reopened a transaction that had ended",
-  fact: "a replica whose producers had all expired truncated its log, and restored an ended transaction from a snapshot as open",
+  reason: "a truncation left a replica with the wrong state of a transaction",
+  fact: "a replica whose producers had all expired truncated its log, and took the state of its transactions from an older snapshot",
   reach:
-    "the partition's stalls until the producer's next marker and, if that is an abort, the producer's records from that transaction on",
+    "the partition's stalls until the producer's next marker and, if that is an abort, the producer's records from that transaction on; or the records of a transaction whose marker was truncated, which `read_committed` consumers can receive",
   remedies: ["longer-producer-memory"],
-  waives: [...new Set([...STALLED, ...UNREAD, ...MISSED])],
+  waives: [
+    ...new Set([
+      ...STALLED,
+      ...GONE,
+      ...SKIPS,
+      ...MISSED,
+      ...EXPOSED,
+      "ProducerStateMatchesLog" as const,
+    ]),
+  ],
   bug: {
     summary:
-      "A replica whose producers have all expired does not replay its log after a truncation, so an ended transaction can be open again.",
+      "A replica whose producers have all expired does not replay its log after a truncation, so it can take an ended transaction for open, or an open one for ended.",
     versions: { on: ["4.4"] },
     harm: "blocks read_committed consumers, and can lose committed records",
     evidence: "real",
@@ -46,14 +67,24 @@ export const TRANSACTION_REOPENED = defineCause({
       const { broker, logEndOffset: end } = step;
       const partition = shadow.partition(step.topic, step.partition);
       const { log } = partition.replica(broker);
-      for (const { producerId, currentTxnStartOffset: from } of step.producers) {
-        const marker = from < 0 ? null : nextMarker(log, producerId, from);
+      const isExpired = (batch: RecordBatch): boolean => mayHaveExpired(broker, batch, at);
+      const newest = log.batches.findLast(({ producerId }) => producerId >= 0);
+      if (newest === undefined || !isExpired(newest)) return;
+      const last = lastBatches(log);
+      if (!last.every(isExpired)) return;
+      const cause = `broker ${broker} truncated ${partition.name} at ${time(at)} after its producers had expired`;
+      const open = step.producers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
+      for (const { producerId, currentTxnStartOffset: from } of open) {
+        const marker = nextMarker(log, producerId, from);
         if (marker === null) continue;
-        if (!lastBatches(log).every((batch) => mayHaveExpired(broker, batch, at))) return;
-        const because =
-          `broker ${broker} truncated ${partition.name} at ${time(at)} after its producers had expired, and reopened ` +
-          `the transaction at offset ${from}, which had ended at ${marker.baseOffset}`;
+        const because = `${cause}, and reopened the transaction at offset ${from}, which had ended at ${marker.baseOffset}`;
         waiveReopened(context, { partition, log, producerId, from, end, at, because });
+      }
+      for (const batch of last) {
+        if (batch.isControl || !batch.isTransactional) continue;
+        if (open.some(({ producerId }) => producerId === batch.producerId)) continue;
+        const because = `${cause}, and did not notice that the transaction at offset ${batch.baseOffset} was open again`;
+        waiveUnnoticed(context, { at, because }, partition, broker, batch);
       }
     });
   },
@@ -75,9 +106,7 @@ function waiveReopened({ waive }: Watch, reopening: Reopening): void {
   const own = log.batches.filter(
     (batch) => batch.producerId === producerId && batch.baseOffset >= from && !batch.isControl,
   );
-  const records = new Set(
-    own.flatMap((batch) => batch.records.flatMap(({ value }) => value ?? [])),
-  );
+  const records = valuesOf(own);
   waive({ at, because, partition, records, checks: GONE, isReached });
   waive({ at, because, records, checks: MISSED, isReached });
   // A skip also spans the neighboring markers and aborted records, which no consumer would have got.
@@ -88,6 +117,28 @@ function waiveReopened({ waive }: Watch, reopening: Reopening): void {
     return isAbort(nextMarker(log, batch.producerId, offset));
   };
   waive({ at, because, partition, offsets: { has }, checks: SKIPS, isReached });
+}
+
+/** The replica does not hold consumers back at the transaction, and does not index its abort. */
+function waiveUnnoticed(
+  { waive }: Watch,
+  cause: Occurrence,
+  partition: PartitionShadow,
+  broker: number,
+  last: RecordBatch,
+): void {
+  const { log } = partition.replica(broker);
+  const batches = [last, ...transactionOf(log, last)];
+  const from = Math.min(...batches.map(({ baseOffset }) => baseOffset));
+  const records = valuesOf(batches);
+  waive({ ...cause, partition, from, to: endOf(last), records, checks: EXPOSED });
+  waive({ ...cause, records, checks: MISSED });
+  const isReached = (): boolean => log.has(last);
+  waive({ ...cause, partition, brokers: [broker], checks: ["ProducerStateMatchesLog"], isReached });
+}
+
+function valuesOf(batches: readonly RecordBatch[]): ReadonlySet<string> {
+  return new Set(batches.flatMap(({ records }) => records.flatMap(({ value }) => value ?? [])));
 }
 
 function isAbort(marker: RecordBatch | null): boolean {

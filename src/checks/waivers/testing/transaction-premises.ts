@@ -63,10 +63,18 @@ function reopened({ idle = 1_000, isTruncated = true }): Stream {
   return emitStep(stream, "LogInspected", {
     after: isTruncated ? "truncation" : "load",
     logEndOffset: 3,
+    expiredAt: -1_000,
     epochs: [],
     aborted: [],
     producers: [{ producerId: 5, currentTxnStartOffset: 1 }],
   });
+}
+/** After a truncation, broker 1 does not know of the open transaction in its log. */
+function unnoticed(idle: number): Stream {
+  const stream = transactional(new Stream({ producerIdExpirationMs: 1_000 }).committed("a"));
+  stream.at += idle * MILLISECOND;
+  const state = { logEndOffset: 2, epochs: [], aborted: [], producers: [], expiredAt: -1_000 };
+  return emitStep(stream, "LogInspected", { after: "truncation", ...state });
 }
 const markedAgain = (stream: Stream, committed: boolean): Stream =>
   stream.append(
@@ -222,6 +230,8 @@ export const TRANSACTION_PREMISES = {
       stall(premise ? reopened({}) : markedAgain(reopened({}), true)),
     "the next marker aborts it": (premise) =>
       waiverOf(markedAgain(reopened({}), !premise), "lost-write", X),
+    "every producer has expired when a marker is truncated": (premise) =>
+      waiverOf(unnoticed(premise ? 1_000 : 500), "AbortedNotRead", X),
     "the record is its producer's": (premise) =>
       waiverOf(markedAgain(reopened({}), false), "lost-write", premise ? X : { record: "a" }),
   },
