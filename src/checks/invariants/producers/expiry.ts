@@ -18,8 +18,8 @@ export function trackExpiry({
   observers.onStep("ProducersScanned", ({ broker, nowMillis }) => note(broker, nowMillis));
   // A log also drops them when it restores a snapshot.
   observers.onStep("LogInspected", ({ broker, after, expiredAt }) => {
-    const { producerIdExpirationMs } = facts;
-    if (after !== "election" && producerIdExpirationMs !== undefined)
+    const { producerIdExpirationMs = Infinity } = facts;
+    if (after !== "election" && producerIdExpirationMs < Infinity)
       note(broker, expiredAt + producerIdExpirationMs);
   });
   return (broker, { maxTimestamp }, at) => {
