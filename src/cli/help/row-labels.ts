@@ -56,7 +56,7 @@ const OF_TRIALS: Labels = {
   limits: "What the rollout did not rehearse.",
   "failed sends":
     "Sends that were not acknowledged. A rejected record was not stored; one with an unknown result may have been.",
-  lag: "The most acknowledged records that a consumer or group had yet to read, and when it was down to 5% of that. A record that was polled counts as read, so this can be less than the lag behind a group's committed offset.",
+  lag: "The most records that a consumer or group had yet to poll, of those acknowledged during the load, and when it was down to 5% of that. This can be less than the lag behind a group's committed offset.",
   "no writes": "A topic's longest outage of writes, in any of its partitions.",
   "no reads":
     "The longest time for which a reader could not get a record that was waiting for it. If writes failed too, there may have been no such record.",

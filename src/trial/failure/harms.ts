@@ -98,7 +98,7 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
   },
   lag: {
     description: "Consumers keep up with the producers.",
-    occurs: "a consumer falls behind",
+    occurs: "a consumer falls behind in one partition",
     fields: ["lag", "backlogs"],
     observe({ outcome: { lag } }, limit) {
       if (!lag || lag.records <= limit) return null;
