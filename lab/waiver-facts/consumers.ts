@@ -101,6 +101,17 @@ export const CONSUMER_FACTS = {
         ),
     },
   },
+  "misrouted-fetch": {
+    reason: anywhere(saw("ConnectionMisrouted")),
+    because: {
+      "an old address led consumer {consumer} to broker {broker}, whose log of {log} ended at {end} at {since}, before the position {offset}; {text}":
+        (s, t) =>
+          s.end < s.offset &&
+          t.has("ConnectionMisrouted", {}, (e) => e.machine === s.consumer && e.at <= s.since) &&
+          t.has("BecameFollower", { broker: s.broker, log: s.log }) &&
+          moved(s, t),
+    },
+  },
   "log-replaced": {
     reason: lostRecords,
     because: {

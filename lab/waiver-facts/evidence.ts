@@ -13,6 +13,7 @@ const STEPS = [
   "BatchLengthCorrupted",
   "ClassicJoinAdmitted",
   "ClassicJoinEnded",
+  "ConnectionMisrouted",
   "ConsumerHeartbeatArrived",
   "ControllerRegistrationTimedOut",
   "CoordinatorLoadFailed",

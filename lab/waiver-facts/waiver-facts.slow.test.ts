@@ -67,11 +67,12 @@ describe("every printed waiver is true", () => {
   test.each([
     ["a partition has too few replicas for a marker", "marker-needs-more-replicas"],
     ["a leader holds each fetch of a follower", "fetch-below-min-bytes"],
-  ])("if %s", (_, name) => {
+    ["a fetch reaches the wrong broker", "fetch-misrouted-to-follower", "misrouted-fetch"],
+  ])("if %s", (_, name, expected = "misconfigured") => {
     const path = `../regressions/trials/${name}.yaml`;
     const file = parseSource(findScenario(path, import.meta.dirname));
     const { result, falseIn } = watched(resolveScenario(file, "1"), "1");
-    expect(result.outside.map(({ waiver }) => waiver)).toContain("misconfigured");
+    expect(result.outside.map(({ waiver }) => waiver)).toContain(expected);
     expect(falseIn(result)).toEqual([]);
   });
 

@@ -35,6 +35,13 @@ export interface NodeDirectory {
   processAt(node: number): NetworkProcess | null;
 }
 
+/** A step that the simulator reports when a connection goes to an address that another node has now. */
+export interface ConnectionMisrouted {
+  readonly kind: "ConnectionMisrouted";
+  /** The node that has the address now. */
+  readonly reached: number;
+}
+
 /** A former address of a node, which some processes still use for new connections. */
 export interface StaleAddress {
   readonly of: number;

@@ -19,7 +19,7 @@ import type { AppendFile, Disk } from "./disk.ts";
 import { Endpoint } from "./endpoint.ts";
 import { Completion, type Flow, FlowRun } from "./flow.ts";
 import { EventKind, type Kernel, type Task } from "./kernel.ts";
-import type { Network } from "./network.ts";
+import type { ConnectionMisrouted, Network } from "./network.ts";
 import type { Observation } from "./observation.ts";
 import type { RandomStream } from "./random.ts";
 import type { Micros } from "./time.ts";
@@ -197,6 +197,11 @@ export class ProcessContext {
    */
   connect<M>(node: number, service: Service<M>, handler: ConnectionHandler<M>): Connection<M> {
     const stale = this.network.staleAddress(this.node, node);
+    if (stale !== null && stale.leadsTo !== null)
+      this.observeStep<ConnectionMisrouted>({
+        kind: "ConnectionMisrouted",
+        reached: stale.leadsTo,
+      });
     const endpoint = Endpoint.open(
       this.network,
       this,

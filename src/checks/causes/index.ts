@@ -4,6 +4,7 @@ import { COMPACTED } from "./consumers/compacted.ts";
 import { COMPACTED_UNREAD } from "./consumers/compacted-unread.ts";
 import { DELETED_UNREAD } from "./consumers/deleted-unread.ts";
 import { LOG_REPLACED } from "./consumers/log-replaced.ts";
+import { MISROUTED_FETCH } from "./consumers/misrouted-fetch.ts";
 import { NOT_HANDED_OUT } from "./consumers/not-handed-out.ts";
 import { SKIPPED_BY_RESET } from "./consumers/skipped-by-reset.ts";
 import { ALL_REPLICAS_LOST_RECORDS } from "./disks/all-replicas-lost-records.ts";
@@ -231,6 +232,7 @@ export const CAUSES = [
   DELETED_UNREAD,
   SKIPPED_BY_RESET,
   LOG_REPLACED,
+  MISROUTED_FETCH,
   MEMBERS_FORGOTTEN,
   MEMBER_ID_NOT_STORED,
   DEPOSED_COORDINATOR,

@@ -22,6 +22,7 @@ const CHOSEN: readonly string[] = [
   "compacted-unread",
   "deleted-unread",
   "skipped-by-reset",
+  "misrouted-fetch",
 ] satisfies WaiverId[];
 
 const BROKER = /^b\d+$/;

@@ -13,6 +13,8 @@ interface LastRead {
 }
 
 interface Move {
+  /** The node on which the consumer runs. */
+  readonly node: number;
   readonly consumer: string;
   readonly partition: PartitionShadow;
   readonly at: Micros;
@@ -51,18 +53,18 @@ export class Moves {
       const value = identityOf(o.records.at(-1));
       own.set(shadow.partition(o.topic, o.partition), { offset: o.lastOffset, value, at });
     });
-    observers.on("ConsumerReset", (o, _node, at) => {
+    observers.on("ConsumerReset", (o, node, at) => {
       const { consumer, from, to } = o;
       const which = o.isByTime ? "" : `the ${o.strategy} `;
       const cause = `consumer ${consumer} was reset to ${which}offset ${to} at ${time(at)}`;
       const partition = shadow.partition(o.topic, o.partition);
-      if (from >= 0) this.#moved({ consumer, partition, at, from, to, cause });
+      if (from >= 0) this.#moved({ node, consumer, partition, at, from, to, cause });
     });
-    observers.on("TruncationDetected", (o, _node, at) => {
+    observers.on("TruncationDetected", (o, node, at) => {
       const { consumer, position: from, divergentOffset: to, offsetEpoch: epoch } = o;
       const cause = `consumer ${consumer} detected a truncation below its position ${from} at ${time(at)}`;
       const partition = shadow.partition(o.topic, o.partition);
-      if (to >= 0) this.#moved({ consumer, partition, at, from, to, cause, epoch });
+      if (to >= 0) this.#moved({ node, consumer, partition, at, from, to, cause, epoch });
     });
   }
 

@@ -21,6 +21,19 @@ const polled = (stream: Stream, offset: number, value: string): Stream =>
     offsets: [offset],
     records: recordsOf(value),
   });
+/** A client reaches broker 3, which runs on node 13. The consumer on node 0 is then reset. */
+function misrouted({ client = 0, isBehind = true }): string | null {
+  const stream = cluster().write(1, "x");
+  if (!isBehind) stream.fetch(3, 1);
+  emit(polled(stream, 1, "x"), "BecameFollower", { broker: 3, leader: 1, leaderEpoch: 0 }, 13);
+  stream.observers.emitStep(
+    { kind: "ConnectionMisrouted", reached: 13 } as never,
+    client,
+    stream.at,
+  );
+  emit(stream, "ConsumerReset", { consumer: "c1", strategy: "earliest", from: 2, to: 0 });
+  return waiverOf(stream, "nonmonotonic-poll", { offset: 1 });
+}
 const skip = (stream: Stream, from: number, to: number): string | null =>
   waiverOf(stream, "poll-skip", { offset: from, wentOnAt: to });
 const retention = (stream: Stream, logStartOffset: number): Stream =>
@@ -95,6 +108,11 @@ export const CONSUMER_PREMISES = {
       const stream = retention(emit(cluster(), "ConsumerReset", reset), 1);
       return waiverOf(stream, "lost-write", { offset: premise ? 0 : 1 });
     },
+  },
+  "misrouted-fetch": {
+    "the consumer reached that broker by mistake": (premise) =>
+      misrouted({ client: premise ? 0 : 9 }),
+    "that broker was behind": (premise) => misrouted({ isBehind: premise }),
   },
   "log-replaced": {
     "the leader no longer has what the consumer read": (premise) => {
