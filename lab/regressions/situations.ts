@@ -320,6 +320,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "epoch-start-moved": { seed: "14500417", waiver: "stale-leadership" },
   "epochs-forgotten": { seed: "82011130", waiver: "stale-leadership" },
   "expired-producer-compacted": { seed: "82010013", detect: wholeBatchCleaned },
+  "fence-expired": { seed: "1" },
   "fetches-held-for-min-bytes": {
     seed: "82010689",
     detect: ({ on }) => on("RecordSent", ({ attempt }) => attempt > 1),

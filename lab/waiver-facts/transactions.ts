@@ -14,10 +14,13 @@ const lateRecord: Test = saw("LogAppended", ({ asLeader, batch, order }, s, t) =
   if (!asLeader || !batch.isTransactional || batch.isControl || value !== (s.value ?? value))
     return false;
   const sent = t.all("RecordSent", { value })[0]?.order ?? 0;
-  return t.has(
-    "TransactionChanged",
-    { producerId: batch.producerId },
-    (e) => e.to !== "Ongoing" && (sent < e.order || e.to.endsWith("Abort")) && e.order < order,
+  const ends = (state: string, since: number): boolean =>
+    state !== "Ongoing" && (sent < since || state.endsWith("Abort")) && since < order;
+  return (
+    t.has("TransactionChanged", { producerId: batch.producerId }, (e) => ends(e.to, e.order)) ||
+    t.has("TransactionsLoaded", {}, (e) =>
+      e.transactions.some((one) => one.producerId === batch.producerId && ends(one.state, e.order)),
+    )
   );
 });
 const LATE = '"{value}" was delayed and reached {log} at {at}, when its';

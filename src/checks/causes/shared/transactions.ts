@@ -3,7 +3,7 @@
  * one transaction to the next, so a delayed request counts for the next one [TXN-52].
  */
 import type { Context, Micros, ObservationOf, PartitionShadow, RecordBatch } from "../cause.ts";
-import { onTransactionChanged, Signal, time } from "../cause.ts";
+import { isIn, onTransactionChanged, onTransactionsLoaded, Signal, time } from "../cause.ts";
 
 /** A transactional producer, across its restarts. */
 interface Writer {
@@ -20,6 +20,7 @@ interface Writer {
   readonly earlierCalls: Set<Writer["call"]>;
 }
 
+type Known = Pick<ObservationOf<"TransactionChanged">, "producerEpoch" | "topics">;
 type Append = [PartitionShadow, ObservationOf<"LogAppended">, at: Micros];
 
 export class Transactions {
@@ -28,12 +29,20 @@ export class Transactions {
   readonly written = new Signal<Append>();
   /** By producer ID: the latest state change at its coordinator. */
   readonly reported = new Map<number, ObservationOf<"TransactionChanged">>();
+  /** By producer ID: that change, or what a new coordinator has loaded since. */
+  readonly #known = new Map<number, Known>();
   readonly #byClient = new Map<string, Writer>();
   readonly #byTransaction = new Map<string, Writer>();
   readonly #byProducerId = new Map<number, Writer>();
 
   constructor({ observers, shadow }: Context) {
-    onTransactionChanged(observers, (o) => this.reported.set(o.producerId, o));
+    onTransactionChanged(observers, (o) => {
+      this.reported.set(o.producerId, o);
+      this.#known.set(o.producerId, o);
+    });
+    onTransactionsLoaded(observers, ({ transactions }) => {
+      for (const loaded of transactions) this.#known.set(loaded.producerId, loaded);
+    });
     observers.on("LogAppended", (o, _node, at) => {
       if (!o.asLeader || !o.batch.isTransactional) return;
       const signal = o.batch.isControl ? this.marked : this.written;
@@ -69,6 +78,20 @@ export class Transactions {
 
   ofProducerId(producerId: number): Writer | undefined {
     return this.#byProducerId.get(producerId);
+  }
+
+  /** True if the coordinator has a transaction whose marker will follow this append. */
+  awaitsMarker(
+    partition: PartitionShadow,
+    { broker, batch }: ObservationOf<"LogAppended">,
+  ): boolean {
+    const known = this.#known.get(batch.producerId);
+    if (known === undefined || !isIn(known, partition)) return false;
+    if (batch.producerEpoch >= known.producerEpoch) return true;
+    // A leader accepts a record after the marker that fenced it if the producer's state has expired.
+    const { batches } = partition.replica(broker).log;
+    const last = batches.findLast((one) => one.producerId === batch.producerId && one.isControl);
+    return last?.producerEpoch !== known.producerEpoch;
   }
 
   /** If a batch is from an earlier transaction, adds it to the current one and returns that one's values. */

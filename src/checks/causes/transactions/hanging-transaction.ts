@@ -1,5 +1,5 @@
 /** A delayed record opens a transaction that never ends (KIP-890). */
-import { defineCause, GONE, isIn, STALLED, TRANSACTIONS } from "../cause.ts";
+import { defineCause, GONE, STALLED, TRANSACTIONS } from "../cause.ts";
 import { waiveHanging } from "../shared/hanging.ts";
 import { describeDelay, Transactions } from "../shared/transactions.ts";
 
@@ -24,10 +24,11 @@ export const HANGING_TRANSACTION = defineCause({
   watch(context) {
     const { facts, use, waive } = context;
     const transactions = use(Transactions);
-    transactions.written.listen((partition, { batch }, at) => {
+    transactions.written.listen((partition, o, at) => {
+      const { batch } = o;
       // A leader that verifies transactions rejects records that belong to none.
       if (facts.features.transactionsVerified !== false) return;
-      if (isIn(transactions.reported.get(batch.producerId), partition)) return;
+      if (transactions.awaitsMarker(partition, o)) return;
       const because = `${describeDelay(batch, partition, at)}, when its transaction had ended, and opened another that no coordinator knows of`;
       waiveHanging(context, { at, because, partition, from: batch.baseOffset }, batch.producerId);
       const records = transactions.adopt(batch);

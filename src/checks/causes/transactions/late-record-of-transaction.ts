@@ -1,5 +1,5 @@
 /** A leader verifies that a transaction is open, but cannot tell which one a record is for (KIP-890). */
-import { defineCause, GONE, isIn, TRANSACTIONS } from "../cause.ts";
+import { defineCause, GONE, TRANSACTIONS } from "../cause.ts";
 import { describeDelay, Transactions } from "../shared/transactions.ts";
 
 export const LATE_RECORD_OF_TRANSACTION = defineCause({
@@ -20,8 +20,9 @@ export const LATE_RECORD_OF_TRANSACTION = defineCause({
   },
   watch({ use, waive }) {
     const transactions = use(Transactions);
-    transactions.written.listen((partition, { batch }, at) => {
-      if (!isIn(transactions.reported.get(batch.producerId), partition)) return;
+    transactions.written.listen((partition, o, at) => {
+      const { batch } = o;
+      if (!transactions.awaitsMarker(partition, o)) return;
       const records = transactions.adopt(batch);
       if (records === null) return;
       const because = `${describeDelay(batch, partition, at)}, when its producer was in the next transaction under the same epoch`;

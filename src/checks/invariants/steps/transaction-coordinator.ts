@@ -8,6 +8,7 @@ import type { TopicPartitions } from "../../../protocol/messages/transactions.ts
 import type { RecordBatch } from "../../../protocol/records.ts";
 import { failure, type Problem, prefixed } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { trackExpiry } from "../producers/expiry.ts";
 import { coordinatorEpochOf } from "../transactions/transactions.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
@@ -143,7 +144,9 @@ function watchCoordinators({ observers, check }: CheckContext): void {
 /** How far back to look for the producer's previous batch. */
 const SEARCHED_BATCHES = 50;
 
-function watchPartitions({ observers, kafka, check }: CheckContext): void {
+function watchPartitions(context: CheckContext): void {
+  const { observers, kafka, check } = context;
+  const mayHaveExpired = trackExpiry(context);
   const rule = replicaRule(kafka, check("TransactionsFenced"));
   observers.on("LogAppended", (o, _node, at) => {
     const { batch } = o;
@@ -153,7 +156,10 @@ function watchPartitions({ observers, kafka, check }: CheckContext): void {
     for (let i = batches.length - 2; i >= Math.max(0, batches.length - SEARCHED_BATCHES); i--) {
       const last = batches[i] as RecordBatch;
       if (last.baseOffset < logStartOffset) return;
-      if (last.producerId === batch.producerId) return rule(o, at, epochProblem(last, batch));
+      if (last.producerId !== batch.producerId) continue;
+      // Both epochs expire with the producer's state, unless its transaction is open [PID-12].
+      if (last.isControl && mayHaveExpired(o.broker, last, at)) return;
+      return rule(o, at, epochProblem(last, batch));
     }
   });
 }

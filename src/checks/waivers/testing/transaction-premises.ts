@@ -322,6 +322,13 @@ export const TRANSACTION_PREMISES = {
       const stream = ended(transactional(cluster({ transactionsVerified: false })), false);
       return waiverOf(stream.commit(1, 3), "AbortedNotRead", { offset: premise ? 1 : 3 });
     },
+    "a new coordinator has loaded the transaction as ended": (premise) => {
+      const stream = changed(cluster({ transactionsVerified: false }), "Ongoing");
+      const [state, topics] = premise ? ["CompleteAbort", []] : ["Ongoing", ORDERS];
+      const transactions = [{ ...T1, state, topics }];
+      emit(stream, "TransactionsLoaded", { broker: 2, leaderEpoch: 1, transactions });
+      return waiverOf(transactional(stream), "NoHangingTransactions", X);
+    },
     "leaders do not verify transactions": (premise) =>
       waiverOf(
         transactional(cluster({ transactionsVerified: !premise })),
