@@ -311,6 +311,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "deletion-inside-snapshot": { seed: "2", detect: commitInsideSnapshot },
   "deposed-before-registration": { seed: "82003050", detect: staleTransactionLeader },
   "deposed-coordinator-completes": { seed: "13100097", detect: deposedCoordinatorCompletes },
+  "directory-fails-on-isr-change": { seed: "83025462" },
   "drift-outlasts-healing": {
     seed: "1",
     detect: ({ on }) => on("RecordFailed", ({ code }) => code === "INVALID_TIMESTAMP"),

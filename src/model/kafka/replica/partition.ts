@@ -229,7 +229,8 @@ export class Partition implements HighWatermarkQuestion {
       this.#setIsr(state.isr, null);
       this.#leadUnregistered();
     } else if (isNews) this.#committed(state);
-    assertRole(this);
+    // A write that the new ISR has completed can start another, which may fail the log directory.
+    if (!this.offline) assertRole(this);
     return true;
   }
 
