@@ -417,6 +417,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "registered-again-after-removal": { seed: "83011334", detect: registersTwice, isIdle: true },
   "fetch-below-min-bytes": { seed: "1", waiver: "misconfigured" },
   "fetch-misrouted-to-follower": { seed: "1", waiver: "misrouted-fetch" },
+  "rot-cut-before-crash": { seed: "83022178", waiver: "last-replica-lost-records" },
   "voter-added-again": { seed: "2", isIdle: true },
   "wiped-twice": { seed: "22070" },
 };

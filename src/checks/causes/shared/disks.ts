@@ -13,6 +13,8 @@ interface Lie {
 export class Disks {
   /** Every power loss, by node ID. */
   readonly #powerOffs = new Map<number, readonly Micros[]>();
+  /** The latest two starts, by node ID. */
+  readonly #starts = new Map<number, { readonly latest: Micros; readonly previous: Micros }>();
   /** When a power loss last dropped any data, by node ID. */
   readonly #droppedAt = new Map<number, Micros>();
   /** The latest wipe, by a name such as `b1` or `zk2`. */
@@ -49,6 +51,9 @@ export class Disks {
       if (removed.length > 0) this.#removed.set(broker, { at, names: removed.join(", ") });
       this.#directories.set(broker, directories);
     });
+    observers.on("NodeStarted", (_, node, at) => {
+      this.#starts.set(node, { latest: at, previous: this.#starts.get(node)?.latest ?? -1 });
+    });
     observers.on("NodePoweredOff", ({ losses }, node, at) => {
       if (losses.length > 0) this.#droppedAt.set(node, at);
       this.#powerOffs.set(node, [...(this.#powerOffs.get(node) ?? []), at]);
@@ -65,7 +70,7 @@ export class Disks {
     const removal = this.removalOf(broker, loss.since);
     if (removal !== null) return removal;
     const at = this.#powerOff(node, loss.since);
-    const rot = loss.isDamaged === true ? this.rotOf(broker) : null;
+    const rot = this.#rotBehind(loss, broker, node);
     const dropped = this.#droppedAt.get(node) ?? -1;
     const hasDropped = dropped >= Math.max(0, loss.since);
     // A power loss that dropped nothing only triggered the recovery that found a corrupt batch.
@@ -85,6 +90,14 @@ export class Disks {
       `compaction had removed offsets ${loss.from} to ${loss.to - 1} from the log of broker ${broker}, so ` +
       `its log ended at ${loss.from} when it restarted at ${time(loss.at)}`
     );
+  }
+
+  /** A recovery that a crash interrupted may have cut the corrupt batches already. */
+  #rotBehind({ isDamaged, since }: Shortening, broker: number, node: number): Micros | null {
+    const rot = this.rotOf(broker);
+    if (rot === null || isDamaged === true) return rot;
+    const interrupted = this.#starts.get(node)?.previous ?? -1;
+    return interrupted > since && interrupted >= rot ? rot : null;
   }
 
   /** Describes the log directories that were removed from a broker after `since`, or returns null. */
