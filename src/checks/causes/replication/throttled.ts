@@ -6,6 +6,8 @@ import { SLOW_FOLLOWERS, waiveSlowFollowers } from "../shared/slow-followers.ts"
 
 /** A leader's responses count even without records, and can use up a rate below this by themselves. */
 const EMPTY_RESPONSE_RATE = 1_000;
+/** About what a response with one empty partition counts. */
+const EMPTY_RESPONSE_BYTES = 75;
 
 export const THROTTLED = defineCause({
   name: "throttled",
@@ -79,11 +81,26 @@ class Budgets {
       const seconds = Math.min(Math.max(age, windowSeconds), windows * windowSeconds);
       // The start of a batch that does not fit counts too, which at most doubles the bytes.
       const copyRate = recent.reduce((sum, [, bytes]) => sum + 2 * bytes, 0) / seconds;
-      const emptyRate = side === "leader" ? EMPTY_RESPONSE_RATE : 0;
+      const emptyRate = side === "leader" ? this.#emptyRateOf(broker) : 0;
       if (copyRate + emptyRate > bytesPerSecond || this.#hasClockFault)
         return `broker ${follower} copies ${partition.name} under a ${side} throttle of ${bytesPerSecond} bytes per second on broker ${broker}`;
     }
     return null;
+  }
+
+  /** Without a fetch session, even an idle follower gets all of its partitions in every response. */
+  #emptyRateOf(leader: number): number {
+    const { partitions, view } = this.#context.shadow;
+    let rate = 0;
+    for (const partition of partitions) {
+      if (view.settings.throttleOn(leader, "leader", partition) === null) continue;
+      for (const replica of partition.replicas) {
+        if (replica?.role !== "follower" || replica.leader !== leader) continue;
+        const wait = view.settings.propertiesOf(replica.broker)?.["replica.fetch.wait.max.ms"];
+        if (wait !== undefined) rate += (EMPTY_RESPONSE_BYTES * 1_000) / Math.max(wait, 1);
+      }
+    }
+    return Math.max(rate, EMPTY_RESPONSE_RATE);
   }
 }
 
