@@ -419,6 +419,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "fetch-misrouted-to-follower": { seed: "1", waiver: "misrouted-fetch" },
   "rot-cut-before-crash": { seed: "83022178", waiver: "last-replica-lost-records" },
   "throttle-spent-on-empty-responses": { seed: "1", waiver: "throttled" },
+  "marker-behind-throttle": { seed: "1", waiver: "throttled" },
   "voter-added-again": { seed: "2", isIdle: true },
   "wiped-twice": { seed: "22070" },
 };

@@ -15,7 +15,7 @@ export const THROTTLED = defineCause({
   reason: "a replication throttle keeps a replica behind",
   fact: "every replica outside the ISR follows the leader, it or its leader is listed as throttled and has a rate, and that broker has recently used up its rate",
   reach:
-    "the convergence of that partition, for as long as all of that is true, and its writes and reads if records that the whole ISR has are still above the high watermark",
+    "the convergence of that partition, for as long as all of that is true, and its writes and reads if records that the whole ISR has are still above the high watermark, or the ISR is too small for the marker of an open transaction",
   remedies: ["no-throttle"],
   waives: SLOW_FOLLOWERS,
   watch(context) {

@@ -1,6 +1,7 @@
 /** The reach of a setting that lets followers copy a partition only slowly. */
 import { isCheck } from "../../catalogue.ts";
 import type { Micros, PartitionShadow, Subject, Watch } from "../cause.ts";
+import { openBatches } from "../cause.ts";
 
 export const SLOW_FOLLOWERS = [
   "Convergence",
@@ -29,7 +30,10 @@ export function waiveSlowFollowers({ shadow, waive }: Watch, whySlow: WhySlow): 
     };
     if (isCheck(check, "Convergence")) return whyBehind(stalled.state?.leader);
     // A stalled write is also reported when the next leader is elected, before anyone follows that one.
-    return awaitsOutsiders(stalled, offset) ? whyBehind(stalled.view.newestLeader?.broker) : null;
+    const acting = stalled.view.newestLeader?.broker;
+    const minIsr = shadow.view.settings.minIsrOn(acting ?? -1, topic);
+    const isHeldUp = awaitsOutsiders(stalled, offset) || awaitsMarker(stalled, minIsr, offset);
+    return isHeldUp ? whyBehind(acting) : null;
   };
   waive({
     at: 0,
@@ -44,13 +48,25 @@ export function waiveSlowFollowers({ shadow, waive }: Watch, whySlow: WhySlow): 
  * `min.insync.replicas`. It also waits for one that was recently caught up, and does not look again while no
  * log grows.
  */
-function awaitsOutsiders({ view }: PartitionShadow, offset: number = Infinity): boolean {
-  const { state, newestLeader } = view;
+function awaitsOutsiders(partition: PartitionShadow, offset: number = Infinity): boolean {
+  const { state, newestLeader } = partition.view;
   if (state === null || newestLeader === null) return false;
   const { highWatermark, logEndOffset } = newestLeader;
   return (
     highWatermark < logEndOffset &&
-    highWatermark <= offset &&
-    state.isr.every((broker) => view.replica(broker).logEndOffset === logEndOffset)
+    stableEndOf(partition, highWatermark) <= offset &&
+    state.isr.every((broker) => partition.view.replica(broker).logEndOffset === logEndOffset)
   );
+}
+
+/** True if a transaction at or below `offset` cannot end, because the ISR is too small to take its marker. */
+function awaitsMarker(partition: PartitionShadow, minIsr = 0, offset: number = Infinity): boolean {
+  const isTooSmall = (partition.state?.isr.length ?? Infinity) < minIsr;
+  return isTooSmall && [...openBatches(partition)].some(({ baseOffset }) => baseOffset <= offset);
+}
+
+/** With `read_committed`, readers also stop at a transaction that has no marker below the high watermark. */
+function stableEndOf(partition: PartitionShadow, highWatermark: number): number {
+  const open = [...openBatches(partition, highWatermark)];
+  return Math.min(highWatermark, ...open.map(({ baseOffset }) => baseOffset));
 }

@@ -86,10 +86,14 @@ function watchHangingTransactions(context: CheckContext): void {
   });
 }
 
-/** The first batch of each open transaction in the leader's log. */
-export function openBatches({ newestLeader }: PartitionShadow): Iterable<RecordBatch> {
+/** The first batch of each open transaction in the leader's log, or in its part below `end`. */
+export function openBatches(
+  { newestLeader }: PartitionShadow,
+  end: number = Infinity,
+): Iterable<RecordBatch> {
   const open = new Map<number, RecordBatch>();
   for (const batch of newestLeader?.log.batches ?? []) {
+    if (batch.baseOffset >= end) break;
     const { producerId } = batch;
     if (batch.isControl) open.delete(producerId);
     else if (batch.isTransactional && !open.has(producerId)) open.set(producerId, batch);
