@@ -420,6 +420,14 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "rot-cut-before-crash": { seed: "83022178", waiver: "last-replica-lost-records" },
   "throttle-spent-on-empty-responses": { seed: "1", waiver: "throttled" },
   "marker-behind-throttle": { seed: "1", waiver: "throttled" },
+  "truncated-to-compacted-start": {
+    seed: "2",
+    detect: ({ onStep }) =>
+      onStep(
+        "LogInspected",
+        (step) => step.epochs.length === 0 && step.logEndOffset > step.logStartOffset,
+      ),
+  },
   "voter-added-again": { seed: "2", isIdle: true },
   "wiped-twice": { seed: "22070" },
 };

@@ -5,6 +5,7 @@
  */
 import type { LogInspected, ProducerEntry } from "../../../model/kafka/steps.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
+import type { Micros } from "../../../sim/index.ts";
 import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { trackExpiry } from "../producers/expiry.ts";
@@ -31,13 +32,12 @@ export const LOG_STATE = {
 /** Only this many batches at the end of a log are compared, to bound the cost in long trials. */
 const COMPARED_BATCHES = 1_000;
 
-function watchLogState(context: CheckContext): void {
+/** Checks the cache at each append, and returns the function that checks all of it. */
+function watchEpochCaches(
+  context: CheckContext,
+): (step: LogInspected, replica: ReplicaShadow, at: Micros) => void {
   const { observers, kafka, check } = context;
   const epochs = replicaRule(kafka, check("EpochCacheMatchesLog"));
-  const producers = replicaRule(kafka, check("ProducerStateMatchesLog"));
-  const bounds = replicaRule(kafka, check("HighWatermarkInLog"));
-  const mayHaveExpired = trackExpiry(context);
-
   // The cache forgets offsets below a log start that a restart may undo [LOG-32]. It also forgets where an
   // epoch started when a former leader appends more batches of that older epoch [EPO-1].
   const forgotten = new Map<ReplicaShadow, number>();
@@ -69,6 +69,20 @@ function watchLogState(context: CheckContext): void {
         : `appended a batch of epoch ${epoch}, but its epoch cache ends with ${o.cachedEpoch}`;
     epochs(o, at, failure("append-not-cached", problem));
   });
+  return (step, replica, at) => {
+    if (disordered.has(replica))
+      check("EpochCacheMatchesLog").suspend("for a log whose epochs decrease");
+    else epochs(step, at, epochCacheProblem(step, replica, forgotten.get(replica) ?? 0));
+  };
+}
+
+function watchLogState(context: CheckContext): void {
+  const { observers, kafka, check } = context;
+  const inspectEpochs = watchEpochCaches(context);
+  const producers = replicaRule(kafka, check("ProducerStateMatchesLog"));
+  const bounds = replicaRule(kafka, check("HighWatermarkInLog"));
+  const mayHaveExpired = trackExpiry(context);
+
   /** The offset at which each log has started over since it was last inspected. */
   const restarts = new Map<ReplicaShadow, number>();
   observers.on("LogTruncated", (o) => {
@@ -87,9 +101,7 @@ function watchLogState(context: CheckContext): void {
       );
     }
     bounds(step, at, boundsProblem(step));
-    if (disordered.has(replica))
-      check("EpochCacheMatchesLog").suspend("for a log whose epochs decrease");
-    else epochs(step, at, epochCacheProblem(step, replica, forgotten.get(replica) ?? 0));
+    inspectEpochs(step, replica, at);
     // A producer snapshot can remember batches that were lost from the middle of the log.
     if (replica.shortenings.some(({ kind }) => kind === "hole")) {
       check("ProducerStateMatchesLog").suspend("for a log with a hole");
@@ -155,10 +167,13 @@ function epochCacheProblem(
       return failure("beyond-log", text);
     }
   }
+  // A truncation can leave only batches that compaction had removed before this replica fetched the log.
+  const newest = replica.log.batchAt(logEndOffset - 1);
   if (
     last === undefined &&
     forgottenBelow === 0 &&
-    replica.log.batchAt(logEndOffset - 1) !== null
+    newest !== null &&
+    !replica.emptied.has(newest)
   ) {
     return failure("empty", `has records but an empty epoch cache after the ${after}`);
   }
