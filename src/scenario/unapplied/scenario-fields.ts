@@ -5,6 +5,7 @@ import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
 import { coordinatorsOf } from "../random/dense.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { ASSIGNORS } from "../settings/clients/assignors.ts";
+import { shortInternalTopics } from "../validation/internal-topics.ts";
 import { WITHOUT_GROUP } from "./client-settings.ts";
 import { type Path, type Unapplied, valueAt } from "./unapplied.ts";
 
@@ -18,6 +19,10 @@ export function* unappliedFields(scenario: ParsedScenario, given: unknown): Iter
   const { cluster, zones, admin, apps, focus } = scenario;
   if (focus !== undefined && focus !== "none") {
     yield { path: ["focus"], reason: "the scenario has no focus. Run the scenario named focused" };
+  }
+  for (const { index, setting, needed } of shortInternalTopics(scenario)) {
+    const reason = `${setting} is ${needed}, so some clients would have no coordinator`;
+    yield { path: ["topics", index, "partitions"], outcome: "is too low", reason };
   }
   const { racks = [], brokers } = cluster;
   const empty = racks.filter((rack) => racks.indexOf(rack) >= brokers);

@@ -6,10 +6,13 @@ const ONE_PARTITION = "cluster: { config: { transaction.state.log.num.partitions
 
 test.each([
   [
-    "topics: [{ name: a }, { name: __consumer_offsets, partitions: 2 }]",
-    "__consumer_offsets must have 50 partitions, as offsets.topic.num.partitions says",
+    "topics: [{ name: a }, { name: __consumer_offsets }]\nconsumers: [{ group: g }]",
+    "g would have no coordinator, because offsets.topic.num.partitions is 50",
   ],
-  [`topics: [{ name: __transaction_state }]\n${ONE_PARTITION}`, "the clients need another topic"],
+  [
+    `topics: [{ name: __transaction_state }]\nproducers: [{}]\n${ONE_PARTITION}`,
+    "the clients need another topic",
+  ],
   [
     `topics: [{ name: __transaction_state }, { name: a }]\ntransfers: {}\n${ONE_PARTITION}`,
     "the clients need another topic",
@@ -20,4 +23,13 @@ test.each([
   ],
 ])("%s is rejected", (text, message) => {
   expect(() => resolveScenario(parseScenarioFile(text, "a.yaml"), "1")).toThrow(message);
+});
+
+test.each([
+  "topics: [{ name: a }, { name: __consumer_offsets, partitions: 2 }]",
+  "topics: [{ name: a }, { name: __transaction_state }]",
+  "topics: [{ name: a }, { name: __consumer_offsets, partitions: 4 }]\nconsumers: [{ group: g }]",
+  "topics: [{ name: a }, { name: __consumer_offsets, partitions: 60 }]\nconsumers: [{ group: g }]",
+])("%s still runs, as it did in 1.2.0", (text) => {
+  expect(resolveScenario(parseScenarioFile(text, "a.yaml"), "1").topics).toHaveLength(2);
 });
