@@ -364,6 +364,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "producer-expired-before-clock-set-back": { seed: "83016173" },
   "reader-behind-lost-marker": { seed: "82015721", waiver: "transactions-torn" },
   "reader-behind-torn-transaction": { seed: "2", waiver: "transactions-torn" },
+  "registered-with-former-isr": { seed: "83028870", waiver: "stale-leadership" },
   "rejecting-replica-removed": { seed: "780490", waiver: "deleted-unread" },
   "repeated-vote": { seed: "760592" },
   "replaced-member-heartbeat": { seed: "750608" },

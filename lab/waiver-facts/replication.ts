@@ -141,6 +141,20 @@ const EPOCH_START = {
 
 const lacksEpochs: Test = (_s, t) => brokerValues(t.scenario, "feature.truncation").includes("hw");
 
+/** Requires that a broker took itself for the whole ISR, while the committed one had other members. */
+const leadsAlone: Test = either(
+  ...(["LeadsUnregistered", "BecameLeader", "IsrCommitted"] as const).map((kind) =>
+    saw(kind, (e, s, t) => {
+      const isr = t.last("State", { log: e.log }, e)?.isr ?? [];
+      return (
+        e.isr.length === 1 &&
+        isr.some((id) => id !== e.broker) &&
+        `${isr}` === `${s.members ?? isr}`
+      );
+    }),
+  ),
+);
+
 export const REPLICATION_FACTS = {
   throttled: single(
     "broker {broker} copies {log} under a <leader|follower> throttle of {size} bytes per second on broker {other}",
@@ -407,14 +421,11 @@ export const REPLICATION_FACTS = {
     },
   },
   "stale-leadership": {
-    reason: anywhere(either(saw("Lost"), saw("EpochsForgotten"), saw("LeadsUnregistered"))),
+    reason: anywhere(either(saw("Lost"), saw("EpochsForgotten"), leadsAlone)),
     because: {
       ...EPOCH_START,
       "broker {broker} restarted, and at {at} replayed old metadata in which it was the whole ISR of {log}, although the ISR was [{members}]":
-        saw(
-          "LeadsUnregistered",
-          (e, s, t) => e.isr.length === 1 && `${t.statesSince(e)[0]?.isr}` === `${s.members}`,
-        ),
+        leadsAlone,
       "broker {broker} lost power and unflushed metadata at {since}; at {at} it replayed old metadata and led {log} in epoch {epoch} again, so its leader epoch cache forgot the epochs of offsets {from} to {last}":
         saw(
           "EpochsForgotten",

@@ -4,7 +4,14 @@
  * Their records have the same offset and epoch as different records on other replicas, which it
  * does not detect as a follower.
  */
-import type { CheckName, Micros, ObservationOf, ReplicaShadow, Watch } from "../cause.ts";
+import type {
+  CheckName,
+  Micros,
+  ObservationOf,
+  OfReplica,
+  ReplicaShadow,
+  Watch,
+} from "../cause.ts";
 import {
   defineCause,
   LACKS,
@@ -163,14 +170,20 @@ function watchForgottenEpochs({ observers, shadow, use, waive }: Watch): void {
  * log end, although the ISR has other members now [BRK-1, REP-41].
  */
 function watchFormerIsr({ observers, shadow, waive }: Watch): void {
-  observers.onStep("LeadsUnregistered", ({ broker, isr, ...step }, _node, at) => {
-    const partition = shadow.partition(step.topic, step.partition);
+  const leads = (o: Leading, _node: number, at: Micros): void => {
+    if (o.isr.length > 1 || !shadow.view.isKRaft) return;
+    const { broker, partitionEpoch } = o;
+    const partition = shadow.partition(o.topic, o.partition);
     const current = partition.state?.isr ?? [];
-    if (isr.length > 1 || current.every((id) => id === broker)) return;
+    if (current.every((id) => id === broker)) return;
+    const { log, loadedAt } = partition.replica(broker);
     const former = partition.writes.findLast(
-      ({ state }) => state.leader === broker && state.isr.every((id) => id === broker),
+      ({ state, at: writtenAt }) =>
+        writtenAt < loadedAt &&
+        state.version === (partitionEpoch ?? state.version) &&
+        state.leader === broker &&
+        state.isr.every((id) => id === broker),
     );
-    const { log } = partition.replica(broker);
     const from = partition.sharedEnd(partition.committed.log, log);
     if (former === undefined || from >= log.end) return;
     const because =
@@ -178,5 +191,14 @@ function watchFormerIsr({ observers, shadow, waive }: Watch): void {
       `${partition.name}, although the ISR was [${current.join(", ")}]`;
     const records = { partition, from, to: log.end, epochs: former.state.leaderEpoch };
     waive({ at, because, ...records, checks: LACKS, isUnconfirmedForm: true });
-  });
+  };
+  observers.onStep("LeadsUnregistered", leads);
+  // It may register before it has caught up.
+  observers.on("BecameLeader", leads);
+  observers.on("IsrCommitted", leads);
+}
+
+interface Leading extends OfReplica {
+  readonly isr: readonly number[];
+  readonly partitionEpoch?: number;
 }
