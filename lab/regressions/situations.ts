@@ -429,6 +429,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
         (step) => step.epochs.length === 0 && step.logEndOffset > step.logStartOffset,
       ),
   },
+  "held-fetches-outlast-init": { seed: "1" },
   "voter-added-again": { seed: "2", isIdle: true },
   "wiped-twice": { seed: "22070" },
 };

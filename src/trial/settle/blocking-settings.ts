@@ -1,7 +1,7 @@
 /** Finds the settings under which a wait for convergence proves nothing about Kafka. */
 
 import type { Finding } from "../../checks/finding.ts";
-import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
+import { PRODUCER_DEFAULTS, type ProducerConfig } from "../../model/clients/config.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { metadataFetchWaitMs } from "../../model/kafka/quorum/fetch-wait.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
@@ -15,6 +15,7 @@ import { groupOf, isMembership } from "../../observe/state/group-records.ts";
 import type { PartitionView } from "../../observe/state/partition-view.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { BATCH_OVERHEAD } from "../../protocol/records.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { brokerConfigs } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros, parseDuration, type World } from "../../sim/index.ts";
@@ -142,11 +143,28 @@ export function expiringCommits(scenario: Scenario, error: string): string | nul
  * previous transaction. With transaction version 2, that wait counts against the retries of a batch [TV2-21].
  */
 export function exhaustedRetries(scenario: Scenario, error: string): string | null {
-  const producer = { ...PRODUCER_DEFAULTS, ...scenario.transfers?.config };
+  const producer = transferConfig(scenario);
   const retrying = producer.retries * producer["retry.backoff.ms"];
   const config = holdingFetches(scenario).find((own) => own[FETCH_WAIT] > retrying);
   if (config === undefined || error !== "CONCURRENT_TRANSACTIONS") return null;
   return `${formatHeldFetch(config)}, and retries=${producer.retries} ends a send before the previous transaction is complete`;
+}
+
+/** Describes the settings under which the write for `InitProducerId` outlasts the producer's wait. */
+export function expiringInitializations(scenario: Scenario): string | null {
+  const key = "max.block.ms";
+  const limit = transferConfig(scenario)[key];
+  const config = holdingFetches(scenario).find((own) => own[FETCH_WAIT] >= limit);
+  if (config === undefined) return null;
+  return `${formatHeldFetch(config)}, and ${key}=${limit} ends initTransactions first`;
+}
+
+function transferConfig({ timeouts, transfers }: Scenario): ProducerConfig {
+  return {
+    ...PRODUCER_DEFAULTS,
+    ...TIMEOUTS[timeouts].producer,
+    ...transfers?.config,
+  } as ProducerConfig;
 }
 
 const FETCH_BYTES = "replica.fetch.min.bytes";

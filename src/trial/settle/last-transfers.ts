@@ -8,7 +8,7 @@ import { every } from "../../cluster/convergence.ts";
 import { clusterFacts, transferNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, SECOND, type World } from "../../sim/index.ts";
-import { exhaustedRetries } from "./blocking-settings.ts";
+import { exhaustedRetries, expiringInitializations } from "./blocking-settings.ts";
 import { checksRecovery, homeOf, PATIENCE, takesWrites, unfulfilled } from "./recovery-probe.ts";
 import { producerPatience, type Unrecovered, whyPermanent, whyUnserved } from "./stuck.ts";
 
@@ -30,6 +30,8 @@ export class LastTransfers {
   readonly #errors = new Map<string, string>();
   /** Each client's latest failed send, even if it has started another transfer since. */
   readonly #failedSends = new Map<string, { readonly code: string; readonly at: Micros }>();
+  /** When the coordinator last gave each client a new epoch, unless it has begun a transfer since. */
+  readonly #initializedAt = new Map<string, Micros>();
 
   /** Returns undefined if the scenario has no transfers. */
   static of(
@@ -51,6 +53,10 @@ export class LastTransfers {
     world.observers.on("TransferBegan", ({ client, transfer }) => {
       this.#open.set(client, transfer);
       this.#errors.delete(client);
+      this.#initializedAt.delete(client);
+    });
+    world.observers.on("TransactionChanged", ({ transactionalId, to }, _node, at) => {
+      if (to === "Empty") this.#initializedAt.set(transactionalId, at);
     });
     world.observers.on("RecordFailed", ({ producer, code }, _node, at) => {
       this.#errors.set(producer, code);
@@ -104,7 +110,7 @@ export class LastTransfers {
         reason:
           this.#whyHopeless(client) ??
           this.#whyForgotten(client) ??
-          this.#whyOutOfRetries(client, world.now - patience / 2),
+          this.#whyOutOfTime(client, world.now - patience / 2),
       })),
       findings: stuck.filter(isAtFault).map((client) => this.#findingOf(client)),
     };
@@ -124,10 +130,12 @@ export class LastTransfers {
       : null;
   }
 
-  /** Only a client whose sends still failed after `since` keeps trying. Any other is hanging. */
-  #whyOutOfRetries(client: string, since: Micros): string | null {
+  /** Only a client whose attempts still failed after `since` keeps trying. Any other is hanging. */
+  #whyOutOfTime(client: string, since: Micros): string | null {
+    const isInitializing = (this.#initializedAt.get(client) ?? -Infinity) > since;
     const { code = "", at = -Infinity } = this.#failedSends.get(client) ?? {};
-    return at > since ? exhaustedRetries(this.#scenario, code) : null;
+    const ofSends = at > since ? exhaustedRetries(this.#scenario, code) : null;
+    return ofSends ?? (isInitializing ? expiringInitializations(this.#scenario) : null);
   }
 
   #isHanging(client: string): boolean {
