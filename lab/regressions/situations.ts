@@ -430,6 +430,13 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
       ),
   },
   "held-fetches-outlast-init": { seed: "1" },
+  "decision-after-deleted-topic": {
+    seed: "83029030",
+    detect: ({ on }) =>
+      on("TransactionsLoaded", (o) =>
+        o.transactions.some(({ state }) => state.startsWith("Prepare")),
+      ),
+  },
   "voter-added-again": { seed: "2", isIdle: true },
   "wiped-twice": { seed: "22070" },
 };

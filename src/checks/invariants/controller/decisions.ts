@@ -65,7 +65,7 @@ class Decisions {
         const known = this.#decisions.get(one.producerId);
         const isOver = known?.mayBeOver && !isDecided(one.state);
         if (known !== undefined && (isOver || !known.isFinal)) known.unmarked.clear();
-        if (known === undefined || known.unmarked.size === 0)
+        if (known === undefined || unmarkedOf(known).length === 0)
           this.#decide(one, one.state, at, { before: known });
       }
     });
