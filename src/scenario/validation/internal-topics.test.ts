@@ -31,5 +31,5 @@ test.each([
   "topics: [{ name: a }, { name: __consumer_offsets, partitions: 4 }]\nconsumers: [{ group: g }]",
   "topics: [{ name: a }, { name: __consumer_offsets, partitions: 60 }]\nconsumers: [{ group: g }]",
 ])("%s still runs, as it did in 1.2.0", (text) => {
-  expect(resolveScenario(parseScenarioFile(text, "a.yaml"), "1").topics).toHaveLength(2);
+  expect(resolveScenario(parseScenarioFile(text, "a.yaml"), "1").scenario.topics).toHaveLength(2);
 });
