@@ -392,6 +392,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "superseded-among-five": { seed: "1", detect: supersededLeaderServes },
   "superseded-while-paused": { seed: "1", detect: supersededLeaderServes },
   "topic-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
+  "starved-without-session": { seed: "1", detect: topicRecreated },
   "topic-recreated": { seed: "27653", detect: topicRecreated },
   "transfer-stored-twice": { seed: "82023544", waiver: "producer-renumbered" },
   "truncated-before-leader-knows": { seed: "1", waiver: "acks-1" },

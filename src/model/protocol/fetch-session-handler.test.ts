@@ -56,6 +56,24 @@ describe("the client side of a fetch session (KIP-227) [REP-67]", () => {
     expect(handler.sent("t", 1)?.fetchOffset).toBe(5);
   });
 
+  it("without a session, moves a partition that got records to the end (KIP-74)", () => {
+    const handler = new FetchSessionHandler(false);
+    handler.set("t", "id-t", requested(0));
+    handler.set("t", "id-t", requested(1));
+    handler.set("u", "id-u", requested(0));
+    handler.build();
+    const partitions = [
+      { partitionIndex: 0, records: [{}] },
+      { partitionIndex: 1, records: [] },
+    ];
+    handler.onResponse({ ...response(0), responses: [{ topic: "t", partitions }] });
+    // A consumer does not fetch a partition while it has buffered records of it.
+    handler.remove("t", 0);
+    expect(words(handler.build())).toBe("0/-1 t-1@0 u-0@0");
+    handler.set("t", "id-t", requested(0, 5));
+    expect(words(handler.build())).toBe("0/-1 t-1@0 u-0@0 t-0@5");
+  });
+
   it("forgets removed partitions and adds new ones", () => {
     const handler = inSession();
     handler.remove("t", 0);

@@ -44,6 +44,8 @@ class SessionPartition {
   wantedTopicId = "";
   /** True if it is in `#touched`. */
   touched = false;
+  /** Its position in full requests. It is 0 until a response without a session has had records for it. */
+  turn = 0;
 
   constructor(topic: string, index: number) {
     this.topic = topic;
@@ -78,6 +80,7 @@ export class FetchSessionHandler {
   readonly #touched: SessionPartition[] = [];
   #touchedCount = 0;
   #size = 0;
+  #lastTurn = 0;
   /** The topics of the last full request, reused while nothing changes. */
   #fullTopics: readonly FetchTopic[] | null = null;
 
@@ -155,19 +158,19 @@ export class FetchSessionHandler {
     };
   }
 
-  /** Lists all wanted partitions and marks them as sent. */
+  /** Lists all wanted partitions in turn, and marks them as sent. A topic may have several groups. */
   #all(): FetchTopic[] {
-    let topics: Group<FetchPartition>[] | null = null;
-    for (const [topic, entries] of this.#topics) {
-      for (let i = 0; i < entries.length; i++) {
-        const entry = entries[i];
-        if (entry === undefined) continue;
-        entry.markSent();
-        if (entry.wanted === null) entries[i] = undefined;
-        else topics = addTo(topics, topic, entry.wantedTopicId, entry.wanted);
-      }
+    const all = [...this.#topics.values()].flat().filter((entry) => entry !== undefined);
+    const topics: Group<FetchPartition>[] = [];
+    for (const entry of all.sort((a, b) => a.turn - b.turn)) {
+      entry.markSent();
+      const { topic, wantedTopicId: topicId, wanted } = entry;
+      if (wanted === null) continue;
+      const last = topics.at(-1);
+      if (last?.topic === topic && last.topicId === topicId) last.partitions.push(wanted);
+      else topics.push({ topic, topicId, partitions: [wanted] });
     }
-    return topics ?? [];
+    return topics;
   }
 
   /**
@@ -204,19 +207,36 @@ export class FetchSessionHandler {
   }
 
   /** Handles a response. Returns false on a session error, after which the next request is full. */
-  onResponse({ errorCode, sessionId }: FetchResponse): boolean {
+  onResponse({ errorCode, sessionId, responses }: FetchResponse): boolean {
     if (errorCode !== ErrorCode.NONE) {
       if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = NO_SESSION;
       this.#restart();
       return false;
     }
     this.#sessionId = sessionId;
-    if (sessionId === NO_SESSION) this.#restart();
-    else {
+    if (sessionId === NO_SESSION) {
+      this.#moveServedToEnd(responses);
+      this.#restart();
+    } else {
       this.#epoch = nextEpoch(this.#epoch);
       this.#fullTopics = null;
     }
     return true;
+  }
+
+  /**
+   * A broker fills a response in the order of the request, so a busy partition that stayed in front would
+   * starve the others (KIP-74). Within a session, the broker rotates them instead.
+   */
+  #moveServedToEnd(responses: FetchResponse["responses"]): void {
+    for (const { topic, partitions } of responses) {
+      for (const { partitionIndex, records } of partitions) {
+        const entry = this.#topics.get(topic)?.[partitionIndex];
+        if (entry === undefined || records.length === 0) continue;
+        entry.turn = ++this.#lastTurn;
+        this.#fullTopics = null;
+      }
+    }
   }
 
   /** After a lost response, the next request closes the session and opens a new one. */
