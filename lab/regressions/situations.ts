@@ -43,6 +43,16 @@ function registersTwice({ on }: Detector): void {
   );
 }
 
+/** A commit is acknowledged after its own coordinator, and then a former one, have removed the offset. */
+function commitOutlastsTwoRemovals({ on }: Detector): void {
+  const epochs: number[] = [];
+  on("OffsetsRemoved", ({ coordinatorEpoch }) => epochs.push(coordinatorEpoch));
+  on("OffsetCommitAnswered", ({ errorCode, coordinatorEpoch }) => {
+    const [first, second = Infinity] = epochs;
+    return errorCode === 0 && first === coordinatorEpoch && second < coordinatorEpoch;
+  });
+}
+
 function stopsTwice({ on }: Detector): void {
   const stopped = new Set<number>();
   on("ShutdownDelayed", ({ broker }) => stopped.has(broker) || stopped.add(broker));
@@ -392,6 +402,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "superseded-among-five": { seed: "1", detect: supersededLeaderServes },
   "superseded-while-paused": { seed: "1", detect: supersededLeaderServes },
   "topic-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
+  "offset-removed-by-former-coordinator": { seed: "3", detect: commitOutlastsTwoRemovals },
   "starved-without-session": { seed: "1", detect: topicRecreated },
   "topic-recreated": { seed: "27653", detect: topicRecreated },
   "transfer-stored-twice": { seed: "82023544", waiver: "producer-renumbered" },

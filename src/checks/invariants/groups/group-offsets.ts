@@ -58,11 +58,11 @@ class CommittedOffsets {
   readonly #kept: Check;
   readonly #fenced: Check;
   readonly #newest = new Map<string, Acknowledged>();
-  /** The log end when offsets were removed. A commit in flight is removed with them [GRP-55]. */
-  readonly #removals = new Map<
-    string,
-    { readonly end: number; readonly coordinatorEpoch: number }
-  >();
+  /**
+   * The log end when a coordinator removed an offset. Its commits in flight are removed too [GRP-55].
+   * A former coordinator may remove the same offset later, so each has its own entry.
+   */
+  readonly #removalEnds = new Map<string, number>();
   /**
    * Leader epoch of each offsets partition's latest coordinator. Older coordinators may still
    * respond [GRP-62].
@@ -147,8 +147,7 @@ class CommittedOffsets {
     }
     const batch = replica.log.batchAt(appendedAt);
     const known = this.#newest.get(keyOf(o));
-    const removal = this.#removals.get(keyOf(o));
-    if (removal?.coordinatorEpoch === o.coordinatorEpoch && appendedAt < removal.end) return;
+    if (appendedAt < (this.#removalEnds.get(coordinatorKeyOf(o)) ?? -Infinity)) return;
     if (batch === null || (known !== undefined && known.position > appendedAt)) return;
     this.#newest.set(keyOf(o), { offset: o.offset, position: appendedAt, batch });
   }
@@ -176,7 +175,7 @@ class CommittedOffsets {
     this.#newest.delete(keyOf(o));
     const home = this.#kafka.partition(OFFSETS_TOPIC, o.home);
     const { logEndOffset: end } = home.replica(o.broker).view;
-    this.#removals.set(keyOf(o), { end, coordinatorEpoch: o.coordinatorEpoch });
+    this.#removalEnds.set(coordinatorKeyOf(o), end);
     if (o.reason !== "expired") return;
     if (this.#kept.holds(!this.#read.get(o.group)?.has(`${o.topic}-${o.partition}`))) return;
     const observed = `${o.group}: the offset of ${o.topic}-${o.partition} expired while a member was reading it`;
@@ -187,6 +186,10 @@ class CommittedOffsets {
 
 function keyOf(o: { group: string; topic: string; partition: number }): string {
   return `${o.group}/${o.topic}-${o.partition}`;
+}
+
+function coordinatorKeyOf(o: OffsetCommitAnswered | OffsetsRemoved): string {
+  return `${keyOf(o)}/${o.coordinatorEpoch}`;
 }
 
 export const COMMITS_FOLLOW_READING = {
