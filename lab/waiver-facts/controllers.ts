@@ -5,6 +5,7 @@ import { effectsOf } from "../../src/faults/plan.ts";
 import { controllerName } from "../../src/observe/state/roles.ts";
 import { failed, hadBadDisk, lostBy } from "./disks.ts";
 import type { Event, Evidence } from "./evidence.ts";
+import { isThrottled, UNDER_THROTTLE } from "./replication.ts";
 import { topicValues } from "./settings.ts";
 import { either, saw, single, type Test, type WaiverFacts } from "./statement.ts";
 
@@ -107,10 +108,15 @@ export const CONTROLLER_FACTS = {
       },
     },
   },
-  "settings-of-deleted-topic": single(
-    "broker {broker} read the settings of {topic} together with its deletion of {since}, and applies them to the recreated topic",
-    saw("TopicSettingsUsed", recreated),
-  ),
+  "settings-of-deleted-topic": {
+    reason: saw("TopicSettingsUsed", recreated),
+    because: {
+      "broker {broker} read the settings of {topic} together with its deletion of {since}, and applies them to the recreated topic":
+        saw("TopicSettingsUsed", recreated),
+      [`${UNDER_THROTTLE}, which was set for a deleted topic of the same name`]: (s, t) =>
+        isThrottled(s, t) && saw("State", recreated)(s, t),
+    },
+  },
   "reassignment-cut-short": {
     reason: saw("ReassignmentStarted", ({ at }, _s, t) =>
       t.has("ControllerElected", {}, (e) => e.at >= at),

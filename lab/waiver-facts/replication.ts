@@ -155,13 +155,14 @@ const leadsAlone: Test = either(
   ),
 );
 
+export const UNDER_THROTTLE =
+  "broker {broker} copies {log} under a <leader|follower> throttle of {size} bytes per second on broker {other}";
+export const isThrottled: Test = (s, t) =>
+  new RegExp(`throttle(d.rate)?":${s.size ?? ""}`).test(JSON.stringify(t.scenario)) &&
+  t.has("State", { log: s.log }, ({ isr }) => !isr.includes(s.broker));
+
 export const REPLICATION_FACTS = {
-  throttled: single(
-    "broker {broker} copies {log} under a <leader|follower> throttle of {size} bytes per second on broker {other}",
-    (s, t) =>
-      new RegExp(`throttle(d.rate)?":${s.size ?? ""}`).test(JSON.stringify(t.scenario)) &&
-      t.has("State", { log: s.log }, ({ isr }) => !isr.includes(s.broker)),
-  ),
+  throttled: single(UNDER_THROTTLE, isThrottled),
   "unclean-election": {
     reason: saw(
       "State",

@@ -68,6 +68,11 @@ describe("every printed waiver is true", () => {
     ["a partition has too few replicas for a marker", "marker-needs-more-replicas"],
     ["a leader holds each fetch of a follower", "fetch-below-min-bytes"],
     ["a fetch reaches the wrong broker", "fetch-misrouted-to-follower", "misrouted-fetch"],
+    [
+      "a deleted topic's throttle applies",
+      "throttle-of-deleted-topic",
+      "settings-of-deleted-topic",
+    ],
   ])("if %s", (_, name, expected = "misconfigured") => {
     const path = `../regressions/trials/${name}.yaml`;
     const file = parseSource(findScenario(path, import.meta.dirname));

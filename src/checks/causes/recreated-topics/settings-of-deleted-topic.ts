@@ -1,6 +1,10 @@
 /** A KRaft broker clears a deleted topic's settings only if its previous metadata image had them. */
-import type { Context, Micros } from "../cause.ts";
+import type { ThrottleSide } from "../../../model/kafka/config.ts";
+import { throttledIn } from "../../../observe/state/settings-view.ts";
+import type { Context, Micros, Watch } from "../cause.ts";
 import { defineCause, getOrCreate, time, usesKRaft } from "../cause.ts";
+import { SLOW_FOLLOWERS, waiveSlowFollowers } from "../shared/slow-followers.ts";
+import { ThrottleBudgets } from "../shared/throttle-budgets.ts";
 import { WRONG_SETTINGS, wrongSettings } from "../shared/wrong-settings.ts";
 
 /** One incarnation of a topic. */
@@ -19,8 +23,8 @@ export const SETTINGS_OF_DELETED_TOPIC = defineCause({
   reason: "a broker applied a deleted topic's settings to the recreated one",
   fact: "a KRaft broker read a topic's settings and its deletion in one metadata update, and applies those settings to a new topic of the same name",
   reach:
-    "that broker's settings of the topic, and the records that its retention deletes because of them",
-  waives: WRONG_SETTINGS,
+    "that broker's settings of the topic, the records that its retention deletes because of them, and the replicas that they throttle",
+  waives: [...new Set([...WRONG_SETTINGS, ...SLOW_FOLLOWERS])],
   bug: {
     summary:
       "A restarted broker applies a deleted topic's settings to a new topic of the same name. A shorter retention then deletes the new topic's records.",
@@ -35,9 +39,9 @@ export const SETTINGS_OF_DELETED_TOPIC = defineCause({
     const { settings } = context.shadow.view;
     const incarnations = trackIncarnations(context);
     const open = wrongSettings(context);
+    const openForThrottles = inheritedThrottles(context, incarnations);
     context.observers.onStep("TopicSettingsUsed", ({ broker, topic }, _node, at) => {
-      const deleted = incarnations.get(topic)?.filter(({ deletion }) => deletion) ?? [];
-      const missed = deleted.slice(deleted.findLastIndex(({ seenBy }) => seenBy.has(broker)) + 1);
+      const missed = missedBy(broker, incarnations.get(topic));
       const deletion = missed.at(-1)?.deletion;
       if (deletion === undefined) return;
       // The broker may have started from a snapshot that lacks the earlier ones.
@@ -48,9 +52,44 @@ export const SETTINGS_OF_DELETED_TOPIC = defineCause({
         candidates.some((inherited) => settings.matches(broker, topic, inherited));
       const because = `broker ${broker} read the settings of ${topic} together with its deletion of ${time(deletion.at)}, and applies them to the recreated topic`;
       open({ at, because, broker, topic, applies });
+      openForThrottles(missed);
     });
   },
 });
+
+/** The deleted topics whose settings a broker has never cleared, oldest first. */
+function missedBy(
+  broker: number,
+  incarnations: readonly ConfiguredTopic[] = [],
+): ConfiguredTopic[] {
+  const deleted = incarnations.filter(({ deletion }) => deletion);
+  return deleted.slice(deleted.findLastIndex(({ seenBy }) => seenBy.has(broker)) + 1);
+}
+
+/** Returns a function that waives slow followers, once a broker has missed a list of throttled replicas. */
+function inheritedThrottles(
+  context: Watch,
+  incarnations: ReadonlyMap<string, ConfiguredTopic[]>,
+): (missed: readonly ConfiguredTopic[]) => void {
+  const budgets = context.use(ThrottleBudgets);
+  const listOf = ({ settings }: ConfiguredTopic, side: ThrottleSide) =>
+    throttledIn(Object.fromEntries(settings), side);
+  let isOpen = false;
+  return (missed) => {
+    if (isOpen || !missed.some((one) => listOf(one, "leader") ?? listOf(one, "follower"))) return;
+    isOpen = true;
+    budgets.inherits = (broker, side, { topic, partition }) => {
+      const all = incarnations.get(topic) ?? [];
+      if (all.some((one) => !one.deletion && listOf(one, side))) return false;
+      const lists = missedBy(broker, all).flatMap((one) => listOf(one, side) ?? []);
+      return lists.at(-1)?.has(partition, broker) ?? false;
+    };
+    waiveSlowFollowers(context, (...follower) => {
+      const why = budgets.whyHeld("inherited", ...follower);
+      return why && `${why}, which was set for a deleted topic of the same name`;
+    });
+  };
+}
 
 /** By topic name, oldest first. */
 function trackIncarnations({ observers, shadow }: Context): ReadonlyMap<string, ConfiguredTopic[]> {
