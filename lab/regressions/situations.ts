@@ -53,6 +53,17 @@ function commitOutlastsTwoRemovals({ on }: Detector): void {
   });
 }
 
+/** A reassignment starts while a broker outside the assignment still has a role. */
+function reassignedBesideStray({ on, view }: Detector): void {
+  on("ReassignmentStarted", ({ topic, partition, replicas }) =>
+    view
+      .partition(topic, partition)
+      .replicas.some(
+        (one) => one !== undefined && one.role !== "none" && !replicas.includes(one.broker),
+      ),
+  );
+}
+
 function stopsTwice({ on }: Detector): void {
   const stopped = new Set<number>();
   on("ShutdownDelayed", ({ broker }) => stopped.has(broker) || stopped.add(broker));
@@ -403,6 +414,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "superseded-while-paused": { seed: "1", detect: supersededLeaderServes },
   "topic-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
   "offset-removed-by-former-coordinator": { seed: "3", detect: commitOutlastsTwoRemovals },
+  "reassigned-beside-stray-replica": { seed: "1", detect: reassignedBesideStray },
   "starved-without-session": { seed: "1", detect: topicRecreated },
   "topic-recreated": { seed: "27653", detect: topicRecreated },
   "transfer-stored-twice": { seed: "82023544", waiver: "producer-renumbered" },

@@ -33,6 +33,8 @@ function watchRemovedReplicas(context: CheckContext): void {
   const check = context.check("RemovedReplicasGo");
   const bound = facts.patience.election + SECOND;
   let leaving: Leaving[] = [];
+  /** The replicas during each partition's latest reassignment. */
+  const assigned = new Map<PartitionShadow, readonly number[]>();
 
   const forget = (which: (one: Leaving) => boolean) => {
     if (leaving.length > 0) leaving = leaving.filter((one) => !which(one));
@@ -53,11 +55,16 @@ function watchRemovedReplicas(context: CheckContext): void {
 
   observers.on("ReassignmentStarted", (o) => {
     const partition = kafka.partition(o.topic, o.partition);
+    // Replicas that a canceled reassignment was adding are in neither list. Nor is a stray replica
+    // that the controller has given up on, which no later reassignment deletes.
+    const earlier = leaving.filter((one) => one.partition === partition).map((one) => one.broker);
+    if (o.replaces) earlier.push(...(assigned.get(partition) ?? []));
+    assigned.set(partition, o.replicas);
     forget((one) => one.partition === partition);
-    // Replicas that a canceled reassignment was adding are in neither list.
     for (const { broker, role } of partition.replicas.filter((one) => one !== undefined)) {
-      const stays = o.replicas.includes(broker) && !o.removingReplicas.includes(broker);
-      if (role !== "none" && !stays) leaving.push({ partition, broker, since: null });
+      const isDropped = earlier.includes(broker) && !o.replicas.includes(broker);
+      if (role !== "none" && (isDropped || o.removingReplicas.includes(broker)))
+        leaving.push({ partition, broker, since: null });
     }
   });
   observers.on("ReassignmentCompleted", (o, _node, at) => {
