@@ -445,6 +445,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "rot-cut-before-crash": { seed: "83022178", waiver: "last-replica-lost-records" },
   "throttle-spent-on-empty-responses": { seed: "1", waiver: "throttled" },
   "throttle-of-deleted-topic": { seed: "1", waiver: "settings-of-deleted-topic" },
+  "removed-coordinator-serves": { seed: "1", waiver: "removed-leader-serves" },
   "marker-behind-throttle": { seed: "1", waiver: "throttled" },
   "truncated-to-compacted-start": {
     seed: "2",

@@ -1,8 +1,14 @@
 /** A broker that registers again is told only about the partitions that it is still a replica of. */
+import { isDecided } from "../../invariants/controller/decisions.ts";
 import {
+  type Context,
   defineCause,
+  getOrCreate,
   type Micros,
+  type ObservationOf,
   type OfReplica,
+  type Subject,
+  TRANSACTIONS_TOPIC,
   time,
   usesZooKeeper,
   type Waiver,
@@ -11,18 +17,21 @@ import {
 const keyOf = ({ broker, topic, partition }: OfReplica): string =>
   `${broker} ${topic}-${partition}`;
 
+/** The details of EverybodyGoesOn for a producer that may know the former coordinator. A new one does not. */
+const OF_RUNNING_PRODUCER = /^(end-transaction|write):/;
+
 export const REMOVED_LEADER_SERVES = defineCause({
   name: "removed-leader-serves",
   clause: "C-36",
-  reason: "a leader that was reassigned away without a session still serves consumers",
+  reason: "a leader that was reassigned away without a session still serves clients",
   fact: "a broker registered again while it acted as the leader of a partition that it was no longer a replica of",
   reach:
-    "the partition's outages, until the broker restarts, gives up that role, or gets a StopReplica request with current epochs",
+    "the partition's outages, and the running producers of `__transaction_state` if the broker has a prepared transaction there, until the broker restarts, gives up that role, or gets a StopReplica request with current epochs",
   remedies: ["newer-release"],
-  waives: ["OwedOutcome"],
+  waives: ["OwedOutcome", "EverybodyGoesOn"],
   bug: {
     summary:
-      "A leader that is reassigned away while it has no ZooKeeper session is never told. Its consumers get empty responses until they refresh their metadata.",
+      "A leader that is reassigned away while it has no ZooKeeper session is never told. Its consumers get empty responses until they refresh their metadata, and as a transaction coordinator it can block a producer indefinitely.",
     versions: { on: ["3.9"], with: "ZooKeeper" },
     harm: "stalls consumers",
     scenario: "docs/finds/removed-leader-serves.yaml",
@@ -31,6 +40,7 @@ export const REMOVED_LEADER_SERVES = defineCause({
     affects: usesZooKeeper,
   },
   watch({ observers, shadow, facts, waive }) {
+    const isPrepared = trackPrepared(observers);
     const open: { readonly waiver: Waiver; readonly mayLead: () => boolean }[] = [];
     /** The replicas that a controller has told to stop since they became leaders. */
     const told = new Set<string>();
@@ -47,11 +57,15 @@ export const REMOVED_LEADER_SERVES = defineCause({
         const key = keyOf({ broker, topic: view.topic, partition: view.partition });
         const mayLead = (): boolean => view.replicas[broker]?.role === "leader" && !told.has(key);
         if (!mayLead() || view.assignment?.replicas.includes(broker) !== false) continue;
+        const blocks = (finding?: Subject): boolean =>
+          view.topic === TRANSACTIONS_TOPIC &&
+          OF_RUNNING_PRODUCER.test(finding?.detail ?? "") &&
+          isPrepared(broker, view.partition);
         const waiver = waive({
           at,
           because: `broker ${broker} registered again at ${time(at)} and still led ${view.name}, which had been reassigned to others`,
           partition: shadow.partition(view.topic, view.partition),
-          isReached: (_, finding) => finding?.detail === "outages",
+          isReached: (_, finding) => finding?.detail === "outages" || blocks(finding),
         });
         open.push({ waiver, mayLead });
       }
@@ -73,3 +87,28 @@ export const REMOVED_LEADER_SERVES = defineCause({
     });
   },
 });
+
+/**
+ * Returns whether a coordinator has a prepared transaction in a partition. A former coordinator cannot complete
+ * it, and responds with CONCURRENT_TRANSACTIONS, which never makes the producer look for the current one.
+ */
+function trackPrepared(observers: Context["observers"]): (broker: number, home: number) => boolean {
+  const prepared = new Map<string, Set<string>>();
+  const idsOf = (broker: number, home: number): Set<string> =>
+    getOrCreate(prepared, `${broker} ${home}`, () => new Set<string>());
+  const note = (
+    ids: Set<string>,
+    id: string,
+    state: ObservationOf<"TransactionChanged">["to"],
+  ): void => {
+    if (isDecided(state)) ids.add(id);
+    else ids.delete(id);
+  };
+  observers.on("TransactionsLoaded", ({ broker, partition, transactions }) => {
+    const ids = idsOf(broker, partition);
+    ids.clear();
+    for (const { transactionalId, state } of transactions) note(ids, transactionalId, state);
+  });
+  observers.on("TransactionChanged", (o) => note(idsOf(o.broker, o.home), o.transactionalId, o.to));
+  return (broker, home) => idsOf(broker, home).size > 0;
+}

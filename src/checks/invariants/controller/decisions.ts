@@ -201,7 +201,7 @@ function endsWithMarker(
   );
 }
 
-function isDecided(state: TransactionChanged["to"]): boolean {
+export function isDecided(state: TransactionChanged["to"]): boolean {
   return state === "PrepareCommit" || state === "PrepareAbort";
 }
 

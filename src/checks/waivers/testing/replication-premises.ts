@@ -129,6 +129,20 @@ function toldToStop(fields: object): string | null {
   return waiverOf(stream, "OwedOutcome", { detail: "outages" });
 }
 
+/** Broker 1 returns as the coordinator of a transaction in `state`, although it was reassigned away. */
+function removedCoordinator(state: string, detail = "end-transaction:null"): string | null {
+  const home = { topic: "__transaction_state", partition: 0 };
+  const data = JSON.stringify({ version: 3, partitions: { "0": [2, 3] } });
+  const path = `/brokers/topics/${home.topic}`;
+  const stream = cluster().txn({ type: "create", path, data, ephemeralOwner: 0 });
+  const log = { logEndOffset: 0, highWatermark: 0, prefixHash: 0 };
+  emit(stream, "BecameLeader", { broker: 1, ...home, leaderEpoch: 0, isr: [1, 2], ...log }, 11);
+  const transactions = [{ transactionalId: "t1", state, producerId: 7, topics: [] }];
+  emit(stream, "TransactionsLoaded", { broker: 1, leaderEpoch: 0, transactions }, 11);
+  emit(stream, "BrokerRegistered", { broker: 1, brokerEpoch: 50 }, 11);
+  return waiverOf(stream, "EverybodyGoesOn", { ...home, detail });
+}
+
 /** ZooKeeper loses leader epoch 1 of orders-0 and nothing else, and then commits again. */
 const stateRolledBack = (): Stream =>
   cluster().isr(1, 1, [1, 2]).fault("wipe-disk", "zk2").zooKeeperForgets(2, 5).register(4).wait();
@@ -388,6 +402,10 @@ export const REPLICATION_PREMISES: PremiseCases = {
     "its session ended soon afterward": (premise) => expiredAfter([NOTIFICATION], premise ? 3 : 7),
   },
   "removed-leader-serves": {
+    "the coordinator has a prepared transaction": (premise) =>
+      removedCoordinator(premise ? "PrepareAbort" : "Ongoing"),
+    "the producer was already running": (premise) =>
+      removedCoordinator("PrepareAbort", premise ? "write:TIMEOUT" : "take-over:TIMEOUT"),
     "no request named the partition": (premise) => toldToStop(premise ? { partition: 1 } : {}),
     "none had its broker epoch": (premise) => toldToStop(premise ? { brokerEpoch: 49 } : {}),
     "none came from the current controller": (premise) =>
