@@ -415,6 +415,13 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "topic-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
   "offset-removed-by-former-coordinator": { seed: "3", detect: commitOutlastsTwoRemovals },
   "reassigned-beside-stray-replica": { seed: "1", detect: reassignedBesideStray },
+  "controller-reads-from-gap": {
+    seed: "84004964",
+    detect: ({ on, view }) =>
+      on("ControllerElected", () => (view.ensemble.leader?.missing.size ?? 0) > 0),
+    waiver: "zookeeper-snapshot-overwritten",
+    isIdle: true,
+  },
   "starved-without-session": { seed: "1", detect: topicRecreated },
   "topic-recreated": { seed: "27653", detect: topicRecreated },
   "transfer-stored-twice": { seed: "82023544", waiver: "producer-renumbered" },

@@ -16,6 +16,7 @@ import { getOrCreate, listOf } from "../../util/maps.ts";
 import { type RestoredZnode, restoredZnodes } from "./restored-znodes.ts";
 
 export type CommittedTxnListener = (txn: Txn, zxid: number, at: Micros) => void;
+export type MissingTxns = ObservationOf<"ZkTransactionsMissing">;
 
 /**
  * The observed state of one server and its log. After a snapshot is installed, the log starts at
@@ -38,6 +39,8 @@ export class ServerView {
   droppedCommitted = 0;
   /** When the log was last loaded from disk, or -1 if never. */
   loadedAt = -1;
+  /** What it still lacks. A leader sends a missing tail, but only a snapshot or a truncation repairs a gap. */
+  readonly missing = new Set<MissingTxns>();
 
   constructor(id: number) {
     this.id = id;
@@ -67,6 +70,10 @@ export class ServerView {
     if (zxid < this.base) return true;
     const own = this.hashAt(zxid);
     return own === hash;
+  }
+
+  repair(isRepaired: (missing: MissingTxns) => boolean): void {
+    for (const missing of this.missing) if (isRepaired(missing)) this.missing.delete(missing);
   }
 
   logged(zxid: number, hash: number): void {
@@ -115,6 +122,7 @@ export interface ForgottenTxns {
 }
 
 export type ForgottenListener = (forgotten: ForgottenTxns) => void;
+export type GapListener = (gap: MissingTxns, at: Micros) => void;
 
 type Entry = Omit<ZkTxnAppended, "kind" | "previous">;
 
@@ -139,6 +147,7 @@ export class Ensemble {
   #doubted: ObservationOf<"ZkLeaderServing"> | null = null;
   readonly #listeners: CommittedTxnListener[] = [];
   readonly #forgottenListeners: ForgottenListener[] = [];
+  readonly #gapListeners: GapListener[] = [];
 
   constructor(observers: Observers) {
     observers.on("ZkStateChanged", (o, node) => {
@@ -151,8 +160,11 @@ export class Ensemble {
     for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"] as const) {
       observers.on(kind, (_, node) => this.#down(node));
     }
-    observers.on("ZkEpochEstablished", (o) => {
-      this.server(o.server).epoch = o.epoch;
+    observers.on("ZkTransactionsMissing", (o) => void this.server(o.server).missing.add(o));
+    observers.on("ZkEpochEstablished", (o, _node, at) => {
+      const server = this.server(o.server);
+      server.epoch = o.epoch;
+      this.#reportGaps(server, at);
     });
     observers.on("ZkLogged", (o) => {
       this.server(o.server).logged(o.zxid, o.prefixHash);
@@ -161,6 +173,7 @@ export class Ensemble {
       const server = this.server(o.server);
       this.#noteDrop(server, o.to);
       server.cut(o.to);
+      server.repair(({ isGap, from }) => isGap && o.to <= from);
       if (server.lastZxid > o.to) server.reset(o.to, o.prefixHash);
     });
     observers.on("ZkLogLoaded", (o, node, at) => {
@@ -180,6 +193,7 @@ export class Ensemble {
       if (o.source === "disk") return;
       this.#noteDrop(server, o.zxid);
       server.reset(o.zxid, o.prefixHash);
+      server.missing.clear();
     });
     observers.on("ZkLeaderServing", (o, node, at) => {
       const server = this.server(o.server);
@@ -191,6 +205,10 @@ export class Ensemble {
     observers.on("ZkApplied", (o, _node, at) => {
       const server = this.server(o.server);
       server.applied = o.zxid;
+      if (server.missing.size > 0) {
+        server.repair(({ isGap, upTo }) => !isGap && o.zxid >= upTo);
+        this.#reportGaps(server, at);
+      }
       // A leader that seemed to lack a quorum commits after all, so its log is the one that counts.
       if (server === this.leader && this.#doubted?.epoch === epochOf(o.zxid))
         this.#serving(this.#doubted, at, true);
@@ -212,6 +230,11 @@ export class Ensemble {
   /** Reports lost transactions, after they have been removed from the sequence. */
   onForgotten(listener: ForgottenListener): void {
     this.#forgottenListeners.push(listener);
+  }
+
+  /** Reports each time that a server leads or applies a transaction with a gap, so that its tree is not the committed one. */
+  onGapServed(listener: GapListener): void {
+    this.#gapListeners.push(listener);
   }
 
   server(id: number): ServerView {
@@ -251,6 +274,11 @@ export class Ensemble {
   #down(node: number): void {
     for (const server of this.servers.values()) if (server.node === node) server.state = "LOOKING";
     if (this.leader?.node === node) this.leader = null;
+  }
+
+  #reportGaps({ missing }: ServerView, at: Micros): void {
+    for (const gap of missing)
+      if (gap.isGap) for (const listener of this.#gapListeners) listener(gap, at);
   }
 
   #noteDrop(server: ServerView, to: number): void {

@@ -49,6 +49,7 @@ export class NodeMetadata {
       this.#isIntact = false;
     };
     view.ensemble.onForgotten(lost);
+    view.ensemble.onGapServed(lost);
     view.quorum.onForgotten(lost);
     observers.on("ZkUncommittedKept", lost);
     view.quorum.onCommitted((batch) => {

@@ -1,15 +1,12 @@
 /**
  * The reach of a ZooKeeper server that starts without transactions that it had stored.
  *
- * A leader sends it a missing tail, but only a snapshot or a truncation repairs a gap. Kafka is affected
- * only if the ensemble loses committed transactions, or if the server serves with its gap.
+ * Kafka is affected only if the ensemble loses committed transactions, or if the server serves with a gap.
  */
 
-import type { ObservationOf } from "../../../sim/index.ts";
+import type { MissingTxns } from "../../../observe/state/ensemble.ts";
 import { ENSEMBLE, type Micros, STALLED, UNFOUNDED, type Waiver, type Watch } from "../cause.ts";
 import { UnstartableServers } from "./unstartable-servers.ts";
-
-type Missing = ObservationOf<"ZkTransactionsMissing">;
 
 const OF_SERVERS = [
   ...ENSEMBLE,
@@ -24,7 +21,7 @@ export const MISSING_TRANSACTIONS = {
 } as const;
 
 interface Unrepaired {
-  readonly missing: Missing;
+  readonly missing: MissingTxns;
   readonly because: string;
   readonly waivers: readonly Waiver[];
   hasReachedKafka: boolean;
@@ -32,7 +29,7 @@ interface Unrepaired {
 
 export function watchMissingTransactions(
   { observers, shadow, waive, use }: Watch,
-  interrupted: Missing["interrupted"],
+  interrupted: MissingTxns["interrupted"],
   explain: (server: number, at: Micros) => string,
 ): void {
   const open = new Set<Unrepaired>();
@@ -79,18 +76,14 @@ export function watchMissingTransactions(
   observers.on("ZkEpochEstablished", ({ server }, _node, at) => {
     for (const loss of of(server)) if (loss.missing.isGap) spread(loss, at);
   });
-  observers.on("ZkApplied", ({ server, zxid }, _node, at) => {
-    if (open.size === 0) return;
-    for (const loss of of(server)) {
-      if (loss.missing.isGap) reachKafka(loss, at);
-      else if (zxid >= loss.missing.upTo) repaired(loss, at);
-    }
+  shadow.zooKeeper.onGapServed((gap, at) => {
+    for (const loss of open) if (loss.missing === gap) reachKafka(loss, at);
   });
-  observers.on("ZkSnapshotInstalled", ({ server, source }, _node, at) => {
-    if (source === "leader") for (const loss of of(server)) repaired(loss, at);
-  });
-  observers.on("ZkTruncated", ({ server, to }, _node, at) => {
-    for (const loss of of(server))
-      if (loss.missing.isGap && to <= loss.missing.from) repaired(loss, at);
-  });
+  for (const kind of ["ZkApplied", "ZkSnapshotInstalled", "ZkTruncated"] as const) {
+    observers.on(kind, ({ server }, _node, at) => {
+      if (open.size === 0) return;
+      const { missing } = shadow.zooKeeper.server(server);
+      for (const loss of of(server)) if (!missing.has(loss.missing)) repaired(loss, at);
+    });
+  }
 }

@@ -27,22 +27,13 @@ export const ZNODE_STEPS = {
   },
   watch(context) {
     needsIntactMetadata(context, "ZnodeWritesSerialize", "WatchesFireBeforeReads");
-    const isReliable = trackReliability(context);
+    const isReliable = (): boolean => context.kafka.view.nodeMetadata.isComparable;
     watchWrites(context, isReliable);
     watchSessionFencing(context);
     watchWatches(context, isReliable);
     watchConnections(context);
   },
 } satisfies Invariants;
-
-/** True if the committed transactions still describe the tree of every server. */
-function trackReliability({ observers, zooKeeper }: CheckContext): () => boolean {
-  let keptUncommitted = false;
-  observers.on("ZkUncommittedKept", () => {
-    keptUncommitted = true;
-  });
-  return () => !keptUncommitted && zooKeeper.forgotten.length === 0;
-}
 
 function watchWrites(context: CheckContext, isReliable: () => boolean): void {
   const check = context.check("ZnodeWritesSerialize");
