@@ -370,7 +370,13 @@ export const REPLICATION_FACTS = {
   },
   "two-histories": {
     reason: lacksEpochs,
-    because: { "replicas have no leader epochs before Kafka 0.11, and {failure}": lostBy() },
+    because: {
+      "replicas have no leader epochs before Kafka 0.11, and {failure}": lostBy(),
+      "fetches have no leader epochs before Kafka 0.11, and at {at} broker {leader}, which led {log} in epoch {epoch}, accepted one that broker {broker} sent in epoch {first}":
+        ({ leader, broker, log, epoch, first }, t) =>
+          t.has("BecameLeader", { broker: leader, log, leaderEpoch: epoch }) &&
+          t.has("BecameFollower", { broker, log, leader, leaderEpoch: first }),
+    },
   },
   "stale-log-start-checkpoint": {
     reason: saw("LogStartMoved", (e) => e.reason === "truncation"),

@@ -8,6 +8,7 @@ import { seeds } from "../../src/util/testing/samples.ts";
 import { claimSource } from "../../src/validate/claims/exhibit.ts";
 import { readMeasured } from "../../src/validate/claims/measured.ts";
 import { resolved, SCENARIOS } from "../recount/scenarios.ts";
+import { SITUATIONS } from "../regressions/situations.ts";
 import { watchWaiverFacts } from "./index.ts";
 import { DISK_FAILURES } from "./testing/disk-failures.ts";
 
@@ -73,10 +74,12 @@ describe("every printed waiver is true", () => {
       "throttle-of-deleted-topic",
       "settings-of-deleted-topic",
     ],
+    ["a follower fetches in an epoch that has ended", "fetch-of-missed-epoch", "two-histories"],
   ])("if %s", (_, name, expected = "misconfigured") => {
     const path = `../regressions/trials/${name}.yaml`;
+    const { seed } = SITUATIONS[name];
     const file = parseSource(findScenario(path, import.meta.dirname));
-    const { result, falseIn } = watched(resolveScenario(file, "1"), "1");
+    const { result, falseIn } = watched(resolveScenario(file, seed), seed);
     expect(result.outside.map(({ waiver }) => waiver)).toContain(expected);
     expect(falseIn(result)).toEqual([]);
   });

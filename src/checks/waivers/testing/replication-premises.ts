@@ -143,6 +143,15 @@ function removedCoordinator(state: string, detail = "end-transaction:null"): str
   return waiverOf(stream, "EverybodyGoesOn", { ...home, detail });
 }
 
+/** Broker 1 leads again in epoch 2, with another record at offset 2 than broker 3, which then fetches. */
+function fetchedWithOtherRecord(truncation: "hw" | "epoch", followerEpoch: number): string | null {
+  const stream = cluster({ features: { truncation } }).write(1, "c").fetch(3, 1);
+  stream.truncate(1, 2).isr(1, 2, [1, 2, 3]).lead(1, 2).write(1, "d").follow(3, 1, followerEpoch);
+  const fetch = { replicaId: 3, currentLeaderEpoch: -1, fetchOffset: 3, isArrival: true };
+  emitStep(stream, "FetchRead", { ...fetch, isOutOfRange: false, diverging: null, epochs: [] });
+  return waiverOf(stream, "HighWatermarkBelowIsr", { brokers: [3], offset: 2 });
+}
+
 /** ZooKeeper loses leader epoch 1 of orders-0 and nothing else, and then commits again. */
 const stateRolledBack = (): Stream =>
   cluster().isr(1, 1, [1, 2]).fault("wipe-disk", "zk2").zooKeeperForgets(2, 5).register(4).wait();
@@ -454,6 +463,10 @@ export const REPLICATION_PREMISES: PremiseCases = {
     },
   },
   "two-histories": {
+    "a follower that missed an election fetched without an epoch": (premise) =>
+      fetchedWithOtherRecord(premise ? "hw" : "epoch", 0),
+    "that follower was in an earlier epoch": (premise) =>
+      fetchedWithOtherRecord("hw", premise ? 0 : 2),
     "the release has no leader epochs": (premise) => {
       const stream = cluster({ features: { truncation: premise ? "hw" : "epoch" } });
       return waiverOf(stream.powerOff(3).restart(3, 1), "LogMatching", { offset: 1 });
