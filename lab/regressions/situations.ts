@@ -64,6 +64,17 @@ function reassignedBesideStray({ on, view }: Detector): void {
   );
 }
 
+/** A leader finds the offset of a broker outside its assignment out of range. */
+function unassignedFetchOutOfRange({ onStep }: Detector): void {
+  const assignments = new Map<number, readonly number[]>();
+  onStep("AssignmentApplied", ({ broker, replicas }) => assignments.set(broker, replicas));
+  onStep(
+    "FetchRead",
+    ({ broker, replicaId, isOutOfRange }) =>
+      isOutOfRange && assignments.get(broker)?.includes(replicaId) === false,
+  );
+}
+
 function stopsTwice({ on }: Detector): void {
   const stopped = new Set<number>();
   on("ShutdownDelayed", ({ broker }) => stopped.has(broker) || stopped.add(broker));
@@ -463,6 +474,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
         (step) => step.epochs.length === 0 && step.logEndOffset > step.logStartOffset,
       ),
   },
+  "unassigned-fetch-out-of-range": { seed: "84017347", detect: unassignedFetchOutOfRange },
   "held-fetches-outlast-init": { seed: "1" },
   "decision-after-deleted-topic": {
     seed: "83029030",

@@ -240,8 +240,6 @@ export class FetchHandler implements FetchCompletion {
     }
     into.highWatermark = log.highWatermark;
     into.logStartOffset = log.logStartOffset;
-    // A broker that is not a replica gets an empty response, unless it was rejected above.
-    if (isFollower && into.replica === undefined) return ErrorCode.NONE;
     const { rack } = into.session;
     if (rack !== "" && partition.isLeader) {
       into.preferredReplica = selectReadReplica(
@@ -290,6 +288,8 @@ export class FetchHandler implements FetchCompletion {
     if (fetchOffset > logEndOffset || fetchOffset < logStartOffset) {
       return ErrorCode.OFFSET_OUT_OF_RANGE;
     }
+    // Before 3.3, a broker that is not a replica has its offset validated, but gets no records.
+    if (isFollower && into.replica === undefined) return ErrorCode.NONE;
     const end = isFollower
       ? logEndOffset
       : this.visibleEnd(into.partition as Partition, isolationLevel);

@@ -172,6 +172,16 @@ describe("admission [REP-10]", () => {
     expect(error(old, -1)).toBe(ErrorCode.NONE);
   });
 
+  it("validates the offset of a broker outside the assignment before 3.3, and sends no records", () => {
+    const old = running({ config: { "feature.nonAssignedFetchRejected": false } });
+    old.produce(1, "a", 1);
+    const fetched = (fetchOffset: number, lastFetchedEpoch: number) =>
+      old.fetch(1, { fetchOffset, lastFetchedEpoch }, 9).responses[0]!.partitions[0]!;
+    expect(fetched(0, -1)).toMatchObject({ errorCode: ErrorCode.NONE, records: [] });
+    expect(fetched(2, -1).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
+    expect(fetched(2, 0).divergingEpoch).toEqual({ epoch: 0, endOffset: 1 });
+  });
+
   it("out of range beyond the log end, empty between watermark and end [REP-60, C-20]", () => {
     const cluster = running();
     cluster.produce(1, "a", 1);
