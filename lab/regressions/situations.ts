@@ -433,6 +433,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
     waiver: "zookeeper-snapshot-overwritten",
     isIdle: true,
   },
+  "probe-ends-hanging-commit": { seed: "1", waiver: "hanging-transaction" },
   "starved-without-session": { seed: "1", detect: topicRecreated },
   "topic-recreated": { seed: "27653", detect: topicRecreated },
   "transfer-stored-twice": { seed: "82023544", waiver: "producer-renumbered" },

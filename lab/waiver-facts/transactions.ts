@@ -23,7 +23,12 @@ const lateRecord: Test = saw("LogAppended", ({ asLeader, batch, order }, s, t) =
     )
   );
 });
-const LATE = '"{value}" was delayed and reached {log} at {at}, when its';
+
+/** The sentences for a delayed record and for a delayed offset commit. */
+function late(ending: string): Record<string, Test> {
+  const rest = `was delayed and reached {log} at {at}, when its ${ending}`;
+  return { [`"{value}" ${rest}`]: lateRecord, [`an offset commit ${rest}`]: lateRecord };
+}
 
 export const TRANSACTION_FACTS = {
   "end-forgotten": {
@@ -154,13 +159,13 @@ export const TRANSACTION_FACTS = {
         ),
     },
   },
-  "hanging-transaction": single(
-    `${LATE} transaction had ended, and opened another that no coordinator knows of`,
-    lateRecord,
-  ),
+  "hanging-transaction": {
+    reason: lateRecord,
+    because: late("transaction had ended, and opened another that no coordinator knows of"),
+  },
   "late-record-of-transaction": {
     reason: anywhere(lateRecord),
-    because: { [`${LATE} producer was in the next transaction under the same epoch`]: lateRecord },
+    because: late("producer was in the next transaction under the same epoch"),
   },
   "begin-forgotten": {
     reason: saw("TransactionsLoaded", (e) => e.leaderEpoch > 0),

@@ -68,6 +68,7 @@ describe("every printed waiver is true", () => {
   test.each([
     ["a partition has too few replicas for a marker", "marker-needs-more-replicas"],
     ["a leader holds each fetch of a follower", "fetch-below-min-bytes"],
+    ["an offset commit hangs", "probe-ends-hanging-commit", "hanging-transaction"],
     ["a fetch reaches the wrong broker", "fetch-misrouted-to-follower", "misrouted-fetch"],
     [
       "a deleted topic's throttle applies",

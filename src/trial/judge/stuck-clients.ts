@@ -5,6 +5,7 @@
 import type { Finding } from "../../checks/finding.ts";
 import { openBatches } from "../../checks/invariants/transactions/hanging-transactions.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
+import type { Micros } from "../../sim/index.ts";
 import { partitionOfKey, topicOfKey } from "../../trial/outcome/topic-incarnations.ts";
 import { listOf } from "../../util/maps.ts";
 import { partitionName } from "../../workloads/history-recorder.ts";
@@ -13,13 +14,15 @@ import type { Tally } from "../outcome/tally.ts";
 import { formatChain, isUnknown } from "../outcome/wait-for.ts";
 import { formatStuckState } from "../phrases.ts";
 import { unfulfilled } from "../settle/recovery-probe.ts";
-import { CLUSTER_DOWN, type Unrecovered } from "../settle/stuck.ts";
+import { type BlockingTransaction, CLUSTER_DOWN, type Unrecovered } from "../settle/stuck.ts";
 import type { Reporter } from "./reporter.ts";
 
 interface Judging {
   readonly cluster: Pick<Cluster, "world" | "waivers" | "invariants">;
   readonly reporter: Reporter;
 }
+
+type Position = Unrecovered["place"] & { readonly offset: number };
 
 const NO_CAUSE = "a client did not recover, and the trial does not show why";
 const NO_EXCUSE = "a client did not recover, and neither its settings nor a waiver allow for that";
@@ -31,16 +34,16 @@ export function judgeStuckClients(
   tally: () => Tally,
 ): { stuck: StuckClient[]; doubt: string | null } {
   const byClient = new Map<string, StuckClient[]>();
-  for (const { place, offset = -1, ...state } of unrecovered) {
+  for (const { place, offset = -1, transactions, ...state } of unrecovered) {
     const partition = partitionName(place.topic, place.partition);
     const unread = state.of === "reads" ? tally().unreadBy(state.client, partition) : undefined;
     // What it has not reached holds no acknowledged record, such as an open transaction.
     if (unread === 0 && state.error === null) continue;
     const own = { ...state, partition, ...(unread !== undefined && { unread }) };
+    const waived = (where: Position | null): string | null =>
+      where && waivedReason(own, where, transactions ?? [], trial);
     const reason =
-      own.reason ??
-      waivedReason(own, { ...place, offset }, trial) ??
-      waivedTransaction(own, tally(), trial);
+      own.reason ?? waived({ ...place, offset }) ?? waived(awaitedTransaction(own, tally()));
     listOf(byClient, `${state.of} ${state.client}`).push({ ...own, reason });
   }
   const stuck = [...byClient.values()].map((all) => {
@@ -69,33 +72,62 @@ function withLastWait(stuck: StuckClient, tally: Tally): StuckClient {
  * The transaction that a client waits for may be open in another partition, such as that of its offsets, or
  * lack its marker there.
  */
-function waivedTransaction(stuck: StuckClient, tally: Tally, trial: Judging): string | null {
+function awaitedTransaction(stuck: StuckClient, tally: Tally): Position | null {
   const { transaction, unmarked } = tally.lastWaitOf(stuck);
-  if (transaction !== undefined) return waivedReason(stuck, transaction.place, trial);
+  if (transaction !== undefined) return transaction.place;
   if (unmarked === undefined) return null;
-  const place = { topic: topicOfKey(unmarked), partition: partitionOfKey(unmarked), offset: -1 };
-  return waivedReason(stuck, place, trial);
+  return { topic: topicOfKey(unmarked), partition: partitionOfKey(unmarked), offset: -1 };
+}
+
+/** Notes the transactions that are open now, because their waivers close when they end. */
+export function withOpenTransactions(
+  client: Unrecovered,
+  cluster: Judging["cluster"],
+): Unrecovered {
+  if (client.reason !== null) return client;
+  const transactions = [...(cluster.invariants?.shadow.partitions ?? [])].flatMap((shadow) =>
+    [...openBatches(shadow)].map(({ baseOffset: offset }) => {
+      const place = { topic: shadow.topic, partition: shadow.partition };
+      const stall = stallOf(client, place, cluster.world.now, offset);
+      return { ...place, offset, waiver: cluster.waivers?.outside(stall) ?? null };
+    }),
+  );
+  return { ...client, transactions };
+}
+
+/** A reader that stopped at the transaction at `openAt` is stuck for the same reason as that transaction. */
+function stallOf(
+  { client: who, of: what, error }: Pick<StuckClient, "client" | "of" | "error">,
+  place: Unrecovered["place"],
+  at: Micros,
+  openAt: number | undefined,
+): Finding {
+  const kind = what === "reads" ? "read" : "write";
+  return {
+    ...unfulfilled({ kind, who, what, place, error }, at),
+    ...(openAt !== undefined && { excusedAs: "NoHangingTransactions", offset: openAt }),
+  };
 }
 
 /** Reports the stall if a waiver covers it, and returns that waiver's reason. */
 function waivedReason(
   stuck: StuckClient,
-  { offset, ...place }: Unrecovered["place"] & { readonly offset: number },
+  { offset, ...place }: Position,
+  transactions: readonly BlockingTransaction[],
   { cluster, reporter }: Judging,
 ): string | null {
-  const { client: who, of: what, error } = stuck;
+  const earlier = transactions.find(
+    (one) => one.topic === place.topic && one.partition === place.partition && one.offset <= offset,
+  );
   const shadow = cluster.invariants?.shadow.partition(place.topic, place.partition);
-  // A reader that stopped at an open transaction is stuck for the same reason as that transaction.
   const open = [...(shadow ? openBatches(shadow) : [])].find(
     ({ baseOffset }) => baseOffset <= offset,
   );
-  const kind = what === "reads" ? "read" : "write";
   const finding: Finding = {
-    ...unfulfilled({ kind, who, what, place, error }, cluster.world.now),
+    ...stallOf(stuck, place, cluster.world.now, open?.baseOffset),
     observed: formatStuckState(stuck),
-    ...(open && { excusedAs: "NoHangingTransactions", offset: open.baseOffset }),
   };
-  const waiver = cluster.waivers?.outside(finding) ?? null;
+  const waiver = cluster.waivers?.outside(finding) ?? earlier?.waiver ?? null;
   if (waiver !== null && !reporter.found.has(finding)) reporter.report(finding, waiver);
   return waiver?.reason ?? null;
 }

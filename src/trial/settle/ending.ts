@@ -12,6 +12,7 @@ import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { LATE_LOAD_LIMIT } from "../assemble/size.ts";
 import { finishStreams } from "../assemble/streams.ts";
 import type { Assembly } from "../assembly.ts";
+import { withOpenTransactions } from "../judge/stuck-clients.ts";
 import { Backlogs } from "./backlogs.ts";
 import {
   type BlockingSetting,
@@ -266,7 +267,8 @@ export class Ending {
         this.unrecovered.push({ ...unread, of: "reads", error: null, reason });
     }
     if (scenario.streams !== undefined || scenario.apps.length > 0) readers?.wait(isStopped);
-    this.unrecovered.push(...(readers?.unrecovered() ?? []).map((one) => this.#withThrottle(one)));
+    for (const reader of readers?.unrecovered() ?? [])
+      this.unrecovered.push(withOpenTransactions(this.#withThrottle(reader), this.#parts.cluster));
   }
 
   /** A throttled replica may have caught up by the time at which stuck clients are judged. */

@@ -1,4 +1,5 @@
 /** What the waits at the end of a trial have in common: their bounds, and why a client may stay stuck. */
+import type { Outside } from "../../checks/waivers/waivers.ts";
 import type { KafkaClientError, TopicPartition } from "../../model/clients/api.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { FatalClientError } from "../../model/clients/errors.ts";
@@ -13,6 +14,14 @@ export interface Unrecovered extends Omit<StuckClient, "partition" | "unread"> {
   readonly place: TopicPartition;
   /** Where a reader stopped. */
   readonly offset?: number;
+  /** The transactions that were open when a reader's wait ended. The recovery probe may end them. */
+  readonly transactions?: readonly BlockingTransaction[];
+}
+
+/** The first record of an open transaction, and the waiver for a client that waits for it. */
+export interface BlockingTransaction extends TopicPartition {
+  readonly offset: number;
+  readonly waiver: Outside | null;
 }
 
 export const CLUSTER_DOWN = "the cluster did not recover";

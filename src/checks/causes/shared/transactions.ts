@@ -2,6 +2,7 @@
  * Tracks transactional producers and their coordinators. Before KIP-890 a producer keeps its epoch from
  * one transaction to the next, so a delayed request counts for the next one [TXN-52].
  */
+import { OFFSETS_TOPIC } from "../../invariants/internal-topics.ts";
 import type { Context, Micros, ObservationOf, PartitionShadow, RecordBatch } from "../cause.ts";
 import { isIn, onTransactionChanged, onTransactionsLoaded, Signal, time } from "../cause.ts";
 
@@ -127,5 +128,6 @@ export class Transactions {
 }
 
 export function describeDelay({ records }: RecordBatch, to: PartitionShadow, at: Micros): string {
-  return `"${records[0]?.value ?? null}" was delayed and reached ${to.name} at ${time(at)}`;
+  const what = to.topic === OFFSETS_TOPIC ? "an offset commit" : `"${records[0]?.value ?? null}"`;
+  return `${what} was delayed and reached ${to.name} at ${time(at)}`;
 }
