@@ -433,11 +433,13 @@ export const REPLICATION_FACTS = {
       ...EPOCH_START,
       "broker {broker} restarted, and at {at} replayed old metadata in which it was the whole ISR of {log}, although the ISR was [{members}]":
         leadsAlone,
-      "broker {broker} lost power and unflushed metadata at {since}; at {at} it replayed old metadata and led {log} in epoch {epoch} again, so its leader epoch cache forgot the epochs of offsets {from} to {last}":
+      "broker {broker} lost power and unflushed metadata at {since}; at {at} it replayed old metadata and led {log} in epoch {epoch} again, so its leader epoch cache forgot the epochs of offsets {first} to {last}":
         saw(
           "EpochsForgotten",
           (e, s, t) =>
-            e.to === s.last + 1 && t.has("NodePoweredOff", { machine: e.machine, at: s.since }),
+            s.first <= e.from &&
+            e.to === s.last + 1 &&
+            t.has("NodePoweredOff", { machine: e.machine, at: s.since }),
         ),
       "{failure}; at {at} it replayed old metadata and led {log} in epoch {epoch} again, although <it had not registered yet|the current epoch was {other}><|; at {since} its group coordinator failed to load that log>":
         lostBy(({ broker, log }, s, t) => {

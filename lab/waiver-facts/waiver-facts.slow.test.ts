@@ -75,6 +75,11 @@ describe("every printed waiver is true", () => {
       "throttle-of-deleted-topic",
       "settings-of-deleted-topic",
     ],
+    [
+      "a broker forgets the epochs of deleted records",
+      "epochs-forgotten-below-log-start",
+      "stale-leadership",
+    ],
     ["a follower fetches in an epoch that has ended", "fetch-of-missed-epoch", "two-histories"],
   ])("if %s", (_, name, expected = "misconfigured") => {
     const path = `../regressions/trials/${name}.yaml`;

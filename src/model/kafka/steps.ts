@@ -78,7 +78,7 @@ export interface ProducersScanned {
 
 /**
  * A broker leads in an epoch below the latest one in its leader epoch cache, which therefore forgets the
- * epochs of offsets [from, to).
+ * epochs of offsets [from, to). That range has no offsets below the log start, and may be empty.
  */
 export interface EpochsForgotten extends ReplicaStep {
   readonly kind: "EpochsForgotten";

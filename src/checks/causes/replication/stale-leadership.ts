@@ -9,6 +9,7 @@ import type {
   Micros,
   ObservationOf,
   OfReplica,
+  PartitionShadow,
   ReplicaShadow,
   Watch,
 } from "../cause.ts";
@@ -136,10 +137,12 @@ export const STALE_LEADERSHIP = defineCause({
  */
 function watchForgottenEpochs({ observers, shadow, use, waive }: Watch): void {
   const setbacks = use(MetadataSetbacks);
-  observers.onStep("EpochsForgotten", ({ broker, epoch, from, to, ...step }, _node, at) => {
+  observers.onStep("EpochsForgotten", ({ broker, epoch, to, ...step }, _node, at) => {
     const lost = setbacks.of(broker);
     if (lost === null) return;
     const partition = shadow.partition(step.topic, step.partition);
+    const from = startOfLaterEpochs(partition, epoch, step.from);
+    if (from >= to) return;
     const because =
       `${lost.because}; at ${time(at)} it replayed old metadata and led ${partition.name} in epoch ${epoch} again, ` +
       `so its leader epoch cache forgot the epochs of offsets ${from} to ${to - 1}`;
@@ -163,6 +166,19 @@ function watchForgottenEpochs({ observers, shadow, use, waive }: Watch): void {
       });
     waive({ ...extent, checks: STALLED, isReached: misleads });
   });
+}
+
+/**
+ * Goes back from `offset` over the committed records of epochs after `epoch`. Retention may have removed them
+ * from a follower but not from its leader, and a truncation to the end of `epoch` then goes below the log start.
+ */
+function startOfLaterEpochs({ committed }: PartitionShadow, epoch: number, offset: number): number {
+  let start = offset;
+  for (;;) {
+    const batch = start > 0 ? committed.log.batchAt(start - 1) : null;
+    if (batch === null || batch.partitionLeaderEpoch <= epoch) return start;
+    start = batch.baseOffset;
+  }
 }
 
 /**

@@ -99,7 +99,6 @@ export function reportLeaderEpoch(log: Log, epoch: number): void {
   if (epoch >= (entries.at(-1)?.epoch ?? -1)) return;
   const to = log.logEndOffset;
   const from = entries.find((entry) => entry.epoch >= epoch)?.startOffset ?? to;
-  if (from >= to) return;
   const { context, brokerId: broker } = log.identity;
   const step = { broker, topic: log.topic, partition: log.partition, epoch, from, to };
   context.observeStep<EpochsForgotten>({ kind: "EpochsForgotten", ...step });
