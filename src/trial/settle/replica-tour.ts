@@ -81,15 +81,20 @@ export class ReplicaTour {
 
   /**
    * Elects only the ISR members that lack committed records. Under a variant, no check of a replica's log
-   * counts, so a follower that stays diverged would otherwise pass.
+   * counts, so a follower that stays diverged would otherwise pass. A follower that differs only by having
+   * what the leader has lost is not elected, because it would hide that loss.
    */
   electDiverged(): void {
     const { cluster, view } = this.#parts;
     this.#elect([...view.topics.values()].flat(), ({ topic, partition, state }) => {
       const shadow = cluster.invariants?.shadow.partition(topic, partition);
-      const isComplete = (id: number): boolean => shadow?.has(id, shadow.committed.end) !== false;
-      if (state === null || !isComplete(state.leader)) return undefined;
-      return state.isr.find((id) => !isComplete(id) && !shadow?.isLeaving(id));
+      if (shadow === undefined || state === null) return undefined;
+      const { log, end } = shadow.committed;
+      const lacksRecords = (id: number): boolean =>
+        !shadow.has(id, end) &&
+        log.lackedFrom(shadow.deletedBelow, end, shadow.replica(id).log) < end;
+      if (lacksRecords(state.leader)) return undefined;
+      return state.isr.find((id) => lacksRecords(id) && !shadow.isLeaving(id));
     });
   }
 
