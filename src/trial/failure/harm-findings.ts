@@ -21,7 +21,7 @@ import type { FindingsInput, TrialFinding } from "./trial-finding.ts";
 type Subject = Partial<TrialFinding>;
 
 /** The checks that report each figure, if they are not those of a loss. */
-const REPORTERS: { readonly [Figure in RecordFigure]?: readonly string[] } = {
+export const REPORTERS: { readonly [Figure in RecordFigure]?: readonly string[] } = {
   unreadable: STALLED,
   duplicated: ["duplicate"],
   outOfOrder: ORDER,

@@ -7,13 +7,23 @@
  */
 import { type CheckName, isCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
+import { REPORTERS } from "../failure/harm-findings.ts";
 import type { TrialResult } from "../result.ts";
 import type { Attribution } from "./report.ts";
 
 /** Timing 0 is the trial's own. */
 const TIMINGS = [0, 1, 2, 3, 4, 5, 6, 7];
-/** A loss is the variant's only if it is more than this many times Kafka's largest. */
-const LOSS_FACTOR = 2;
+/** Harm is the variant's only if it has more than this many times as many records as Kafka's worst. */
+const HARM_FACTOR = 2;
+
+/** The figures that give harm a size, with the verb for each. */
+const VERBS = {
+  lost: "loses",
+  duplicated: "duplicates",
+  outOfOrder: "reorders",
+  skipped: "makes consumers skip",
+} as const;
+type Figure = keyof typeof VERBS;
 
 export type TwinRun = Pick<
   TrialResult,
@@ -53,10 +63,18 @@ function within(twins: Twins, { topic, partition }: Place): Twins {
     const lost = (run.lostRecords ?? [])
       .filter((records) => isNamed(records.partition))
       .reduce((sum, { records }) => sum + records, 0);
+    const own = run.outcome.partitions.filter((one) => isNamed(one.partition));
+    const total = (figure: Figure): number => own.reduce((sum, one) => sum + one[figure], 0);
     return {
       violations: run.violations.filter(isOwn),
       outside: run.outside.filter(isOwn),
-      outcome: { ...run.outcome, lost },
+      outcome: {
+        ...run.outcome,
+        lost,
+        duplicated: total("duplicated"),
+        outOfOrder: total("outOfOrder"),
+        skipped: total("skipped"),
+      },
       phases: run.phases,
     };
   };
@@ -85,17 +103,18 @@ export function attributeWaived(check: string, waiver: string, twins: Twins): At
   let worst = 0;
   for (const timing of TIMINGS) {
     worst = Math.max(worst, harmIn(twins("kafka", timing), check));
-    if (own <= LOSS_FACTOR * worst) return ofKafka;
+    if (own <= HARM_FACTOR * worst) return ofKafka;
   }
   if (!TIMINGS.every((timing) => isComplete(twins("kafka", timing)))) return incomplete(check);
   const worse = TIMINGS.filter(
-    (timing) => harmIn(twins("variant", timing), check) > LOSS_FACTOR * worst,
+    (timing) => harmIn(twins("variant", timing), check) > HARM_FACTOR * worst,
   );
   const share = `${worse.length} of ${TIMINGS.length} timings`;
+  const figure = figureOf(check);
   const counts =
-    worst === 0
+    worst === 0 || figure === undefined
       ? `${check} fails under ${share} with it, and under none without it`
-      : `it loses more than ${LOSS_FACTOR * worst} records under ${share}, and Kafka at most ${worst}`;
+      : `it ${VERBS[figure]} more than ${HARM_FACTOR * worst} records under ${share}, and Kafka at most ${worst}`;
   // The variant is to blame only if it is worse under most timings, which is five of the eight.
   if (2 * worse.length > TIMINGS.length)
     return {
@@ -118,10 +137,17 @@ export function attributeStuckClient(twins: Twins): Attribution | null {
   return { check: "EverybodyGoesOn" satisfies CheckName, cause: "variant", evidence };
 }
 
-/** Returns the number of lost records for a loss, and otherwise 1 if the check failed. */
+/** Returns the number of harmed records, or 1 for a failed check that has no such figure. */
 function harmIn({ violations, outside, outcome }: TwinRun, check: string): number {
   if (![...violations, ...outside].some((finding) => finding.check === check)) return 0;
-  return isCheck(check, "NoAcknowledgedWriteLost") ? outcome.lost : 1;
+  const figure = figureOf(check);
+  if (figure === "lost") return outcome.lost;
+  return Math.max(1, figure === undefined ? 0 : outcome[figure]);
+}
+
+function figureOf(check: string): Figure | undefined {
+  if (isCheck(check, "NoAcknowledgedWriteLost")) return "lost";
+  return (Object.keys(VERBS) as Figure[]).find((figure) => REPORTERS[figure]?.includes(check));
 }
 
 function isComplete({ phases }: TwinRun): boolean {
