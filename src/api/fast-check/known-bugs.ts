@@ -93,5 +93,5 @@ export function describeBugs(bugs: readonly string[]): string {
 /** Continues a first line that says that the property failed. */
 export function blameBugs(bugs: readonly string[]): string {
   const them = bugs.length === 1 ? "it" : "them";
-  return `because of ${describeBugs(bugs)} (allowKnownBugs lets a property go on past ${them})`;
+  return `because of ${describeBugs(bugs)} (add ${them} to allowKnownBugs to go on)`;
 }

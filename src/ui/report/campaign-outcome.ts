@@ -172,7 +172,7 @@ const BREAKDOWNS = {
   settings: "the cluster could not work as configured",
   cluster: "the cluster did not recover",
   rollout: "the rollout got stuck",
-  application: "an application had wrong results",
+  application: "an application's work was not done exactly once",
 } as const;
 
 function breakdownPhrases({ trialsByBreakdown }: CampaignSummary): string[] {

@@ -175,7 +175,7 @@ test("a cluster, rollout or client that stopped for good is in the first line, w
     const [first, rows] = screenOf(summary)
       .split("\n\n")
       .map((text) => text.replace(/\s+/g, " "));
-    expect(first).toContain("an application had wrong results in 1 trial");
+    expect(first).toContain("an application's work was not done exactly once in 1 trial");
     expect(rows).toContain("2 transfers applied twice");
     for (const kind of BREAKDOWNS) {
       expect(first.includes(kind[2])).toBe(kinds.includes(kind));
