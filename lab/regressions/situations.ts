@@ -450,6 +450,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   },
   "unreplicated-marker": { seed: "4094", detect: restartWithUnreplicatedMarker },
   "fetch-outlasts-request": { seed: "88207", isIdle: true },
+  "skipped-abort-of-unknown-transfer": { seed: "1", waiver: "skipped-marker" },
   "marker-needs-more-replicas": { seed: "1", waiver: "misconfigured" },
   "stream-needs-more-replicas": { seed: "1", waiver: "misconfigured" },
   "loop-after-lost-znodes": { seed: "83003749", detect: zooKeeperClientSpins },

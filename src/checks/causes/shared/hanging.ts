@@ -1,11 +1,25 @@
 /** The reach of a transaction that its coordinator left open on a partition. */
-import type { CheckName, OffsetsReached, PartitionShadow, Watch } from "../cause.ts";
-import { GONE, nextMarker, openBatches, SKIPS, STALLED, TRANSACTIONS, time } from "../cause.ts";
+import type { CheckName, OffsetsReached, PartitionShadow, RecordBatch, Watch } from "../cause.ts";
+import {
+  commits,
+  GONE,
+  nextMarker,
+  openBatches,
+  SKIPS,
+  STALLED,
+  TRANSACTIONS,
+  time,
+} from "../cause.ts";
+import { Transactions } from "./transactions.ts";
+
+/** How far the waivers of `waiveHanging` reach. */
+export const UP_TO_MARKER =
+  "up to the producer's next marker, and the rest of an aborted transaction that this marker commits";
 
 export const MISSING_MARKER = {
   clause: "C-55",
   reason: "a coordinator skipped a transaction marker",
-  reach: "the partition's records and stalls, up to the producer's next marker",
+  reach: `the partition's records and stalls, ${UP_TO_MARKER}`,
   waives: [...TRANSACTIONS, "G1a", "G1b", ...GONE, ...SKIPS, ...STALLED],
 } as const;
 
@@ -26,13 +40,15 @@ const UNTIL_MARKED: readonly CheckName[] = ["DecisionsCarriedOut", "NoHangingTra
  *    continue. Once that marker is committed, a missing marker is a violation again.
  * 3. The marker has the outcome of the second transaction, which may be the wrong one for offset
  *    10. The checkers see that only at the end, so the offsets up to 21 stay waived.
+ * 4. If that marker commits a record of an aborted transaction, and the producer never learned the
+ *    outcome, the checkers conclude that it committed. They then miss its records in other partitions.
  *
  * Ending each waiver with its own effect prevents one hanging transaction from excusing the
  * partition for the rest of the trial. See stories `49-hanging-transaction` and
  * `107-taken-for-deleted`.
  */
 export function waiveHanging(context: Watch, extent: OffsetsReached, producerId: number): void {
-  const { waive, waives } = context;
+  const { use, waive, waives } = context;
   const { partition } = extent;
   const newest = partition.newestLeader?.log.batches.at(-1)?.baseOffset ?? -1;
   const isReached = (): boolean =>
@@ -42,8 +58,8 @@ export function waiveHanging(context: Watch, extent: OffsetsReached, producerId:
   const { at, because, from = 0 } = extent;
   // A marker that precedes the transaction does not end it.
   const start = Math.max(from, partition.committed.end);
-  const markedAt = (): number =>
-    nextMarker(partition.committed.log, producerId, start)?.baseOffset ?? Infinity;
+  const marker = (): RecordBatch | null => nextMarker(partition.committed.log, producerId, start);
+  const markedAt = (): number => marker()?.baseOffset ?? Infinity;
   const offsets = { has: (offset: number) => from <= offset && offset <= markedAt() };
   const upToMarker = { at, because, partition, offsets };
   const lasting = waives.filter(
@@ -56,6 +72,15 @@ export function waiveHanging(context: Watch, extent: OffsetsReached, producerId:
   // If it was aborted and that marker commits it, the other half of a transfer is missing elsewhere.
   const records = unmarkedValues(partition, producerId);
   waive({ at, because, checks: ["SumKept"], records });
+  const elsewhere = [...records]
+    .flatMap((value) => use(Transactions).uncommittedWith(producerId, value))
+    .filter((value) => !records.has(value));
+  if (elsewhere.length === 0) return;
+  const isCommitted = (): boolean => {
+    const next = marker();
+    return next !== null && commits(next);
+  };
+  waive({ at, because, checks: GONE, records: new Set(elsewhere), isReached: isCommitted });
 }
 
 /** The coordinator writes no marker to a partition, or a leader, that its metadata lacks [TXN-22]. */

@@ -15,8 +15,8 @@ interface Writer {
   values: Set<string>;
   /** Those that have no outcome yet. It sends no EndTxn until they do. */
   readonly unanswered: Set<string>;
-  /** The values of its earlier transactions. */
-  readonly former: Set<string>;
+  /** The values of its earlier transactions, each with all values of its transaction. */
+  readonly former: Map<string, ReadonlySet<string>>;
   /** The calls that it made before the latest one. */
   readonly earlierCalls: Set<Writer["call"]>;
 }
@@ -32,6 +32,8 @@ export class Transactions {
   readonly reported = new Map<number, ObservationOf<"TransactionChanged">>();
   /** By producer ID: that change, or what a new coordinator has loaded since. */
   readonly #known = new Map<number, Known>();
+  /** The values of each transaction that a coordinator has decided to commit. */
+  readonly #committed = new Set<ReadonlySet<string>>();
   readonly #byClient = new Map<string, Writer>();
   readonly #byTransaction = new Map<string, Writer>();
   readonly #byProducerId = new Map<number, Writer>();
@@ -40,6 +42,9 @@ export class Transactions {
     onTransactionChanged(observers, (o) => {
       this.reported.set(o.producerId, o);
       this.#known.set(o.producerId, o);
+      const writer = this.ofTransaction(o.transactionalId);
+      if (writer !== undefined && o.from === "Ongoing" && o.to === "PrepareCommit")
+        this.#committed.add(writer.values);
     });
     onTransactionsLoaded(observers, ({ transactions }) => {
       for (const loaded of transactions) this.#known.set(loaded.producerId, loaded);
@@ -81,6 +86,13 @@ export class Transactions {
     return this.#byProducerId.get(producerId);
   }
 
+  /** The values of the transaction that sent `value`, or none if that transaction was committed. */
+  uncommittedWith(producerId: number, value: string): readonly string[] {
+    const writer = this.ofProducerId(producerId);
+    const values = writer?.values.has(value) ? writer.values : writer?.former.get(value);
+    return values === undefined || this.#committed.has(values) ? [] : [...values];
+  }
+
   /** True if the coordinator has a transaction whose marker will follow this append. */
   awaitsMarker(
     partition: PartitionShadow,
@@ -113,7 +125,7 @@ export class Transactions {
     let writer = this.#byClient.get(producer);
     if (writer === undefined) {
       const of = { values: new Set<string>(), unanswered: new Set<string>() };
-      writer = { producerEpoch: -1, call, ...of, former: new Set(), earlierCalls: new Set() };
+      writer = { producerEpoch: -1, call, ...of, former: new Map(), earlierCalls: new Set() };
       this.#byClient.set(producer, writer);
     }
     if (call !== writer.call) writer.earlierCalls.add(writer.call);
@@ -121,7 +133,7 @@ export class Transactions {
     this.#byTransaction.set(transactionalId, writer);
     this.#byProducerId.set(producerId, writer);
     if (call !== "begin") return;
-    for (const value of writer.values) writer.former.add(value);
+    for (const value of writer.values) writer.former.set(value, writer.values);
     writer.values = new Set();
     writer.unanswered.clear();
   }

@@ -16,7 +16,7 @@ import {
   TRANSACTIONS_TOPIC,
   time,
 } from "../cause.ts";
-import { waiveHanging } from "../shared/hanging.ts";
+import { UP_TO_MARKER, waiveHanging } from "../shared/hanging.ts";
 
 type Read = ObservationOf<"TransactionsLoaded">["transactions"][number];
 
@@ -36,8 +36,7 @@ export const BEGIN_FORGOTTEN = defineCause({
   clause: "C-59",
   reason: "a new coordinator did not know of an open transaction",
   fact: "a coordinator loaded the start of a transaction from an unreplicated record, which the next coordinator did not have",
-  reach:
-    "the partition's stalls and its records from the open transaction on, up to the producer's next marker",
+  reach: `the partition's stalls and its records from the open transaction on, ${UP_TO_MARKER}`,
   waives: [...TRANSACTIONS, "G1a", "G1b", ...GONE, ...STALLED],
   bug: {
     summary:

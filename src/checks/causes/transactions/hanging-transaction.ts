@@ -1,6 +1,6 @@
 /** A delayed record opens a transaction that never ends (KIP-890). */
 import { defineCause, GONE, STALLED, TRANSACTIONS } from "../cause.ts";
-import { waiveHanging } from "../shared/hanging.ts";
+import { UP_TO_MARKER, waiveHanging } from "../shared/hanging.ts";
 import { describeDelay, Transactions } from "../shared/transactions.ts";
 
 export const HANGING_TRANSACTION = defineCause({
@@ -8,8 +8,7 @@ export const HANGING_TRANSACTION = defineCause({
   clause: "C-58",
   reason: "leaders do not verify transactions before Kafka 3.6",
   fact: "a record arrived after its transaction had ended, which leaders do not check before Kafka 3.6",
-  reach:
-    "the partition's stalls and its records from that one on, up to the producer's next marker",
+  reach: `the partition's stalls and its records from that one on, ${UP_TO_MARKER}`,
   remedies: ["newer-release"],
   waives: [...TRANSACTIONS, "G1a", "G1b", ...GONE, ...STALLED],
   bug: {

@@ -158,6 +158,17 @@ function markedLater(highWatermark: number): Stream {
   const stream = emit(transactional(cluster()), "PartitionTakenForDeleted", { broker: 2, ...T1 });
   return ended(stream, false).commit(1, highWatermark);
 }
+/** The marker for "x" is skipped, and another one follows. Its transaction has "w" in another partition. */
+function unreadElsewhere({
+  decision = "PrepareAbort",
+  nextCommits = true,
+  record = "w",
+}): string | null {
+  const stream = transactional(called(cluster(), "begin").sent("t1", "w").sent("t1", "x"));
+  called(changed(stream, decision), "begin").sent("t1", "y");
+  emit(stream, "PartitionTakenForDeleted", { broker: 2, ...T1 });
+  return waiverOf(ended(stream, nextCommits).commit(1, 3), "unseen", { partition: 1, record });
+}
 /** A transaction that started in epoch -1 is aborted in another one. */
 function abortedInEpoch(producerEpoch: number, fenceBumpsTwice: boolean): string | null {
   const stream = changed(cluster({ transactionsV2: true, fenceBumpsTwice }), "Ongoing");
@@ -256,6 +267,12 @@ export const TRANSACTION_PREMISES = {
       waiverOf(markedLater(premise ? 2 : 3), "DecisionsCarriedOut"),
     "the record is before that marker": (premise) =>
       waiverOf(markedLater(3), "AbortedNotRead", { offset: premise ? 1 : 3 }),
+    "the transaction of a record that is unread elsewhere was aborted": (premise) =>
+      unreadElsewhere({ decision: premise ? "PrepareAbort" : "PrepareCommit" }),
+    "the next marker commits a part of that transaction": (premise) =>
+      unreadElsewhere({ nextCommits: premise }),
+    "the unread record belongs to that transaction": (premise) =>
+      unreadElsewhere({ record: premise ? "w" : "y" }),
     "the partition exists": (premise) => {
       const stream = premise ? cluster() : cluster().unassign();
       return waiverOf(
