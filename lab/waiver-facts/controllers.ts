@@ -108,6 +108,27 @@ export const CONTROLLER_FACTS = {
       },
     },
   },
+  "creation-overwrites-settings": {
+    ...single(
+      "ZooKeeper replaced the settings of {topic} at {at} with those of another creation, without a notification",
+      saw("ZkApplied", ({ txn }, { topic = "" }) =>
+        (txn.type === "multi" ? txn.txns : [txn]).some(
+          (write) => write.type === "setData" && write.path.startsWith(`/config/topics/${topic}`),
+        ),
+      ),
+    ),
+    premises: {
+      "the operator is not changing the settings": {
+        kind: "OperationAttempted",
+        operation: { kind: "configure", topic: "orders" },
+        outcome: null,
+      },
+      "the brokers use settings that were once committed": {
+        kind: "TopicSettingsUsed",
+        config: { "min.insync.replicas": 2, "retention.ms": 7 },
+      },
+    },
+  },
   "settings-of-deleted-topic": {
     reason: saw("TopicSettingsUsed", recreated),
     because: {

@@ -40,6 +40,7 @@ export interface OperationAttempted {
     readonly type?: string;
     readonly broker?: number;
     readonly topic?: string;
+    readonly settings?: { readonly [key: string]: unknown };
   };
   readonly description: string;
   /** The name of an error, or `NONE`. It is null at the start. */

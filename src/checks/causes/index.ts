@@ -118,6 +118,7 @@ import { TRANSACTION_REOPENED } from "./transactions/transaction-reopened.ts";
 import { TRANSACTIONS_TORN } from "./transactions/transactions-torn.ts";
 import { UNREPLICATED_DECISION } from "./transactions/unreplicated-decision.ts";
 import { CONFIG_WITHOUT_NOTIFICATION } from "./zookeeper/config-without-notification.ts";
+import { CREATION_OVERWRITES_SETTINGS } from "./zookeeper/creation-overwrites-settings.ts";
 import { ELECTION_CONNECTIONS_DEAD } from "./zookeeper/election-connections-dead.ts";
 import { EMPTY_ZOOKEEPER_LOG } from "./zookeeper/empty-zookeeper-log.ts";
 import { FIRST_STATE_UNANSWERED } from "./zookeeper/first-state-unanswered.ts";
@@ -159,6 +160,7 @@ export const CAUSES = [
   HIGH_WATERMARK_OF_LONGER_LOG,
   TOPIC_CONFIG_UNSEEN,
   CONFIG_WITHOUT_NOTIFICATION,
+  CREATION_OVERWRITES_SETTINGS,
   NOTIFICATION_SKIPPED,
   SETTINGS_OF_DELETED_TOPIC,
   MISSED_DEPOSITION,
