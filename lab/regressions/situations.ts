@@ -467,6 +467,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "throttle-of-deleted-topic": { seed: "1", waiver: "settings-of-deleted-topic" },
   "removed-coordinator-serves": { seed: "1", waiver: "removed-leader-serves" },
   "epochs-forgotten-below-log-start": { seed: "84007672", waiver: "stale-leadership" },
+  "settings-read-before-deletion": { seed: "84009823", waiver: "topic-config-unseen" },
   "fetch-of-missed-epoch": { seed: "84006597", waiver: "two-histories" },
   "marker-behind-throttle": { seed: "1", waiver: "throttled" },
   "truncated-to-compacted-start": {

@@ -19,6 +19,9 @@ function strangers(state: Event<"State">, t: Evidence): number[] {
 
 const recreated = ({ topic }: { readonly topic: string }, _s: unknown, t: Evidence): boolean =>
   t.wasRecreated({ topic });
+const readRecreated: Test = ({ at, topic }, t) =>
+  t.wasRecreated({ topic }) &&
+  t.has("ZkDataReturned", { at }, ({ path }) => path === `/config/topics/${topic}`);
 const disconnected: Test = saw("ZkClientState", (e) => e.state === "disconnected");
 const LOCKOUT: WaiverFacts = single(
   "the controller failed<| on a request from broker {other}> at {at} and resigned: {reason}",
@@ -60,10 +63,12 @@ const removedAloneInIsr: Test = (s, t) =>
 
 export const CONTROLLER_FACTS = {
   "topic-config-unseen": {
-    reason: saw("TopicConfigUnseen"),
+    reason: either(saw("TopicConfigUnseen"), saw("LogLoaded", recreated)),
     because: {
       "at {at} broker {broker} read the configuration of {topic} from a lagging ZooKeeper server, so it uses the defaults":
         saw("TopicConfigUnseen"),
+      "at {at} broker {broker} read the configuration of {topic} from a lagging ZooKeeper server, so it uses that of a deleted topic":
+        readRecreated,
       "at {at} broker {broker} read the configuration of {topic} from a lagging ZooKeeper server, so it uses min.insync.replicas={count} instead of {size}":
         saw(
           "TopicConfigUnseen",

@@ -80,6 +80,11 @@ describe("every printed waiver is true", () => {
       "epochs-forgotten-below-log-start",
       "stale-leadership",
     ],
+    [
+      "a broker reads a deleted topic's settings",
+      "settings-read-before-deletion",
+      "topic-config-unseen",
+    ],
     ["a follower fetches in an epoch that has ended", "fetch-of-missed-epoch", "two-histories"],
   ])("if %s", (_, name, expected = "misconfigured") => {
     const path = `../regressions/trials/${name}.yaml`;

@@ -55,6 +55,9 @@ export function configuredTopic(path: string): string | null {
   return path.startsWith(`${TOPIC_CONFIGS}/`) ? path.slice(TOPIC_CONFIGS.length + 1) : null;
 }
 
+/** Returns the settings in the data of a config znode. */
+export const overridesIn: typeof decodeConfig = decodeConfig;
+
 /** Returns the topic for which a znode is a change notification, if any. */
 export function notifiedTopic({
   path,

@@ -89,8 +89,8 @@ export const REMOVED_LEADER_SERVES = defineCause({
 });
 
 /**
- * Returns whether a coordinator has a prepared transaction in a partition. A former coordinator cannot complete
- * it, and responds with CONCURRENT_TRANSACTIONS, which never makes the producer look for the current one.
+ * Returns whether a coordinator has a prepared transaction in a partition. A former coordinator cannot
+ * complete it. It responds with CONCURRENT_TRANSACTIONS, so the producer never looks for the current one.
  */
 function trackPrepared(observers: Context["observers"]): (broker: number, home: number) => boolean {
   const prepared = new Map<string, Set<string>>();

@@ -110,6 +110,19 @@ function expiredAfter(paths: readonly string[], seconds = 3): string | null {
   return waiverOf(stream, "NodesMatchMetadata", { brokers: [1], excusedAs: "wrong-settings" });
 }
 
+/** min.insync.replicas is 3 for a deleted topic, and 2 for its successor. Broker 1 gets `returned`. */
+function readAfterRecreation(returned: string, used: number): string | null {
+  const dataOf = (value: string): string =>
+    JSON.stringify({ version: 1, config: { "min.insync.replicas": value } });
+  const stream = configured(cluster(), {})
+    .txn({ type: "create", path: SETTINGS, data: dataOf("3"), ephemeralOwner: 0 })
+    .txn({ type: "delete", path: SETTINGS })
+    .txn({ type: "create", path: SETTINGS, data: dataOf("2"), ephemeralOwner: 0 });
+  emitStep(stream, "ZkDataReturned", { path: SETTINGS, data: dataOf(returned) });
+  emitStep(stream, "TopicSettingsUsed", { config: { "min.insync.replicas": used } });
+  return waiverOf(stream, "NodesMatchMetadata", { brokers: [1], excusedAs: "wrong-settings" });
+}
+
 /** Broker 1 fails to load a partition of `__transaction_state`. */
 function failedLoad({ expired = 1, partition = 0, restarted = 2 }): string | null {
   const topic = "__transaction_state";
@@ -434,6 +447,9 @@ export const REPLICATION_PREMISES: PremiseCases = {
       emitStep(stream, "ClusterSettled");
       return waiverOf(stream, "NodesMatchMetadata", { brokers: [1], excusedAs: "wrong-settings" });
     },
+    "ZooKeeper returned the deleted topic's settings": (premise) =>
+      readAfterRecreation(premise ? "3" : "2", 3),
+    "the broker uses those settings": (premise) => readAfterRecreation("3", premise ? 3 : 1),
     "the broker uses its defaults": (premise) => {
       const stream = configured(cluster(), { "min.insync.replicas": "2" });
       emitStep(stream, "TopicSettingsUsed", { config: { "min.insync.replicas": premise ? 1 : 3 } });
