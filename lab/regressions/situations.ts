@@ -434,6 +434,14 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
     isIdle: true,
   },
   "probe-ends-hanging-commit": { seed: "1", waiver: "hanging-transaction" },
+  "retry-of-deleted-record": {
+    seed: "84013957",
+    detect: ({ on, view }) =>
+      on("ProduceAnswered", ({ topic, partition, errorCode, lastOffset }) => {
+        const { newestLeader } = view.partition(topic, partition);
+        return errorCode === 0 && lastOffset < (newestLeader?.logStartOffset ?? 0);
+      }),
+  },
   "starved-without-session": { seed: "1", detect: topicRecreated },
   "topic-recreated": { seed: "27653", detect: topicRecreated },
   "transfer-stored-twice": { seed: "82023544", waiver: "producer-renumbered" },

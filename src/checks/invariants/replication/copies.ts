@@ -31,12 +31,15 @@ function watchCopies(context: CheckContext): void {
     const batch = partition.replica(o.broker).log.batchAt(o.lastOffset);
     if (batch === null) return;
     check.evaluated++;
+    // A leader forgets the epochs of deleted records, so it cannot detect that a follower has others there.
+    const isDeleted = partition.replica(o.broker).view.logStartOffset > o.lastOffset;
     let copies = 0;
     for (const replica of partition.replicas) {
       if (replica === undefined) continue;
       // A replica whose log restarted after the deleted record counts as having it [C-45].
       const isBehind = replica.log.start > o.lastOffset;
-      if (isBehind || replica.log.has(batch) || replica.hasLost(batch)) copies++;
+      const hasPassed = isDeleted && replica.view.logEndOffset > o.lastOffset;
+      if (isBehind || hasPassed || replica.log.has(batch) || replica.hasLost(batch)) copies++;
     }
     if (copies >= least) return;
     const observed =
