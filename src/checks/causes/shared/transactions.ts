@@ -13,7 +13,9 @@ interface Writer {
   call: ObservationOf<"TransactionCalled">["call"];
   /** The values that it has sent in its current transaction. */
   values: Set<string>;
-  /** Those that have no outcome yet. It sends no EndTxn until they do. */
+  /** The values of its last decided transaction. It can begin the next one before the markers are written. */
+  decided?: ReadonlySet<string>;
+  /** Its current values that have no outcome yet. It sends no EndTxn until they do. */
   readonly unanswered: Set<string>;
   /** The values of its earlier transactions, each with all values of its transaction. */
   readonly former: Map<string, ReadonlySet<string>>;
@@ -43,8 +45,9 @@ export class Transactions {
       this.reported.set(o.producerId, o);
       this.#known.set(o.producerId, o);
       const writer = this.ofTransaction(o.transactionalId);
-      if (writer !== undefined && o.from === "Ongoing" && o.to === "PrepareCommit")
-        this.#committed.add(writer.values);
+      if (writer === undefined || o.from !== "Ongoing" || !isDecided(o.to)) return;
+      writer.decided = writer.values;
+      if (o.to === "PrepareCommit") this.#committed.add(writer.values);
     });
     onTransactionsLoaded(observers, ({ transactions }) => {
       for (const loaded of transactions) this.#known.set(loaded.producerId, loaded);
@@ -137,6 +140,11 @@ export class Transactions {
     writer.values = new Set();
     writer.unanswered.clear();
   }
+}
+
+/** True in the states in which a coordinator sends markers. */
+export function isDecided(state: string | undefined): boolean {
+  return state === "PrepareCommit" || state === "PrepareAbort";
 }
 
 export function describeDelay({ records }: RecordBatch, to: PartitionShadow, at: Micros): string {

@@ -1,7 +1,7 @@
 /** A transaction ends in a way that its producer asked for only in an earlier one [TXN-52]. */
 import { coordinatorEpochOf } from "../../invariants/transactions/transactions.ts";
 import { commits, defineCause, GONE, onTransactionChanged, TRANSACTIONS, time } from "../cause.ts";
-import { Transactions } from "../shared/transactions.ts";
+import { isDecided, Transactions } from "../shared/transactions.ts";
 
 export const LATE_END_OF_TRANSACTION = defineCause({
   name: "late-end-of-transaction",
@@ -24,7 +24,7 @@ export const LATE_END_OF_TRANSACTION = defineCause({
   watch({ observers, use, waive }) {
     const transactions = use(Transactions);
     onTransactionChanged(observers, (o, at) => {
-      if (o.to !== "PrepareCommit" && o.to !== "PrepareAbort") return;
+      if (!isDecided(o.to)) return;
       const writer = transactions.ofTransaction(o.transactionalId);
       // Fencing bumps the epoch, and is not a delayed request.
       if (writer === undefined || o.producerEpoch !== writer.producerEpoch) return;
@@ -44,7 +44,7 @@ export const LATE_END_OF_TRANSACTION = defineCause({
       // A marker from a newer coordinator is not delayed.
       if (coordinatorEpochOf(batch) > coordinatorEpoch) return;
       const itsOwn = commits(batch) ? "PrepareCommit" : "PrepareAbort";
-      const isOpen = state === "Ongoing" || state === "PrepareCommit" || state === "PrepareAbort";
+      const isOpen = state === "Ongoing" || isDecided(state);
       const writer = transactions.ofProducerId(batch.producerId);
       if (!isOpen || state === itsOwn || writer === undefined) return;
       // A coordinator may abort on its own, but only the producer asks for a commit.
@@ -54,7 +54,8 @@ export const LATE_END_OF_TRANSACTION = defineCause({
         `a delayed marker for an earlier transaction of producer ${batch.producerId} reached ${partition.name} at ` +
         `${time(at)} and ended the current transaction there`;
       waive({ at, because, partition, from, to: from + 1 });
-      waive({ at, because, records: writer.values });
+      const records = isDecided(state) ? writer.decided : writer.values;
+      if (records !== undefined) waive({ at, because, records });
     });
   },
 });

@@ -308,6 +308,12 @@ export const TRANSACTION_PREMISES = {
       );
       return waiverOf(changed(stream, "PrepareCommit"), "G1a", X);
     },
+    "the record is in the transaction that the marker ends, not in the next one": (premise) => {
+      const stream = transactional(called(called(cluster(), "commit"), "begin").sent("t1", "x"));
+      changed(called(stream.acknowledged("t1", "x", 1), "abort"), "PrepareAbort");
+      ended(called(stream, "begin").sent("t1", "y"), true);
+      return waiverOf(stream, "G1a", { ...X, record: premise ? "x" : "y" });
+    },
     "the producer had not asked for this outcome": (premise) => {
       const stream = called(called(cluster(), "commit"), "begin")
         .sent("t1", "x")
