@@ -477,6 +477,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "removed-coordinator-serves": { seed: "1", waiver: "removed-leader-serves" },
   "epochs-forgotten-below-log-start": { seed: "84007672", waiver: "stale-leadership" },
   "settings-read-before-deletion": { seed: "84009823", waiver: "topic-config-unseen" },
+  "stale-commit-at-deleted-offsets": { seed: "84013962", waiver: "unclean-election" },
   "fetch-of-missed-epoch": { seed: "84006597", waiver: "two-histories" },
   "marker-behind-throttle": { seed: "1", waiver: "throttled" },
   "truncated-to-compacted-start": {

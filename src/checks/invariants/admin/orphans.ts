@@ -22,7 +22,14 @@ export function isDeposed(
   // As a follower it may still acknowledge earlier commits that other partitions of the request
   // delayed.
   if (replica.role === "leader" && replica.leaderEpoch >= newestLeaderEpoch) return false;
-  return !partition.shared(replica.log, end, newestLeader.log);
+  const newest = newestLeader.log;
+  return !partition.shared(replica.log, end, newest) || isReplaced(replica.log, end - 1, newest);
+}
+
+/** True if `newest` has another batch at `offset`, even a deleted one. Clients may have seen both. */
+function isReplaced(log: ReplicaLog, offset: number, newest: ReplicaLog): boolean {
+  const batch = log.batchAt(offset);
+  return batch !== null && newest.batchAt(offset) !== null && !newest.has(batch);
 }
 
 /** Records that a deposed leader acknowledged or served although the newest leader lacks them. */
