@@ -15,6 +15,7 @@ const STEPS = [
   "ClassicJoinEnded",
   "ConnectionMisrouted",
   "ConsumerHeartbeatArrived",
+  "JoinRequestEnded",
   "ControllerRegistrationTimedOut",
   "CoordinatorLoadFailed",
   "EpochStartMoved",

@@ -173,6 +173,20 @@ export const GROUP_FACTS = {
       "the assignment was that member's": { kind: "ConsumerHeartbeatArrived", memberId: "other" },
     },
   },
+  "late-join-unsynced": {
+    reason: saw("MemberReconciled"),
+    because: {
+      "group {group} assigned {log} to a classic member at {since}, after its last JoinGroup request had ended, and a coordinator loaded the group at {at}":
+        (s, t) =>
+          t.has("BecameLeader", { at: s.at }) &&
+          t.has("MemberReconciled", { group: s.group, at: s.since }, ({ assigned }) =>
+            assigned.some(({ topic, partition }) => `${topic}-${partition}` === s.log),
+          ),
+    },
+    premises: {
+      "the member is a classic one": { kind: "JoinRequestEnded", memberId: "other" },
+    },
+  },
   "late-join-releases": {
     reason: either(saw("MemberRejoined"), saw("ClassicJoinAdmitted"), saw("Heartbeat")),
     because: {

@@ -35,6 +35,7 @@ import { CONVERSION_BEFORE_FIRST_GENERATION } from "./groups/conversion-before-f
 import { DEPOSED_COORDINATOR } from "./groups/deposed-coordinator.ts";
 import { DOWNGRADE_REBALANCE_LOST } from "./groups/downgrade-rebalance-lost.ts";
 import { LATE_JOIN_RELEASES } from "./groups/late-join-releases.ts";
+import { LATE_JOIN_UNSYNCED } from "./groups/late-join-unsynced.ts";
 import { MEMBER_ID_NOT_STORED } from "./groups/member-id-not-stored.ts";
 import { MEMBER_WITHOUT_SESSION } from "./groups/member-without-session.ts";
 import { MEMBERS_FORGOTTEN } from "./groups/members-forgotten.ts";
@@ -265,6 +266,7 @@ export const CAUSES = [
   CONVERSION_BEFORE_FIRST_GENERATION,
   LATE_JOIN_RELEASES,
   ASSIGNMENT_UNHEARD,
+  LATE_JOIN_UNSYNCED,
   STICKY_GROUP,
   MEMBER_WITHOUT_SESSION,
   POSITION_OF_DELETED_TOPIC,

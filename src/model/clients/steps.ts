@@ -131,6 +131,8 @@ export interface RestorationBegan {
 /** A member has a response to its JoinGroup request, or has given up on it [GRP-83]. */
 export interface JoinRequestEnded {
   readonly kind: "JoinRequestEnded";
+  /** The ID in the response, or else in the request. */
+  readonly memberId: string;
   /** Undefined without a response. */
   readonly errorCode: number | undefined;
   /** The request's own array, which identifies it. */

@@ -2,11 +2,9 @@
  * A coordinator sends a member's assignment only when it changes, or in response to a full heartbeat
  * [CGP-10]. If a heartbeat that the member has given up on makes that change, the member never hears of it.
  */
-import { assignmentOf } from "../../../observe/state/group-records.ts";
-import { wholeUuid } from "../../../protocol/schema.ts";
-import { OFFSETS_TOPIC } from "../../invariants/internal-topics.ts";
 import type { Micros, PartitionShadow, Subject, Waiver, Watch } from "../cause.ts";
 import { defineCause, time } from "../cause.ts";
+import { watchWrittenAssignments } from "../shared/written-assignments.ts";
 
 type Place = { readonly topic: string; readonly partition: number };
 
@@ -73,33 +71,22 @@ export const ASSIGNMENT_UNHEARD = defineCause({
 
 /** Reports each partition in an assignment that a coordinator writes while a member's last heartbeat is a late one. */
 function watchLateAssignments(
-  { observers, shadow }: Watch,
+  context: Watch,
   listener: (group: string, clientId: string, partition: PartitionShadow, at: Micros) => void,
 ): void {
   /** The highest correlation ID, by member ID. */
   const newest = new Map<string, number>();
   /** The client IDs of those members, by member ID. */
   const late = new Map<string, string>();
-  observers.onStep("ConsumerHeartbeatArrived", ({ memberId, clientId, correlationId }) => {
+  context.observers.onStep("ConsumerHeartbeatArrived", ({ memberId, clientId, correlationId }) => {
     if (correlationId < (newest.get(memberId) ?? -1)) late.set(memberId, clientId);
     else {
       newest.set(memberId, correlationId);
       late.delete(memberId);
     }
   });
-  observers.on("LogAppended", ({ topic, asLeader, batch }, _node, at) => {
-    if (late.size === 0 || !asLeader || topic !== OFFSETS_TOPIC || batch.isControl) return;
-    for (const { group, memberId, assigned } of batch.records.flatMap(
-      (one) => assignmentOf(one) ?? [],
-    )) {
-      const clientId = late.get(memberId);
-      if (clientId === undefined) continue;
-      for (const partition of shadow.partitions) {
-        const own = assigned.find(
-          ({ topicId }) => topicId === wholeUuid(partition.view.topicId ?? ""),
-        );
-        if (own?.partitions.includes(partition.partition)) listener(group, clientId, partition, at);
-      }
-    }
+  watchWrittenAssignments(context, late, ({ group, memberId, partitions }, at) => {
+    for (const partition of partitions)
+      listener(group, late.get(memberId) as string, partition, at);
   });
 }

@@ -99,6 +99,7 @@ export class JoinAttempt {
     const take = (response: JoinGroupResponse | null) => {
       context.observeStep<JoinRequestEnded>({
         kind: "JoinRequestEnded",
+        memberId: response?.memberId || body.memberId,
         errorCode: response?.errorCode,
         protocols: body.protocols,
       });

@@ -1,0 +1,35 @@
+/** The assignments that coordinators write for the members of consumer groups. Real brokers show them too. */
+import { assignmentOf } from "../../../observe/state/group-records.ts";
+import { wholeUuid } from "../../../protocol/schema.ts";
+import { OFFSETS_TOPIC } from "../../invariants/internal-topics.ts";
+import type { Micros, PartitionShadow, Watch } from "../cause.ts";
+
+interface WrittenAssignment {
+  readonly group: string;
+  readonly memberId: string;
+  /** The group's partition of `__consumer_offsets`. */
+  readonly home: number;
+  readonly partitions: readonly PartitionShadow[];
+}
+
+/** Reports the assignments of the members that are in `members` at that time. */
+export function watchWrittenAssignments(
+  { observers, shadow }: Watch,
+  members: ReadonlyMap<string, unknown>,
+  listener: (assignment: WrittenAssignment, at: Micros) => void,
+): void {
+  observers.on("LogAppended", ({ topic, partition: home, asLeader, batch }, _node, at) => {
+    if (members.size === 0 || !asLeader || topic !== OFFSETS_TOPIC || batch.isControl) return;
+    for (const { group, memberId, assigned } of batch.records.flatMap(
+      (one) => assignmentOf(one) ?? [],
+    )) {
+      if (!members.has(memberId)) continue;
+      const partitions = [...shadow.partitions].filter(({ view, partition }) =>
+        assigned
+          .find(({ topicId }) => topicId === wholeUuid(view.topicId ?? ""))
+          ?.partitions.includes(partition),
+      );
+      listener({ group, memberId, home, partitions }, at);
+    }
+  });
+}
