@@ -140,7 +140,7 @@ export const CONTROLLER_FACTS = {
       "broker {broker} read the settings of {topic} together with its deletion of {since}, and applies them to the recreated topic":
         saw("TopicSettingsUsed", recreated),
       [`${UNDER_THROTTLE}, which was set for a deleted topic of the same name`]: (s, t) =>
-        isThrottled(s, t) && saw("State", recreated)(s, t),
+        isThrottled(s, t) && t.wasRecreated({ log: s.log }),
     },
   },
   "reassignment-cut-short": {
