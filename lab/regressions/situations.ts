@@ -471,6 +471,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "registered-again-after-removal": { seed: "83011334", detect: registersTwice, isIdle: true },
   "fetch-below-min-bytes": { seed: "1", waiver: "misconfigured" },
   "fetch-misrouted-to-follower": { seed: "1", waiver: "misrouted-fetch" },
+  "rot-on-read-replica": { seed: "1", waiver: "corrupt-read-replica" },
   "rot-cut-before-crash": { seed: "83022178", waiver: "last-replica-lost-records" },
   "throttle-spent-on-empty-responses": { seed: "1", waiver: "throttled" },
   "throttle-of-deleted-topic": { seed: "1", waiver: "settings-of-deleted-topic" },

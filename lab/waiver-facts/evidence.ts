@@ -11,6 +11,7 @@ import type { Trial } from "../../src/trial/trial.ts";
 const STEPS = [
   "AssignmentSkipped",
   "BatchLengthCorrupted",
+  "CorruptBatchFetched",
   "ClassicJoinAdmitted",
   "ClassicJoinEnded",
   "ConnectionMisrouted",

@@ -277,6 +277,20 @@ export const REPLICATION_FACTS = {
         ),
     },
   },
+  "corrupt-read-replica": {
+    reason: saw("CorruptBatchFetched"),
+    because: {
+      "{failure}, and at {at} a consumer could not read offset {offset} of {log} from that follower":
+        saw(
+          "CorruptBatchFetched",
+          (e, s, t) =>
+            e.broker === brokerOf(s.failure) &&
+            e.fetchOffset === s.offset &&
+            t.last("State", { log: e.log }, e)?.leader !== e.broker &&
+            failed(s.failure, t),
+        ),
+    },
+  },
   "corrupt-length-commits": {
     reason: saw("BatchLengthCorrupted"),
     because: {

@@ -9,6 +9,7 @@ import { NOT_HANDED_OUT } from "./consumers/not-handed-out.ts";
 import { SKIPPED_BY_RESET } from "./consumers/skipped-by-reset.ts";
 import { ALL_REPLICAS_LOST_RECORDS } from "./disks/all-replicas-lost-records.ts";
 import { CORRUPT_LENGTH_COMMITS } from "./disks/corrupt-length-commits.ts";
+import { CORRUPT_READ_REPLICA } from "./disks/corrupt-read-replica.ts";
 import { DISK_LOST_RECORDS } from "./disks/disk-lost-records.ts";
 import { DUPLICATE_LOG } from "./disks/duplicate-log.ts";
 import { FILES_UNREADABLE } from "./disks/files-unreadable.ts";
@@ -155,6 +156,7 @@ export const CAUSES = [
   HOLE_IN_LOG,
   GAP_BETWEEN_SEGMENTS,
   UNREADABLE_BATCH,
+  CORRUPT_READ_REPLICA,
   CORRUPT_LENGTH_COMMITS,
   DUPLICATE_LOG,
   STALE_FETCH_RESPONSE,

@@ -242,6 +242,12 @@ export interface FetchRead extends ReplicaStep {
   readonly epochs: readonly EpochEntry[];
 }
 
+/** A consumer's fetch starts at a corrupt batch. */
+export interface CorruptBatchFetched extends ReplicaStep {
+  readonly kind: "CorruptBatchFetched";
+  readonly fetchOffset: number;
+}
+
 /** A broker answered OffsetForLeaderEpoch without an error. */
 export interface EpochEndServed extends ReplicaStep {
   readonly kind: "EpochEndServed";
@@ -352,6 +358,7 @@ export type PartitionStep =
   | WriteAdmitted
   | FetchEpochChecked
   | FetchRead
+  | CorruptBatchFetched
   | EpochEndServed
   | OffsetListed
   | IsrProposalFailed

@@ -38,6 +38,7 @@ export const LOST_COPIES: readonly WaiverId[] = [
 export const BAD_DISK: readonly WaiverId[] = [
   ...LOST_COPIES,
   "unreadable-batch",
+  "corrupt-read-replica",
   "files-unreadable",
   "unreadable-metadata",
   "duplicate-log",

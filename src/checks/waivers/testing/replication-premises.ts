@@ -244,6 +244,12 @@ function toldLeader(isNextLate: boolean): Stream {
   return isNextLate ? emitStep(stream, "LateUpdateMetadata", { broker: 2 }) : stream;
 }
 
+/** A disk corrupts data, and a consumer cannot read offset 1 from broker 2. */
+const fetchedCorrupt = (disk = "b2"): Stream =>
+  emitStep(cluster().fault("bit-rot", disk), "CorruptBatchFetched", { broker: 2, fetchOffset: 1 });
+const blockedReader = (stream: Stream, detail = "read:CORRUPT_MESSAGE"): string | null =>
+  waiverOf(stream.wait(), "EverybodyGoesOn", { detail });
+
 export const REPLICATION_PREMISES: PremiseCases = {
   ...REASSIGNMENT_PREMISES,
   throttled: {
@@ -356,6 +362,20 @@ export const REPLICATION_PREMISES: PremiseCases = {
         2,
         premise ? 0 : 1,
       ),
+  },
+  "corrupt-read-replica": {
+    "the follower's disk has failed": (premise) =>
+      blockedReader(fetchedCorrupt(premise ? "b2" : "b3")),
+    "a consumer has fetched the corrupt batch": (premise) =>
+      blockedReader(premise ? fetchedCorrupt() : cluster().fault("bit-rot", "b2")),
+    "the client is a consumer": (premise) =>
+      blockedReader(fetchedCorrupt(), premise ? "read:null" : "write:null"),
+    "the follower is in the ISR": (premise) =>
+      blockedReader(fetchedCorrupt().isr(1, 0, premise ? [1, 2] : [1, 3])),
+    "the follower has not served that offset since": (premise) => {
+      const served = { broker: 2, fetchOffset: 0, lastOffset: premise ? 0 : 1 };
+      return blockedReader(emit(fetchedCorrupt(), "FetchServed", served));
+    },
   },
   "unreadable-batch": {
     "the corrupt disk is the leader's": (premise) =>

@@ -39,6 +39,7 @@ import { reportFetchRead } from "./fetch-steps.ts";
 import type { Partition } from "./partition.ts";
 import type { PartitionTable } from "./partition-table.ts";
 import { selectReadReplica } from "./replica-selector.ts";
+import { reportStep } from "./replica-steps.ts";
 import { ReplicationQuota } from "./replication-quota.ts";
 import type { WaiterQueue } from "./waiters.ts";
 
@@ -305,7 +306,10 @@ export class FetchHandler implements FetchCompletion {
     const records = isFollower
       ? log.read(fetchOffset, end, budget, atLeastOne, true)
       : log.serve(fetchOffset, end, budget, atLeastOne);
-    if (records === null) return ErrorCode.CORRUPT_MESSAGE;
+    if (records === null) {
+      if (!isFollower) reportStep(log, { kind: "CorruptBatchFetched", fetchOffset });
+      return ErrorCode.CORRUPT_MESSAGE;
+    }
     assertRead(log, records, fetchOffset, end);
     into.records = records;
     let bytes = 0;

@@ -10,6 +10,7 @@ import type { Log } from "../log/log.ts";
 import type {
   AssignmentApplied,
   BatchRejected,
+  CorruptBatchFetched,
   EpochEndReceived,
   EpochEndServed,
   FollowersReviewed,
@@ -27,6 +28,7 @@ type RareStep =
   | OffsetsLoaded
   | AssignmentApplied
   | BatchRejected
+  | CorruptBatchFetched
   | EpochEndReceived
   | EpochEndServed
   | IsrProposalFailed
