@@ -75,6 +75,20 @@ function unassignedFetchOutOfRange({ onStep }: Detector): void {
   );
 }
 
+/** A replica appends a classic group's record, although it still has members of a consumer group. */
+function classicRecordAfterMembers({ on }: Detector): void {
+  const members = new Map<string, Set<string>>();
+  on("LogAppended", (o) => {
+    const own = getOrCreate(members, `${o.broker} ${nameOf(o)}`, () => new Set<string>());
+    return o.batch.records.some((record) => {
+      const key = record?.key ?? "";
+      if (record?.value === null) own.delete(key);
+      else if (key.startsWith("\0\x05")) own.add(key);
+      return key.startsWith("\0\x02") && own.size > 0;
+    });
+  });
+}
+
 function stopsTwice({ on }: Detector): void {
   const stopped = new Set<number>();
   on("ShutdownDelayed", ({ broker }) => stopped.has(broker) || stopped.add(broker));
@@ -479,6 +493,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "epochs-forgotten-below-log-start": { seed: "84007672", waiver: "stale-leadership" },
   "settings-read-before-deletion": { seed: "84009823", waiver: "topic-config-unseen" },
   "stale-commit-at-deleted-offsets": { seed: "84013962", waiver: "unclean-election" },
+  "group-removed-without-tombstones": { seed: "84018933", detect: classicRecordAfterMembers },
   "fetch-of-missed-epoch": { seed: "84006597", waiver: "two-histories" },
   "marker-behind-throttle": { seed: "1", waiver: "throttled" },
   "truncated-to-compacted-start": {

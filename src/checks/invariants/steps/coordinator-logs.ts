@@ -100,10 +100,17 @@ function watchLoads({ observers, kafka, check }: CheckContext): void {
   });
 }
 
-/** Key type 5 is the metadata of a consumer group's member. */
+/**
+ * Key type 5 is the metadata of a consumer group's member. A record of type 2 replaces or removes the whole
+ * group, even if a log that mixes two histories has no tombstones for its members.
+ */
 function membersProblem(batches: readonly RecordBatch[], loaded: number): string | null {
   const members = new Set<Bytes>();
   for (const record of batches.flatMap(({ records }) => records)) {
+    if (record?.key?.startsWith("\0\x02") === true) {
+      const ofGroup = `\0\x05${record.key.slice(2)}`;
+      for (const member of members) if (member.startsWith(ofGroup)) members.delete(member);
+    }
     if (record?.key?.startsWith("\0\x05") !== true) continue;
     if (record.value === null) members.delete(record.key);
     else members.add(record.key);
