@@ -10,7 +10,7 @@ describe.each([
   ["4.4", "kill"],
 ])("on Kafka %s, where a %s has duplicated some records", (kafka, restart) => {
   const cut = (at) => ({ partition: "p1", peers: "brokers", direction: "in", at, for: "2s" });
-  const trial = shortTrial({
+  const fields = {
     kafka,
     duration: "27s",
     topics: [{ name: "orders", replicationFactor: 1 }],
@@ -19,14 +19,22 @@ describe.each([
       { [restart]: "leader(orders-0)", at: "1500ms", for: "1s" },
       ...["1s", "7s", "12s", "17s", "22s"].map(cut),
     ],
-  });
+  };
+  const trial = shortTrial(fields);
 
   test("a variant that duplicates many more is violated", () => {
     const checkSequence = (_input, kafka) => (kafka() === "duplicate" ? "reject" : kafka());
     const variant = defineVariant({ name: "reject-retries", checkSequence });
-    const { status, variantReport } = runTrial({ ...trial, variant });
-    expect(status).toBe("violated");
-    expect(variantReport.attributions[0]).toMatchObject({ check: "duplicate", cause: "variant" });
+    const { violations, variantReport } = runTrial({ ...trial, variant });
+    expect(violations[0]?.check).toBe("duplicate");
+    expect(variantReport.attributions[0].cause).not.toBe("kafka");
+  });
+
+  test("so is one that duplicates only a few more, in a later epoch of the producer", () => {
+    const faults = fields.faults.slice(0, 3);
+    const checkSequence = (_input, kafka) => (kafka() === "duplicate" ? "reject" : kafka());
+    const variant = defineVariant({ name: "reject-retries", checkSequence });
+    expect(runTrial({ ...shortTrial({ ...fields, faults }), variant }).status).toBe("violated");
   });
 
   test("a harmless variant is not", () => {

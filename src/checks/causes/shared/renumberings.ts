@@ -37,6 +37,18 @@ interface Renumbering extends Occurrence {
   readonly isExpired: boolean;
 }
 
+/** A leader has rejected a batch as out of sequence, and may have lost earlier ones at `lostAt`. */
+interface Gap extends Renumbering {
+  readonly broker: number;
+  readonly lostAt: Micros;
+}
+
+/** Where and when the first batch of a producer's epoch was last appended. */
+interface EpochStart {
+  readonly broker: number;
+  readonly at: Micros;
+}
+
 /** A leader has accepted a batch although earlier ones of its producer are missing. */
 export interface Overtaking extends Renumbering {
   readonly partition: PartitionShadow;
@@ -53,6 +65,7 @@ interface Resend extends Occurrence {
 
 /** A producer that has bumped its epoch. Each of its partitions moves to the new one separately. */
 interface Bumped {
+  readonly producerId: number;
   /** When it last did. */
   at: Micros;
   /** The epoch of everything that it sent before the first bump. */
@@ -85,8 +98,11 @@ export class Renumberings {
   readonly overtook = new Signal<[Overtaking]>();
   readonly #shadow: KafkaShadow;
   readonly #facts: ClusterFacts;
-  /** The latest reason for a producer to reset its sequence numbers in each partition. */
+  /** The latest reason for a producer to reset its sequence numbers in each partition, apart from gaps. */
   readonly #causes = new Map<PartitionShadow, Renumbering>();
+  readonly #gaps = new Map<PartitionShadow, Gap>();
+  /** By producer ID and epoch. */
+  readonly #epochStarts = new Map<PartitionShadow, Map<string, EpochStart>>();
   /** By producer ID, until its next epoch: a leader has accepted a later batch than the first. */
   readonly #overtaken = new Map<number, Map<PartitionShadow, Renumbering>>();
   /** When a leader last rejected a batch as out of sequence. */
@@ -123,8 +139,10 @@ export class Renumberings {
       const known = this.#bumps.get(producer);
       if (producerEpoch <= 0) this.#bumps.delete(producer);
       else if (known !== undefined) known.at = at;
-      else
-        this.#bumps.set(producer, { at, initialEpoch: producerEpoch - 1, firstSentIn: new Map() });
+      else {
+        const initialEpoch = producerEpoch - 1;
+        this.#bumps.set(producer, { producerId, at, initialEpoch, firstSentIn: new Map() });
+      }
     });
     observers.on("RecordSent", (o, _node, at) => {
       if (o.attempt > 1 && o.value !== null) this.#retried.add(o.value);
@@ -147,7 +165,7 @@ export class Renumberings {
     for (const [partition, cause] of this.#overtaken.get(producerId) ?? []) {
       if (
         isRecent(this.#lastRejections.get(partition)) &&
-        !isRecent(this.#causes.get(partition)?.at)
+        ![this.#causes, this.#gaps].some((causes) => isRecent(causes.get(partition)?.at))
       )
         this.#causes.set(partition, { ...cause, at });
     }
@@ -162,7 +180,7 @@ export class Renumberings {
     const firstEpoch = bump.firstSentIn.get(value) ?? bump.initialEpoch;
     if (o.producerEpoch <= firstEpoch) return;
     const partition = this.#shadow.partition(o.topic, o.partition);
-    const cause = this.#causes.get(partition);
+    const cause = this.#causeOf(partition, bump.producerId, firstEpoch);
     const because =
       `producer ${producer} bumped its epoch and sent "${value}" again ` +
       `with a new sequence number at ${time(at)}`;
@@ -174,6 +192,14 @@ export class Renumberings {
         at,
         because: `${cause.because}; ${because}`,
       });
+  }
+
+  /** A leader that has appended all of an epoch since it lost its state has no gap in that epoch. */
+  #causeOf(partition: PartitionShadow, producerId: number, epoch: number): Renumbering | undefined {
+    const [gap, other] = [this.#gaps.get(partition), this.#causes.get(partition)];
+    if (gap === undefined || (other !== undefined && other.at > gap.at)) return other;
+    const start = this.#epochStarts.get(partition)?.get(`${producerId} ${epoch}`);
+    return start?.broker === gap.broker && start.at > gap.lostAt ? other : gap;
   }
 
   #rejected(
@@ -201,10 +227,12 @@ export class Renumberings {
       ({ before, state }) => before !== null && before.leader !== state.leader,
     );
     const isRecent = change !== undefined && change.at >= at - METADATA_AGE;
-    if (!isRecent && partition.replica(broker).reloads.length === 0) return;
+    const reload = partition.replica(broker).reloads.at(-1);
+    if (!isRecent && reload === undefined) return;
     const when = isRecent ? "after a leader change" : "after rebuilding its producer state";
     const because = `${when}, broker ${broker} ${rejected} as out of sequence`;
-    this.#causes.set(partition, { isExpired: false, at, because });
+    const lostAt = Math.max(change?.at ?? 0, reload?.at ?? 0);
+    this.#gaps.set(partition, { isExpired: false, at, because, broker, lostAt });
   }
 
   #append(
@@ -214,6 +242,10 @@ export class Renumberings {
     const partition = this.#shadow.partition(topic, index);
     const known = this.#appendedIn(partition, batch);
     const { baseSequence, baseOffset, producerId } = batch;
+    if (baseSequence === 0) {
+      const starts = mapIn(this.#epochStarts, partition);
+      starts.set(`${producerId} ${batch.producerEpoch}`, { broker, at });
+    }
     const last = partition.replica(broker).sequences.last(producerId);
     const isExpired = last !== undefined && this.#mayHaveExpired(broker, last, at);
     const isRepeated = baseSequence <= known.highestSequence;
