@@ -232,3 +232,27 @@ test("Kafka's loss in one partition does not excuse a variant's in another", () 
   });
   expect(violations[0]).toMatchObject({ check: "NoAcknowledgedWriteLost", partition: 1 });
 });
+
+test.each([
+  ["time", { "retention.ms": 1000 }],
+  ["size", { "retention.bytes": 300 }],
+])("another leader is not to blame if retention by %s overtakes a consumer", (_limit, config) => {
+  const cleaning = { "log.retention.check.interval.ms": 500, "log.initial.task.delay.ms": 200 };
+  const fields = {
+    kafka: "4.4",
+    duration: "8s",
+    cluster: { brokers: 3, config: cleaning },
+    faults: [
+      { stop: "b1", at: "1s", for: "6s" },
+      { partition: "c1", peers: "b3", at: "1s", for: "5s" },
+    ],
+  };
+  const electLeader = ({ isPreferred, candidates, isr }, kafka) =>
+    (isPreferred ? undefined : candidates.findLast((id) => isr.includes(id))) ?? kafka();
+  const { status, outcome } = runTrial({
+    ...shortTrial(fields, { "segment.ms": 500, ...config }),
+    variant: defineVariant({ name: "elect-last", electLeader }),
+  });
+  expect(outcome.skipped).toBeGreaterThan(0);
+  expect(status).toBe("expected");
+});

@@ -44,7 +44,7 @@ export function harmsClients({ check, detail = "", isCustom }: Finding): boolean
   return !PROTOCOL_RULES.has(check) && (HARMFUL_DETAILS[check]?.includes(detail) ?? true);
 }
 
-/** With these causes, the clients have given up order and uniqueness under any protocol. */
+/** With these causes, the user has given up order, uniqueness or complete reads under any protocol. */
 const OF_CLIENTS: readonly string[] = [
   "acks-0",
   "acks-1",
@@ -53,6 +53,7 @@ const OF_CLIENTS: readonly string[] = [
   "abandoned-send",
   "key-moved",
   "sent-again",
+  "deleted-unread",
 ] satisfies WaiverId[];
 
 const GIVEN_UP: readonly string[] = ["OrderPerKey", "duplicate"] satisfies CheckName[];
