@@ -456,6 +456,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
         return errorCode === 0 && lastOffset < (newestLeader?.logStartOffset ?? 0);
       }),
   },
+  "log-start-inside-batch": { seed: "1", waiver: "divergence-below-log-start" },
   "starved-without-session": { seed: "1", detect: topicRecreated },
   "topic-recreated": { seed: "27653", detect: topicRecreated },
   "transfer-stored-twice": { seed: "82023544", waiver: "producer-renumbered" },

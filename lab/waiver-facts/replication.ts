@@ -155,6 +155,16 @@ const leadsAlone: Test = either(
   ),
 );
 
+const KEPT_BELOW_START =
+  "broker {broker} kept its uncommitted records of {log} from offset {from} at {at}, because its leader's log started at {to}";
+const keptBelowStart: Test = ({ broker, log, from, to, at }, t) =>
+  t.has("LogAppended", { broker, log }, (e) => e.batch.baseOffset === from && e.at < at) &&
+  t.has(
+    "LogStartMoved",
+    { log },
+    (e) => e.broker !== broker && e.logStartOffset === to && e.at <= at,
+  );
+
 export const UNDER_THROTTLE =
   "broker {broker} copies {log} under a <leader|follower> throttle of {size} bytes per second on broker {other}";
 export const isThrottled: Test = (s, t) =>
@@ -380,6 +390,17 @@ export const REPLICATION_FACTS = {
     because: {
       "followers truncate to their high watermark before Kafka 0.11, and broker {broker} truncated {log} from {from} to {to} at {at}":
         saw("LogTruncated", (e) => e.reason === "highWatermark"),
+    },
+  },
+  "divergence-below-log-start": {
+    reason: saw("LogStartMoved"),
+    because: {
+      [KEPT_BELOW_START]: keptBelowStart,
+      [`${KEPT_BELOW_START}, and acknowledged a retry of offset {offset} as leader`]: (s, t) =>
+        keptBelowStart(s, t) &&
+        t.has("ProduceAnswered", { broker: s.broker, log: s.log }, (e) => {
+          return e.at >= s.at && e.errorCode === 0 && e.baseOffset === s.offset;
+        }),
     },
   },
   "two-histories": {

@@ -69,6 +69,7 @@ describe("every printed waiver is true", () => {
     ["a partition has too few replicas for a marker", "marker-needs-more-replicas"],
     ["a consumer reads from a corrupt follower", "rot-on-read-replica", "corrupt-read-replica"],
     ["a leader holds each fetch of a follower", "fetch-below-min-bytes"],
+    ["a log starts inside a batch", "log-start-inside-batch", "divergence-below-log-start"],
     ["an offset commit hangs", "probe-ends-hanging-commit", "hanging-transaction"],
     ["a fetch reaches the wrong broker", "fetch-misrouted-to-follower", "misrouted-fetch"],
     [

@@ -86,6 +86,7 @@ import { SETTINGS_OF_DELETED_TOPIC } from "./recreated-topics/settings-of-delete
 import { STICKY_GROUP } from "./recreated-topics/sticky-group.ts";
 import { TOPIC_SET_BACK } from "./recreated-topics/topic-set-back.ts";
 import { CUT_TO_HIGH_WATERMARK } from "./replication/cut-to-high-watermark.ts";
+import { DIVERGENCE_BELOW_LOG_START } from "./replication/divergence-below-log-start.ts";
 import { JOINED_ON_FORMER_LOG } from "./replication/joined-on-former-log.ts";
 import { MISSED_DEPOSITION } from "./replication/missed-deposition.ts";
 import { PROPOSAL_FORGOTTEN } from "./replication/proposal-forgotten.ts";
@@ -234,6 +235,7 @@ export const CAUSES = [
   COMPACTED,
   NOT_HANDED_OUT,
   COMPACTED_UNREAD,
+  DIVERGENCE_BELOW_LOG_START,
   DELETED_UNREAD,
   SKIPPED_BY_RESET,
   LOG_REPLACED,

@@ -250,6 +250,16 @@ const fetchedCorrupt = (disk = "b2"): Stream =>
 const blockedReader = (stream: Stream, detail = "read:CORRUPT_MESSAGE"): string | null =>
   waiverOf(stream.wait(), "EverybodyGoesOn", { detail });
 
+/** The deposed leader 1 has two records, and fails to append what broker 2 sends. */
+function failedAppend(logStartOffset: number, hasDiverged: boolean): string | null {
+  const stream = new Stream().committed("a").write(1, "b");
+  if (!hasDiverged) stream.fetch(2, 1);
+  stream.isr(2, 1, [2]).lead(2, 1, [2]).write(2, "c").write(2, "d").commit(2, 3);
+  emit(stream, "LogStartMoved", { broker: 2, logStartOffset, reason: "deleteRecords" });
+  stream.follow(1, 2, 1);
+  return stall(emit(stream, "FollowerFailed", { broker: 1, leaderEpoch: 1, reason: "append" }));
+}
+
 export const REPLICATION_PREMISES: PremiseCases = {
   ...REASSIGNMENT_PREMISES,
   throttled: {
@@ -507,6 +517,11 @@ export const REPLICATION_PREMISES: PremiseCases = {
       const stream = cluster({ features: { truncation: premise ? "hw" : "epoch" } });
       return waiverOf(stream.powerOff(3).restart(3, 1), "LogMatching", { offset: 1 });
     },
+  },
+  "divergence-below-log-start": {
+    "the leader's log starts at the follower's end": (premise) =>
+      failedAppend(premise ? 2 : 1, true),
+    "the follower has an uncommitted record there": (premise) => failedAppend(2, premise),
   },
   "reassignment-cut-short": {
     "the controller failed over": (premise) => {
