@@ -484,6 +484,10 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
       onStep("RecoveryPointSet", (step) => step.recoveryPoint > step.syncedEnd),
   },
   "registered-again-after-removal": { seed: "83011334", detect: registersTwice, isIdle: true },
+  "reset-finds-no-recent-record": {
+    seed: "1",
+    detect: ({ onStep }) => onStep("ResetFoundNoRecord", () => true),
+  },
   "fetch-below-min-bytes": { seed: "1", waiver: "misconfigured" },
   "fetch-misrouted-to-follower": { seed: "1", waiver: "misrouted-fetch" },
   "rot-on-read-replica": { seed: "1", waiver: "corrupt-read-replica" },

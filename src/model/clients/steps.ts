@@ -103,6 +103,15 @@ export interface MemberHeartbeatTried {
 }
 
 /** Every step of a producer or consumer. */
+/** A consumer that resets by duration has found no recent record, and still has no position [CL4-5]. */
+export interface ResetFoundNoRecord {
+  readonly kind: "ResetFoundNoRecord";
+  readonly topic: string;
+  readonly partition: number;
+  /** When it may repeat the lookup. */
+  readonly retryAt: number;
+}
+
 export type ClientStep =
   | MemberHeartbeatAccepted
   | MemberHeartbeatTried
@@ -111,6 +120,7 @@ export type ClientStep =
   | BatchSent
   | BatchEnded
   | PositionValidated
+  | ResetFoundNoRecord
   | CommitOffsetChosen
   | JoinRequestEnded
   | PartitionCountsReviewed

@@ -9,12 +9,17 @@ import { LATE_FROM } from "./traffic/connection-log.ts";
 export class Backoffs {
   readonly #series = new Map<string, { from: Micros; to: Micros }[]>();
   readonly #throttles = new Map<string, { from: Micros; to: Micros }[]>();
+  readonly #resets = new Map<string, Span[]>();
 
   constructor(world: World) {
     const { observers } = world;
     observers.onStep("ClientBackedOff", ({ before, duration }, node, at) => {
       const target = typeof before === "number" ? brokerName(before) : before;
       this.#add(`${world.node(node).name} ${target}`, at, duration);
+    });
+    observers.onStep("ResetFoundNoRecord", ({ topic, partition, retryAt }, node, at) => {
+      const waits = listOf(this.#resets, `${world.node(node).name} ${topic}-${partition}`);
+      waits.push({ from: at, to: retryAt });
     });
     observers.onStep("FetchDelayed", ({ topic, partition, duration }, node, at) => {
       this.#add(`${world.node(node).name} ${topic}-${partition}`, at, duration);
@@ -47,6 +52,11 @@ export class Backoffs {
   /** `target` is the name of a partition or a broker, or what else the node will request. */
   of(node: string, target: string): readonly Span[] {
     return this.#series.get(`${node} ${target}`) ?? [];
+  }
+
+  /** A consumer's waits after the lookups that found no record for its `auto.offset.reset=by_duration`. */
+  resetsOf(consumer: string, partition: string): readonly Span[] {
+    return this.#resets.get(`${consumer} ${partition}`) ?? [];
   }
 
   throttlesOf(follower: string, partition: string): readonly Span[] {

@@ -17,6 +17,7 @@ import type { FinalReads } from "../settle/final-reads.ts";
 import type { ActionResult } from "./actions/action-result.ts";
 import { actionResults } from "./actions/action-results.ts";
 import { actuallyAvailable, available } from "./availability.ts";
+import type { Backoffs } from "./backoffs.ts";
 import { readerOutcomes, topicLatencies, topicOutcomes } from "./breakdown.ts";
 import { causesOf, errorsDuring } from "./causes.ts";
 import { ClientErrors } from "./client-errors.ts";
@@ -153,6 +154,10 @@ export class Tally {
       at,
       this.#circumstances(),
     );
+  }
+
+  get backoffs(): Backoffs {
+    return this.#parts.watch.backoffs;
   }
 
   /** Returns what the client of an outage waited for at one time. */

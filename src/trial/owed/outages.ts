@@ -31,7 +31,11 @@ export const longOutages: Promised = (trial, except) => {
       return [];
     }
     const start = { from: 0, to: loadStart(trial) + recovery };
-    const allowed = [start, ...disturbances(trial, recovery)];
+    const allowed = [
+      start,
+      ...disturbances(trial, recovery),
+      ...emptyResets(trial, outage, recovery),
+    ];
     const lateBesides = (spans: readonly Span[]): Span | undefined =>
       without(outage, spans).find((part) => part.to - part.from >= OUTAGE_FROM);
     const late = lateBesides(allowed) && lateBesides([...allowed, ...heldFetches(trial, outage)]);
@@ -51,6 +55,14 @@ export const longOutages: Promised = (trial, except) => {
     return [{ ...place, ...breach, excusedAs: "Convergence" }];
   });
 };
+
+/** With `auto.offset.reset=by_duration`, a member has no position until a lookup finds a recent record [CL4-5]. */
+function emptyResets({ clients, tally }: Evidence, outage: Outage, recovery: Micros): Span[] {
+  return clients
+    .filter(({ name, group = name }) => group === outage.client)
+    .flatMap(({ name }) => tally.backoffs.resetsOf(name, outage.partition))
+    .map(({ from, to }) => ({ from, to: to + recovery }));
+}
 
 /** With `replica.fetch.min.bytes`, even a healthy leader lets each small write wait for a fetch to time out. */
 function heldFetches({ scenario, tally }: Evidence, outage: Outage): readonly Span[] {

@@ -17,7 +17,7 @@ import { backOff } from "../network/backoff.ts";
 import type { MetadataUpdater } from "../network/metadata-updater.ts";
 import type { NetworkClient } from "../network/network-client.ts";
 import { observe } from "../observe.ts";
-import type { PositionValidated } from "../steps.ts";
+import type { PositionValidated, ResetFoundNoRecord } from "../steps.ts";
 import { assertLeaderChanged, assertMayLookUp, assertValidated } from "./assertions.ts";
 import type { ConsumerDecisions } from "./decisions.ts";
 import { type ResetStrategy, resetPolicy, timestampOf } from "./reset-strategy.ts";
@@ -259,6 +259,13 @@ export class PositionKeeper {
       // No record is that recent. Like Java, retry after the request timeout instead of seeking to
       // the end [CL4-5].
       assigned.retryAt = this.#context.now() + this.#requestTimeout;
+      const { topic, partition, retryAt } = assigned;
+      this.#context.observeStep<ResetFoundNoRecord>({
+        kind: "ResetFoundNoRecord",
+        topic,
+        partition,
+        retryAt,
+      });
       return;
     }
     observe(this.#context, {
