@@ -499,6 +499,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "settings-read-before-deletion": { seed: "84009823", waiver: "topic-config-unseen" },
   "stale-commit-at-deleted-offsets": { seed: "84013962", waiver: "unclean-election" },
   "group-removed-without-tombstones": { seed: "84018933", detect: classicRecordAfterMembers },
+  "marker-lost-in-same-epoch": { seed: "84025921", waiver: "transactions-torn" },
   "fetch-of-missed-epoch": { seed: "84006597", waiver: "two-histories" },
   "marker-behind-throttle": { seed: "1", waiver: "throttled" },
   "truncated-to-compacted-start": {

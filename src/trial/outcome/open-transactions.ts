@@ -43,6 +43,8 @@ export class OpenTransactions {
   readonly #ended = new Map<string, OpenTransaction[]>();
   /** By partition, oldest first. */
   readonly #boundaries = new Map<string, Boundary[]>();
+  /** By partition: the epoch of the broker that last became its leader. */
+  readonly #leaderEpochs = new Map<string, number>();
   readonly #names = new Map<number, string>();
   /** By transactional ID. */
   readonly #owners = new Map<string, string>();
@@ -132,8 +134,12 @@ export class OpenTransactions {
   #undoLost(leader: ObservationOf<"BecameLeader">, at: Micros): void {
     const name = `${leader.topic}-${leader.partition}`;
     const boundaries = this.#boundaries.get(name) ?? [];
+    // A broker that restarts unnoticed leads again in the same epoch, and may have lost its own records.
+    const isAgain = this.#leaderEpochs.get(name) === leader.leaderEpoch;
+    this.#leaderEpochs.set(name, leader.leaderEpoch);
+    const latest = isAgain ? leader.leaderEpoch : leader.leaderEpoch - 1;
     const isLost = ({ offset, leaderEpoch }: Boundary): boolean =>
-      offset >= leader.logEndOffset && leaderEpoch < leader.leaderEpoch;
+      offset >= leader.logEndOffset && leaderEpoch <= latest;
     const lost = boundaries.splice(boundaries.findLastIndex((one) => !isLost(one)) + 1);
     for (const { transaction, isMarker } of lost.reverse()) {
       const { producerId } = transaction;
