@@ -102,7 +102,6 @@ export interface MemberHeartbeatTried {
   readonly consumer: string;
 }
 
-/** Every step of a producer or consumer. */
 /** A consumer that resets by duration has found no recent record, and still has no position [CL4-5]. */
 export interface ResetFoundNoRecord {
   readonly kind: "ResetFoundNoRecord";
@@ -112,6 +111,7 @@ export interface ResetFoundNoRecord {
   readonly retryAt: number;
 }
 
+/** Every step of a producer or consumer. */
 export type ClientStep =
   | MemberHeartbeatAccepted
   | MemberHeartbeatTried

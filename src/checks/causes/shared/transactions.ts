@@ -2,6 +2,7 @@
  * Tracks transactional producers and their coordinators. Before KIP-890 a producer keeps its epoch from
  * one transaction to the next, so a delayed request counts for the next one [TXN-52].
  */
+import { isDecided } from "../../invariants/controller/decisions.ts";
 import { OFFSETS_TOPIC } from "../../invariants/internal-topics.ts";
 import type { Context, Micros, ObservationOf, PartitionShadow, RecordBatch } from "../cause.ts";
 import { isIn, onTransactionChanged, onTransactionsLoaded, Signal, time } from "../cause.ts";
@@ -140,11 +141,6 @@ export class Transactions {
     writer.values = new Set();
     writer.unanswered.clear();
   }
-}
-
-/** True in the states in which a coordinator sends markers. */
-export function isDecided(state: string | undefined): boolean {
-  return state === "PrepareCommit" || state === "PrepareAbort";
 }
 
 export function describeDelay({ records }: RecordBatch, to: PartitionShadow, at: Micros): string {

@@ -1,7 +1,9 @@
 /** A transaction ends in a way that its producer asked for only in an earlier one [TXN-52]. */
+
+import { isDecided } from "../../invariants/controller/decisions.ts";
 import { coordinatorEpochOf } from "../../invariants/transactions/transactions.ts";
 import { commits, defineCause, GONE, onTransactionChanged, TRANSACTIONS, time } from "../cause.ts";
-import { isDecided, Transactions } from "../shared/transactions.ts";
+import { Transactions } from "../shared/transactions.ts";
 
 export const LATE_END_OF_TRANSACTION = defineCause({
   name: "late-end-of-transaction",

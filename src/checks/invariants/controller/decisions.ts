@@ -201,7 +201,8 @@ function endsWithMarker(
   );
 }
 
-export function isDecided(state: TransactionChanged["to"]): boolean {
+/** True in the states in which a coordinator sends markers. */
+export function isDecided(state: string | undefined): boolean {
   return state === "PrepareCommit" || state === "PrepareAbort";
 }
 
