@@ -475,6 +475,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "fetch-outlasts-request": { seed: "88207", isIdle: true },
   "skipped-abort-of-unknown-transfer": { seed: "1", waiver: "skipped-marker" },
   "marker-needs-more-replicas": { seed: "1", waiver: "misconfigured" },
+  "late-end-before-send": { seed: "1", waiver: "late-end-of-transaction" },
   "late-marker-after-next-begin": { seed: "84020535", waiver: "late-end-of-transaction" },
   "stream-needs-more-replicas": { seed: "1", waiver: "misconfigured" },
   "loop-after-lost-znodes": { seed: "83003749", detect: zooKeeperClientSpins },

@@ -31,6 +31,8 @@ export class Transactions {
   /** A leader has appended a marker, or the records of a transaction. */
   readonly marked = new Signal<Append>();
   readonly written = new Signal<Append>();
+  /** A record of a decided transaction has only now been sent, or has failed. It has that transaction's values. */
+  readonly continued = new Signal<[ReadonlySet<string>]>();
   /** By producer ID: the latest state change at its coordinator. */
   readonly reported = new Map<number, ObservationOf<"TransactionChanged">>();
   /** By producer ID: that change, or what a new coordinator has loaded since. */
@@ -67,6 +69,7 @@ export class Transactions {
       if (attempt > 1) return;
       writer.values.add(value);
       writer.unanswered.add(value);
+      this.#noteLateRecord(writer);
     });
     const settled = ({
       producer,
@@ -75,7 +78,10 @@ export class Transactions {
       if (value !== null) this.#byClient.get(producer)?.unanswered.delete(value);
     };
     observers.on("RecordAcknowledged", settled);
-    observers.on("RecordFailed", settled);
+    observers.on("RecordFailed", (o) => {
+      settled(o);
+      this.#noteLateRecord(this.#byClient.get(o.producer));
+    });
     observers.on("ProducerIdAssigned", ({ producer, producerEpoch }) => {
       const writer = this.#byClient.get(producer);
       if (writer !== undefined) writer.producerEpoch = producerEpoch;
@@ -118,6 +124,11 @@ export class Transactions {
     if (first === null || !writer?.former.has(first)) return null;
     for (const { value } of records) if (value !== null) writer.values.add(value);
     return writer.values;
+  }
+
+  #noteLateRecord(writer: Writer | undefined): void {
+    if (writer !== undefined && writer.decided === writer.values)
+      this.continued.emit(writer.values);
   }
 
   #called({

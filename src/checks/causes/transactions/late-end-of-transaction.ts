@@ -25,19 +25,30 @@ export const LATE_END_OF_TRANSACTION = defineCause({
   },
   watch({ observers, use, waive }) {
     const transactions = use(Transactions);
+    /** By the values of a transaction whose producer seems to have ended it: opens its waiver. */
+    const unproven = new Map<ReadonlySet<string>, () => void>();
     onTransactionChanged(observers, (o, at) => {
       if (!isDecided(o.to)) return;
       const writer = transactions.ofTransaction(o.transactionalId);
       // Fencing bumps the epoch, and is not a delayed request.
       if (writer === undefined || o.producerEpoch !== writer.producerEpoch) return;
       const wanted = o.to === "PrepareCommit" ? "commit" : "abort";
-      if (writer.call === wanted && writer.unanswered.size === 0) return;
       // A request that the producer never made cannot have been delayed.
       if (!writer.earlierCalls.has(wanted)) return;
-      const because =
-        `the transaction of ${o.transactionalId} was ended at ${time(at)} by a delayed request to ${wanted} ` +
-        "an earlier one";
-      waive({ at, because, records: writer.values });
+      const records = writer.values;
+      const open = (): void => {
+        const because =
+          `the transaction of ${o.transactionalId} was ended at ${time(at)} by a delayed request to ${wanted} ` +
+          "an earlier one";
+        waive({ at, because, records });
+      };
+      if (writer.call === wanted && writer.unanswered.size === 0) unproven.set(records, open);
+      else open();
+    });
+    // A producer sends no EndTxn while a record is in its buffer, but that record shows only when it leaves.
+    transactions.continued.listen((records) => {
+      unproven.get(records)?.();
+      unproven.delete(records);
     });
     // A marker can arrive after its sender has timed out and retried.
     transactions.marked.listen((partition, { batch }, at) => {

@@ -314,6 +314,12 @@ export const TRANSACTION_PREMISES = {
       ended(called(stream, "begin").sent("t1", "y"), true);
       return waiverOf(stream, "G1a", { ...X, record: premise ? "x" : "y" });
     },
+    "a record of the same transaction was still in the producer's buffer": (premise) => {
+      const stream = called(called(cluster(), "commit"), "begin").sent("t1", "x");
+      changed(called(stream.acknowledged("t1", "x", 1), "commit"), "PrepareCommit");
+      if (!premise) called(stream, "begin");
+      return waiverOf(stream.sent("t1", "y"), "G1a", X);
+    },
     "the producer had not asked for this outcome": (premise) => {
       const stream = called(called(cluster(), "commit"), "begin")
         .sent("t1", "x")
