@@ -89,6 +89,14 @@ function classicRecordAfterMembers({ on }: Detector): void {
   });
 }
 
+/** A replica truncates after its log start has advanced, and a restart then moves that start back. */
+function logStartMovesBack({ on }: Detector): void {
+  const [starts, truncatedAt] = [new Map<number, number>(), new Map<number, number>()];
+  on("LogStartMoved", (o) => starts.set(o.broker, o.logStartOffset));
+  on("LogTruncated", (o) => truncatedAt.set(o.broker, starts.get(o.broker) ?? 0));
+  on("LogLoaded", (o) => o.logStartOffset < (truncatedAt.get(o.broker) ?? 0));
+}
+
 function stopsTwice({ on }: Detector): void {
   const stopped = new Set<number>();
   on("ShutdownDelayed", ({ broker }) => stopped.has(broker) || stopped.add(broker));
@@ -501,6 +509,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "stale-commit-at-deleted-offsets": { seed: "84013962", waiver: "unclean-election" },
   "group-removed-without-tombstones": { seed: "84018933", detect: classicRecordAfterMembers },
   "marker-lost-in-same-epoch": { seed: "84025921", waiver: "transactions-torn" },
+  "producers-rebuilt-from-lost-start": { seed: "84034181", detect: logStartMovesBack },
   "fetch-of-missed-epoch": { seed: "84006597", waiver: "two-histories" },
   "marker-behind-throttle": { seed: "1", waiver: "throttled" },
   "truncated-to-compacted-start": {

@@ -82,6 +82,7 @@ function watchLogState(context: CheckContext): void {
   const producers = replicaRule(kafka, check("ProducerStateMatchesLog"));
   const bounds = replicaRule(kafka, check("HighWatermarkInLog"));
   const mayHaveExpired = trackExpiry(context);
+  const rebuiltFrom = trackRebuilds();
 
   /** The offset at which each log has started over since it was last inspected. */
   const restarts = new Map<ReplicaShadow, number>();
@@ -102,13 +103,14 @@ function watchLogState(context: CheckContext): void {
     }
     bounds(step, at, boundsProblem(step));
     inspectEpochs(step, replica, at);
+    const from = rebuiltFrom(step, replica);
     // A producer snapshot can remember batches that were lost from the middle of the log.
     if (replica.shortenings.some(({ kind }) => kind === "hole")) {
       check("ProducerStateMatchesLog").suspend("for a log with a hole");
       return;
     }
     const tail = replica.log.batches.slice(-COMPARED_BATCHES);
-    const batches = tail.filter(({ baseOffset }) => baseOffset >= step.logStartOffset);
+    const batches = tail.filter(({ baseOffset }) => baseOffset >= from);
     // A clock that is set back does not restore a producer.
     const isExpired = (last: RecordBatch): boolean =>
       last.maxTimestamp <= step.expiredAt || mayHaveExpired(step.broker, last, at);
@@ -116,6 +118,19 @@ function watchLogState(context: CheckContext): void {
       producerProblem(step, batches, replica, isExpired) ?? indexProblem(step, batches, replica);
     producers(step, at, problem && { ...problem, text: `${problem.text} after the ${step.after}` });
   });
+}
+
+/**
+ * Returns the first offset that a log's producer state must reflect. A load or a truncation rebuilds that
+ * state from the log start. A snapshot keeps the result even if a restart moves the start back [LOG-32].
+ */
+function trackRebuilds(): (step: LogInspected, replica: ReplicaShadow) => number {
+  const starts = new Map<ReplicaShadow, number>();
+  return ({ after, logStartOffset, logEndOffset }, replica) => {
+    const from = Math.max(logStartOffset, Math.min(starts.get(replica) ?? 0, logEndOffset));
+    if (after !== "election") starts.set(replica, from);
+    return from;
+  };
 }
 
 /**
