@@ -465,6 +465,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
       }),
   },
   "log-start-inside-batch": { seed: "1", waiver: "divergence-below-log-start" },
+  "frozen-broker-without-replica": { seed: "2", waiver: "quorum-clock-set-back" },
   "starved-without-session": { seed: "1", detect: topicRecreated },
   "topic-recreated": { seed: "27653", detect: topicRecreated },
   "transfer-stored-twice": { seed: "82023544", waiver: "producer-renumbered" },

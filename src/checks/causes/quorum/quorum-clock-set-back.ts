@@ -5,7 +5,8 @@
  * A frozen controller holds up the cluster only while it leads, or while the quorum needs an election. A
  * frozen broker falls behind on metadata, which affects its own replicas and the clients that ask it.
  */
-import type { CheckName, Extent, Micros, PartitionShadow, Waiver } from "../cause.ts";
+import { isCheck } from "../../catalogue.ts";
+import type { CheckName, Extent, Micros, PartitionShadow, Subject, Waiver } from "../cause.ts";
 import { defineCause, MILLISECOND, recoveryTime, STALLED, time, usesKRaft } from "../cause.ts";
 
 const OF_REPLICAS: readonly CheckName[] = [
@@ -80,8 +81,8 @@ export const QUORUM_CLOCK_SET_BACK = defineCause({
         open(freeze, at, { isReached: () => lacksLeader() || voterOn(node)?.role === "leader" });
       }
       if (broker === undefined) return;
-      const isReached = (partition: PartitionShadow | null): boolean =>
-        partition === null || isHostedBy(partition, broker);
+      const isReached = (partition: PartitionShadow | null, finding?: Subject): boolean =>
+        partition === null || isHostedBy(partition, broker) || isOfMetadata(finding, broker);
       open(freeze, at, { checks: OF_REPLICAS, isReached });
       open(freeze, at, { checks: OF_STALE_METADATA });
     });
@@ -105,4 +106,9 @@ export const QUORUM_CLOCK_SET_BACK = defineCause({
 /** A broker with stale metadata may keep a replica that is no longer assigned to it. */
 function isHostedBy({ assigned, replicas }: PartitionShadow, broker: number): boolean {
   return assigned?.includes(broker) === true || (replicas[broker]?.role ?? "none") !== "none";
+}
+
+/** A broker's own metadata also describes the partitions that it does not host. */
+function isOfMetadata(finding: Subject | undefined, broker: number): boolean {
+  return finding?.brokers?.[0] === broker && isCheck(finding.check, "NodesMatchMetadata");
 }
