@@ -64,3 +64,16 @@ test.each([2000, 9000])(
     expect(run({ cluster }).violations).toEqual([]);
   },
 );
+
+test.each([
+  [{}, "inconclusive"],
+  [{ "metadata.max.age.ms": 20_000 }, "inconclusive"],
+  [{ "metadata.max.age.ms": 2_000 }, "passed"],
+])("a group with %j has no violation if a short trial adds partitions", (config, expected) => {
+  const { status, why } = run({
+    consumers: [{ group: "billing", config }],
+    admin: [{ at: "2500ms", "add-partitions": "orders", count: 3 }],
+  });
+  expect(status).toBe(expected);
+  expect(String(why).includes("metadata.max.age.ms")).toBe(expected === "inconclusive");
+});

@@ -1,7 +1,11 @@
 /** Finds the settings under which a wait for convergence proves nothing about Kafka. */
 
 import type { Finding } from "../../checks/finding.ts";
-import { PRODUCER_DEFAULTS, type ProducerConfig } from "../../model/clients/config.ts";
+import {
+  CONSUMER_DEFAULTS,
+  PRODUCER_DEFAULTS,
+  type ProducerConfig,
+} from "../../model/clients/config.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { metadataFetchWaitMs } from "../../model/kafka/quorum/fetch-wait.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
@@ -78,7 +82,7 @@ export function saturatedNode(world: World, period: Micros): string | null {
   return latest === undefined ? null : formatBacklog(latest);
 }
 
-function blockingTimer(scenario: Scenario, { detail, group }: Finding): string | null {
+function blockingTimer(scenario: Scenario, { detail, group, topic }: Finding): string | null {
   const { producers, consumers, converge } = scenario;
   const ofClients =
     detail === "sends"
@@ -86,7 +90,24 @@ function blockingTimer(scenario: Scenario, { detail, group }: Finding): string |
       : instantTimeout(
           consumers.filter((consumer) => group !== undefined && consumer.group === group),
         );
-  return ofClients ?? expiringSessions(scenario)[0] ?? null;
+  const ofGroup = detail === "unassigned" ? slowRefresh(scenario, group, topic) : null;
+  return ofClients ?? ofGroup ?? expiringSessions(scenario)[0] ?? null;
+}
+
+/** A classic group notices a topic's new partitions only when a member refreshes its metadata. */
+function slowRefresh(scenario: Scenario, group?: string, topic?: string): string | null {
+  const { admin, consumers, timeouts, converge } = scenario;
+  if (!admin.some((action) => "add-partitions" in action && action["add-partitions"] === topic))
+    return null;
+  const key = "metadata.max.age.ms";
+  const ages = consumers
+    .filter((consumer) => consumer.group === group)
+    .map(({ config }) => ({ ...CONSUMER_DEFAULTS, ...TIMEOUTS[timeouts].consumer, ...config }))
+    .filter((config) => config["group.protocol"] !== "consumer")
+    .map((config) => Number(config[key]));
+  const age = Math.max(...ages);
+  if (age * MILLISECOND < (parseDuration(converge) as Micros)) return null;
+  return `${key}=${age} hides new partitions for longer than the trial waits`;
 }
 
 function longLinger(producers: Clients, converge: string): string | null {
