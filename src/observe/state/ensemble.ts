@@ -39,7 +39,9 @@ export class ServerView {
   droppedCommitted = 0;
   /** When the log was last loaded from disk, or -1 if never. */
   loadedAt = -1;
-  /** What it still lacks. A leader sends a missing tail, but only a snapshot or a truncation repairs a gap. */
+  /**
+   * What it still lacks. A leader sends a missing tail, but only a snapshot or a truncation repairs a gap.
+   */
   readonly missing = new Set<MissingTxns>();
 
   constructor(id: number) {
@@ -166,6 +168,36 @@ export class Ensemble {
       server.epoch = o.epoch;
       this.#reportGaps(server, at);
     });
+    this.#followLogs(observers);
+    observers.on("ZkLeaderServing", (o, node, at) => {
+      const server = this.server(o.server);
+      server.node = node;
+      server.epoch = o.epoch;
+      if (this.leader === null || o.epoch >= this.leader.epoch) this.leader = server;
+      this.#serving(o, at);
+    });
+    observers.on("ZkApplied", (o, _node, at) => {
+      const server = this.server(o.server);
+      server.applied = o.zxid;
+      if (server.missing.size > 0) {
+        server.repair(({ isGap, upTo }) => !isGap && o.zxid >= upTo);
+        this.#reportGaps(server, at);
+      }
+      // A leader that seemed to lack a quorum commits after all, so its log is the one that counts.
+      if (server === this.leader && this.#doubted?.epoch === epochOf(o.zxid))
+        this.#serving(this.#doubted, at, true);
+      this.#commitUpTo(o, at, server);
+    });
+    observers.onStep("ZkTxnAppended", (step) => {
+      if (this.#findLogged(step) === undefined) listOf(this.#logged, step.zxid).push(step);
+    });
+    observers.onStep("ZkHistoryCommitted", (step, _node, at) => {
+      const last = this.#findLogged(step);
+      if (last !== undefined) this.#commitUpTo(last, at);
+    });
+  }
+
+  #followLogs(observers: Observers): void {
     observers.on("ZkLogged", (o) => {
       this.server(o.server).logged(o.zxid, o.prefixHash);
     });
@@ -195,32 +227,6 @@ export class Ensemble {
       server.reset(o.zxid, o.prefixHash);
       server.missing.clear();
     });
-    observers.on("ZkLeaderServing", (o, node, at) => {
-      const server = this.server(o.server);
-      server.node = node;
-      server.epoch = o.epoch;
-      if (this.leader === null || o.epoch >= this.leader.epoch) this.leader = server;
-      this.#serving(o, at);
-    });
-    observers.on("ZkApplied", (o, _node, at) => {
-      const server = this.server(o.server);
-      server.applied = o.zxid;
-      if (server.missing.size > 0) {
-        server.repair(({ isGap, upTo }) => !isGap && o.zxid >= upTo);
-        this.#reportGaps(server, at);
-      }
-      // A leader that seemed to lack a quorum commits after all, so its log is the one that counts.
-      if (server === this.leader && this.#doubted?.epoch === epochOf(o.zxid))
-        this.#serving(this.#doubted, at, true);
-      this.#commitUpTo(o, at, server);
-    });
-    observers.onStep("ZkTxnAppended", (step) => {
-      if (this.#findLogged(step) === undefined) listOf(this.#logged, step.zxid).push(step);
-    });
-    observers.onStep("ZkHistoryCommitted", (step, _node, at) => {
-      const last = this.#findLogged(step);
-      if (last !== undefined) this.#commitUpTo(last, at);
-    });
   }
 
   onCommitted(listener: CommittedTxnListener): void {
@@ -232,7 +238,10 @@ export class Ensemble {
     this.#forgottenListeners.push(listener);
   }
 
-  /** Reports each time that a server leads or applies a transaction with a gap, so that its tree is not the committed one. */
+  /**
+   * Reports each time that a server leads or applies a transaction with a gap, so that its tree is not the
+   * committed one.
+   */
   onGapServed(listener: GapListener): void {
     this.#gapListeners.push(listener);
   }

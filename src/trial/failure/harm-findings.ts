@@ -1,6 +1,6 @@
 /** Presents each harm of a trial as findings, each with an amount, a place and a cause of its own. */
 import type { PublicFinding } from "../../checks/finding.ts";
-import { ENSEMBLE, GONE, ORDER, SKIPS, STALLED } from "../../checks/waivers/groups-of-checks.ts";
+import { ENSEMBLE } from "../../checks/waivers/groups-of-checks.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { causeOf, isLoss } from "../judge/losses.ts";
 import type { HarmCause } from "../judge/lost-records.ts";
@@ -14,19 +14,12 @@ import { mainState, spansOf, ZOOKEEPER } from "../outcome/outages.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/topic-incarnations.ts";
 import { formatStuckState } from "../phrases.ts";
+import { REPORTERS } from "../reporters.ts";
 import { formatRecords, HARMS, kindOf } from "./harms.ts";
 import { outageShares } from "./outage-shares.ts";
 import type { FindingsInput, TrialFinding } from "./trial-finding.ts";
 
 type Subject = Partial<TrialFinding>;
-
-/** The checks that report each figure, if they are not those of a loss. */
-export const REPORTERS: { readonly [Figure in RecordFigure]?: readonly string[] } = {
-  unreadable: STALLED,
-  duplicated: ["duplicate"],
-  outOfOrder: ORDER,
-  skipped: [...SKIPS, ...GONE],
-};
 
 /** Returns them in no particular order. */
 export function unsortedHarmFindings(harm: HarmName, result: FindingsInput): TrialFinding[] {

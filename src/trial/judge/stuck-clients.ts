@@ -5,7 +5,6 @@
 import type { Finding } from "../../checks/finding.ts";
 import { openBatches } from "../../checks/invariants/transactions/hanging-transactions.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
-import type { Micros } from "../../sim/index.ts";
 import { partitionOfKey, topicOfKey } from "../../trial/outcome/topic-incarnations.ts";
 import { listOf } from "../../util/maps.ts";
 import { partitionName } from "../../workloads/history-recorder.ts";
@@ -13,7 +12,7 @@ import type { StuckClient } from "../outcome/outcome.ts";
 import type { Tally } from "../outcome/tally.ts";
 import { formatChain, isUnknown } from "../outcome/wait-for.ts";
 import { formatStuckState } from "../phrases.ts";
-import { unfulfilled } from "../settle/recovery-probe.ts";
+import { stallOf } from "../settle/blocking-transactions.ts";
 import { type BlockingTransaction, CLUSTER_DOWN, type Unrecovered } from "../settle/stuck.ts";
 import type { Reporter } from "./reporter.ts";
 
@@ -77,36 +76,6 @@ function awaitedTransaction(stuck: StuckClient, tally: Tally): Position | null {
   if (transaction !== undefined) return transaction.place;
   if (unmarked === undefined) return null;
   return { topic: topicOfKey(unmarked), partition: partitionOfKey(unmarked), offset: -1 };
-}
-
-/** Notes the transactions that are open now, because their waivers close when they end. */
-export function withOpenTransactions(
-  client: Unrecovered,
-  cluster: Judging["cluster"],
-): Unrecovered {
-  if (client.reason !== null) return client;
-  const transactions = [...(cluster.invariants?.shadow.partitions ?? [])].flatMap((shadow) =>
-    [...openBatches(shadow)].map(({ baseOffset: offset }) => {
-      const place = { topic: shadow.topic, partition: shadow.partition };
-      const stall = stallOf(client, place, cluster.world.now, offset);
-      return { ...place, offset, waiver: cluster.waivers?.outside(stall) ?? null };
-    }),
-  );
-  return { ...client, transactions };
-}
-
-/** A reader that stopped at the transaction at `openAt` is stuck for the same reason as that transaction. */
-function stallOf(
-  { client: who, of: what, error }: Pick<StuckClient, "client" | "of" | "error">,
-  place: Unrecovered["place"],
-  at: Micros,
-  openAt: number | undefined,
-): Finding {
-  const kind = what === "reads" ? "read" : "write";
-  return {
-    ...unfulfilled({ kind, who, what, place, error }, at),
-    ...(openAt !== undefined && { excusedAs: "NoHangingTransactions", offset: openAt }),
-  };
 }
 
 /** Reports the stall if a waiver covers it, and returns that waiver's reason. */

@@ -12,7 +12,6 @@ import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { LATE_LOAD_LIMIT } from "../assemble/size.ts";
 import { finishStreams } from "../assemble/streams.ts";
 import type { Assembly } from "../assembly.ts";
-import { withOpenTransactions } from "../judge/stuck-clients.ts";
 import { Backlogs } from "./backlogs.ts";
 import {
   type BlockingSetting,
@@ -20,6 +19,7 @@ import {
   saturatedNode,
   watchBlockingSettings,
 } from "./blocking-settings.ts";
+import { withOpenTransactions } from "./blocking-transactions.ts";
 import { bugBehindLoop } from "./known-loops.ts";
 import { retryFailedProducers } from "./producers.ts";
 import { CatchingUp } from "./readers.ts";

@@ -7,7 +7,7 @@
  */
 import { type CheckName, isCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
-import { REPORTERS } from "../failure/harm-findings.ts";
+import { REPORTERS } from "../reporters.ts";
 import type { TrialResult } from "../result.ts";
 import type { Attribution } from "./report.ts";
 
