@@ -29,6 +29,15 @@ function zooKeeperClientSpins({ on }: Detector): void {
   on("ZkClientAnswer", () => ++responses > 5_000);
 }
 
+/** A leader fails a write of an earlier epoch although its high watermark has passed the offset. */
+function failedAfterReelection({ on, view }: Detector): void {
+  on("ProduceAnswered", (response) => {
+    const { topic, partition, broker, errorCode, lastOffset, highWatermark } = response;
+    const isLeader = view.partition(topic, partition).state?.leader === broker;
+    return isLeader && errorCode !== 0 && lastOffset >= 0 && lastOffset < highWatermark;
+  });
+}
+
 /** One incarnation of a broker is registered with two epochs. */
 function registersTwice({ on }: Detector): void {
   const epochs = new Map<string, number>();
@@ -464,6 +473,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
         return errorCode === 0 && lastOffset < (newestLeader?.logStartOffset ?? 0);
       }),
   },
+  "reelected-during-flush": { seed: "1", detect: failedAfterReelection },
   "log-start-inside-batch": { seed: "1", waiver: "divergence-below-log-start" },
   "frozen-broker-without-replica": { seed: "2", waiver: "quorum-clock-set-back" },
   "starved-without-session": { seed: "1", detect: topicRecreated },

@@ -67,6 +67,8 @@ export class Partition implements HighWatermarkQuestion {
   pending: PendingIsr | null = null;
   /** Log end when this broker became leader of this epoch; -1 otherwise. */
   leaderEpochStartOffset = -1;
+  /** How often this broker has gone from leader to follower. */
+  timesDeposed = 0;
   /** Until then, a new leader rejects its followers' fetches. See `epoch-syncs.ts`. */
   servesFollowersFrom = 0;
   /** The other replicas of the assignment, as their leader sees them. */
@@ -189,6 +191,7 @@ export class Partition implements HighWatermarkQuestion {
     const { context, brokerId } = this.#options;
     context.assert(state.leader !== brokerId, "a broker does not follow itself");
     this.#adopt(state);
+    if (this.isLeader) this.timesDeposed++;
     this.isLeader = false;
     this.isUnregistered = false;
     this.leaderEpochStartOffset = -1;

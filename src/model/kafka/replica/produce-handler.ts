@@ -16,8 +16,6 @@ import type { RecordBatch } from "../../../protocol/records.ts";
 import { DiskError } from "../../../sim/index.ts";
 
 import { CLIENT } from "../log/appender.ts";
-import { flushAll } from "../log/flusher.ts";
-import type { Log } from "../log/log.ts";
 import type { ProduceAnswered } from "../observations.ts";
 import type { ReplicaDecisions } from "./decisions.ts";
 import {
@@ -28,6 +26,7 @@ import {
   settleStatuses,
 } from "./delayed-produce.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
+import type { Partition } from "./partition.ts";
 import type { PartitionTable } from "./partition-table.ts";
 import {
   type Appenders,
@@ -82,7 +81,7 @@ export class ProduceHandler implements ProduceCompletion {
     }
     const statuses = new Array<ProduceStatus>(count);
     let next = 0;
-    let unflushed: Log[] | null = null;
+    let unflushed: ProduceStatus[] | null = null;
     for (let t = 0; t < topicData.length; t++) {
       const { name, partitionData } = topicData[t] as (typeof topicData)[number];
       for (let p = 0; p < partitionData.length; p++) {
@@ -91,7 +90,7 @@ export class ProduceHandler implements ProduceCompletion {
         statuses[next++] = status;
         if (status.partition?.log.flusher.delaysWrites === true) {
           unflushed ??= [];
-          unflushed.push(status.partition.log);
+          unflushed.push(status);
         }
       }
     }
@@ -110,13 +109,40 @@ export class ProduceHandler implements ProduceCompletion {
    * create it.
    */
   #flushFirst(
-    unflushed: Log[],
+    unflushed: readonly ProduceStatus[],
     request: ProduceRequest,
     statuses: ProduceStatus[],
     respond: ProduceRespond,
     disconnect: () => void,
   ): void {
-    flushAll(unflushed, () => this.#appended(request, statuses, respond, disconnect));
+    let waiting = unflushed.length;
+    for (const status of unflushed) {
+      this.#flush(status, request.acks, () => {
+        waiting--;
+        if (waiting === 0) this.#appended(request, statuses, respond, disconnect);
+      });
+    }
+  }
+
+  /**
+   * Flushes the log of one write, and then calls `done`.
+   *
+   * Kafka holds the read lock of `leaderIsrUpdateLock` during this flush. The broker therefore
+   * becomes a follower only afterward, which fails a write that waits for the high watermark. The
+   * model changes roles at once, so the broker may have truncated the write and lead again by the
+   * end of the flush. The write must fail then too, because its offsets may hold other records.
+   */
+  #flush(status: ProduceStatus, acks: number, done: () => void): void {
+    const partition = status.partition as Partition;
+    const { log, timesDeposed } = partition;
+    log.flusher.flush(log.logEndOffset, () => {
+      const isReelected = partition.isLeader && partition.timesDeposed !== timesDeposed;
+      if (isReelected && status.waiting && this.decisions.awaitsCommit(acks)) {
+        status.errorCode = this.decisions.errorOfDeposed();
+        status.waiting = false;
+      }
+      done();
+    });
   }
 
   #append(
