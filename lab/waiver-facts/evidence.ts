@@ -23,6 +23,7 @@ const STEPS = [
   "EpochsForgotten",
   "GroupConversionFailed",
   "GroupRecordTooLarge",
+  "HeldWriteAcknowledged",
   "LateStopReplica",
   "LateUpdateMetadata",
   "LeaderHintTaken",

@@ -403,6 +403,26 @@ export const REPLICATION_FACTS = {
         }),
     },
   },
+  "acknowledged-after-truncation": {
+    reason: saw("HeldWriteAcknowledged"),
+    because: {
+      "broker {broker} truncated offset {offset} of {log} at {since}, led again in epoch {epoch}, and acknowledged the truncated write at {at}":
+        ({ broker, log, offset, since, epoch, at }, t) =>
+          t.has("LogTruncated", { broker, log, at: since }, (e) => {
+            return e.to <= offset && offset < e.from;
+          }) &&
+          t.has("BecameLeader", { broker, log, leaderEpoch: epoch }, (e) => {
+            return since <= e.at && e.at <= at;
+          }) &&
+          t.has("ProduceAnswered", { broker, log, at, errorCode: 0, baseOffset: offset }),
+    },
+    premises: {
+      "the acknowledged write is the truncated one": {
+        kind: "HeldWriteAcknowledged",
+        baseOffset: 0,
+      },
+    },
+  },
   "two-histories": {
     reason: lacksEpochs,
     because: {

@@ -14,6 +14,7 @@ import type { HeartbeatSent, MetadataReplayed } from "../../../src/model/kafka/q
 import { READ_COMMITTED } from "../../../src/model/kafka/replica/decisions.ts";
 import type {
   BatchRejected,
+  HeldWriteAcknowledged,
   IsrReplaced,
   LogMoved,
   SequenceRejected,
@@ -483,6 +484,11 @@ export class BrokerWatcher {
         const isAlone = topicData.length === 1 && sent.length === 1;
         if (batch && isAlone && errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) {
           const step: SequenceRejected = { kind: "SequenceRejected", ...replica.place, batch };
+          this.#world.observeStep(step, broker.node);
+        }
+        if (batch && !isAlone && acks === -1 && errorCode === ErrorCode.NONE) {
+          const kind = "HeldWriteAcknowledged";
+          const step: HeldWriteAcknowledged = { kind, ...replica.place, batch, baseOffset };
           this.#world.observeStep(step, broker.node);
         }
         this.#state(broker, {

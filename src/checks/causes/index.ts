@@ -85,6 +85,7 @@ import { REPLICA_LEFT_BEHIND } from "./recreated-topics/replica-left-behind.ts";
 import { SETTINGS_OF_DELETED_TOPIC } from "./recreated-topics/settings-of-deleted-topic.ts";
 import { STICKY_GROUP } from "./recreated-topics/sticky-group.ts";
 import { TOPIC_SET_BACK } from "./recreated-topics/topic-set-back.ts";
+import { ACKNOWLEDGED_AFTER_TRUNCATION } from "./replication/acknowledged-after-truncation.ts";
 import { CUT_TO_HIGH_WATERMARK } from "./replication/cut-to-high-watermark.ts";
 import { DIVERGENCE_BELOW_LOG_START } from "./replication/divergence-below-log-start.ts";
 import { JOINED_ON_FORMER_LOG } from "./replication/joined-on-former-log.ts";
@@ -236,6 +237,7 @@ export const CAUSES = [
   NOT_HANDED_OUT,
   COMPACTED_UNREAD,
   DIVERGENCE_BELOW_LOG_START,
+  ACKNOWLEDGED_AFTER_TRUNCATION,
   DELETED_UNREAD,
   SKIPPED_BY_RESET,
   LOG_REPLACED,

@@ -183,6 +183,17 @@ export interface BatchRejected extends ReplicaStep {
 }
 
 /**
+ * A broker has acknowledged a write with acks=all that another partition of its request may have held up.
+ * The model reports it only if the broker was deposed while it flushed another partition.
+ */
+export interface HeldWriteAcknowledged extends ReplicaStep {
+  readonly kind: "HeldWriteAcknowledged";
+  /** The batch of the request. */
+  readonly batch: RecordBatch;
+  readonly baseOffset: number;
+}
+
+/**
  * A KRaft broker leads before it has registered. It stops fetching, and is not reported as a leader yet
  * [BRK-1].
  */
@@ -350,6 +361,7 @@ export type PartitionStep =
   | IsrReplaced
   | LogMoved
   | BatchRejected
+  | HeldWriteAcknowledged
   | LeadsUnregistered
   | SequenceRejected
   | SegmentExpired

@@ -28,6 +28,7 @@ import {
 import type { ReplicaManagerOptions } from "./environment.ts";
 import type { Partition } from "./partition.ts";
 import type { PartitionTable } from "./partition-table.ts";
+import { reportStep } from "./replica-steps.ts";
 import {
   type Appenders,
   producerError,
@@ -116,10 +117,21 @@ export class ProduceHandler implements ProduceCompletion {
     disconnect: () => void,
   ): void {
     let waiting = unflushed.length;
+    const timesDeposed = statuses.map(({ partition }) => partition?.timesDeposed);
     for (const status of unflushed) {
       this.#flush(status, request.acks, () => {
         waiting--;
-        if (waiting === 0) this.#appended(request, statuses, respond, disconnect);
+        if (waiting > 0) return;
+        const held = statuses.filter(
+          (one, i) =>
+            one.partition?.timesDeposed !== timesDeposed[i] &&
+            unflushed.some((other) => other !== one),
+        );
+        const reportAndRespond: ProduceRespond = (response) => {
+          for (const one of held) reportIfAcknowledged(request, statuses.indexOf(one), one);
+          respond(response);
+        };
+        this.#appended(request, statuses, reportAndRespond, disconnect);
       });
     }
   }
@@ -287,6 +299,17 @@ export class ProduceHandler implements ProduceCompletion {
           : this.#table.leaderHint(topic, index, errorCode),
     };
   }
+}
+
+/** `position` counts the partitions of the request. */
+function reportIfAcknowledged(
+  { acks, topicData }: ProduceRequest,
+  position: number,
+  { partition, errorCode, baseOffset }: ProduceStatus,
+): void {
+  const batch = topicData.flatMap(({ partitionData }) => partitionData)[position]?.records;
+  if (acks !== -1 || errorCode !== ErrorCode.NONE || partition === null || !batch) return;
+  reportStep(partition.log, { kind: "HeldWriteAcknowledged", batch, baseOffset });
 }
 
 function failed(errorCode: number): ProduceStatus {

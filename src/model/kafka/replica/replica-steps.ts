@@ -14,6 +14,7 @@ import type {
   EpochEndReceived,
   EpochEndServed,
   FollowersReviewed,
+  HeldWriteAcknowledged,
   IsrProposalFailed,
   LeaderRangeReceived,
   LeadsUnregistered,
@@ -28,6 +29,7 @@ type RareStep =
   | OffsetsLoaded
   | AssignmentApplied
   | BatchRejected
+  | HeldWriteAcknowledged
   | CorruptBatchFetched
   | EpochEndReceived
   | EpochEndServed
