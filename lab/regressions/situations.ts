@@ -508,6 +508,10 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
     seed: "1",
     detect: ({ onStep }) => onStep("ResetFoundNoRecord", () => true),
   },
+  "position-lost-before-reset": {
+    seed: "1",
+    detect: ({ onStep }) => onStep("ResetFoundNoRecord", () => true),
+  },
   "fetch-below-min-bytes": { seed: "1", waiver: "misconfigured" },
   "fetch-misrouted-to-follower": { seed: "1", waiver: "misrouted-fetch" },
   "rot-on-read-replica": { seed: "1", waiver: "corrupt-read-replica" },

@@ -79,6 +79,8 @@ class AwaitedReader {
   /** When it last finished with some records. */
   polledAt: Micros = Number.NEGATIVE_INFINITY;
   readonly #reached = new Map<PartitionView, number>();
+  /** The partitions in which its last reset has found no record. It may have had a position before. */
+  readonly #resetting = new Set<PartitionView>();
 
   constructor(patience: Patience, now: Micros) {
     this.patience = patience;
@@ -90,6 +92,7 @@ class AwaitedReader {
     for (const place of records > 0 && error !== null ? [] : consumer.assignment()) {
       const partition = view.partition(place.topic, place.partition);
       const offset = reachedOffset(consumer, place) ?? -1;
+      if (offset >= 0) this.#resetting.delete(partition);
       // A position beyond the end belongs to a truncated log, and has yet to be corrected.
       if (offset > endOf(partition) || offset <= (this.#reached.get(partition) ?? -1)) continue;
       this.#reached.set(partition, offset);
@@ -100,12 +103,17 @@ class AwaitedReader {
     if (records > 0) this.polledAt = now;
   }
 
+  foundNoRecordIn(partition: PartitionView): void {
+    this.#resetting.add(partition);
+  }
+
   reachedIn(partition: PartitionView): number {
     return this.#reached.get(partition) ?? 0;
   }
 
   lacksPosition(partition: PartitionView): boolean {
-    return this.patience.whyNoPosition !== null && !this.#reached.has(partition);
+    if (this.patience.whyNoPosition === null) return false;
+    return !this.#reached.has(partition) || this.#resetting.has(partition);
   }
 
   isBehind(partition: PartitionView): boolean {
@@ -138,6 +146,11 @@ export class CatchingUp {
       this.#readers.set(name, new AwaitedReader(patience, world.now));
     world.observers.onStep("OlderEpochReceived", ({ client, topic, partition, cached }) => {
       this.#awaitedEpochs.set(`${client} ${view.partition(topic, partition).name}`, cached);
+    });
+    world.observers.onStep("ResetFoundNoRecord", ({ topic, partition }, node) => {
+      const { name } = world.node(node);
+      const group = parts.recorder.clients.find((one) => one.name === name)?.group;
+      this.#readers.get(group ?? name)?.foundNoRecordIn(view.partition(topic, partition));
     });
     world.observers.on("PollIntervalExceeded", ({ group }) => void this.#tooSlow.add(group));
     parts.readers.onRound = (round) => {
