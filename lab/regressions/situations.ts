@@ -38,6 +38,16 @@ function failedAfterReelection({ on, view }: Detector): void {
   });
 }
 
+/** A controller keeps appending metadata after its clock has been set back. */
+function appendsAfterSetBack({ on }: Detector): void {
+  let frozen = -1;
+  let appends = 0;
+  on("QuorumClockSetBack", (_, node) => {
+    frozen = node;
+  });
+  on("MetadataAppended", (_, node) => node === frozen && ++appends > 1);
+}
+
 /** One incarnation of a broker is registered with two epochs. */
 function registersTwice({ on }: Detector): void {
   const epochs = new Map<string, number>();
@@ -475,6 +485,8 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   },
   "reelected-during-flush": { seed: "1", detect: failedAfterReelection },
   "log-start-inside-batch": { seed: "1", waiver: "divergence-below-log-start" },
+  "clock-set-back-after-backoff": { seed: "1", detect: appendsAfterSetBack },
+  "clock-set-back-during-backoff": { seed: "1", waiver: "quorum-clock-set-back" },
   "frozen-broker-without-replica": { seed: "2", waiver: "quorum-clock-set-back" },
   "starved-without-session": { seed: "1", detect: topicRecreated },
   "topic-recreated": { seed: "27653", detect: topicRecreated },

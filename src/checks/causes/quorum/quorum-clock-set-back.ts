@@ -3,7 +3,8 @@
  * clock has caught up, or when the process restarts with fresh timers.
  *
  * A frozen controller holds up the cluster only while it leads, or while the quorum needs an election. A
- * frozen broker falls behind on metadata, which affects its own replicas and the clients that ask it.
+ * frozen broker falls behind on metadata, which affects its own replicas and the clients that ask it. A
+ * following controller falls behind only if it was backing off from the leader.
  */
 import { isCheck } from "../../catalogue.ts";
 import type { CheckName, Extent, Micros, PartitionShadow, Subject, Waiver } from "../cause.ts";
@@ -36,7 +37,7 @@ export const QUORUM_CLOCK_SET_BACK = defineCause({
   reason: "a clock was set back, which freezes KRaft's timers",
   fact: "setting a node's clock back freezes its KRaft timers until the clock has caught up",
   reach:
-    "until the clock has caught up or the process restarts: a broker's partitions and clients, or the cluster while that controller leads or the quorum is recovering from an election",
+    "until the clock has caught up or the process restarts: a broker's partitions and clients, or the cluster while that controller leads or the quorum is recovering from an election, or the metadata of a controller that was backing off from the leader",
   waives: [
     ...STALLED,
     "QuorumLeadersAreHeard",
@@ -86,6 +87,16 @@ export const QUORUM_CLOCK_SET_BACK = defineCause({
       open(freeze, at, { checks: OF_REPLICAS, isReached });
       open(freeze, at, { checks: OF_STALE_METADATA });
     });
+    observers.onStep("LeaderBackoffFrozen", (_, node, at) => {
+      const freeze = freezes.findLast((one) => one.node === node);
+      const voter = voterOn(node);
+      if (freeze === undefined || voter === undefined) return;
+      // A new epoch ends the backoff.
+      const { epoch } = voter;
+      const isReached = (_: unknown, finding?: Subject): boolean =>
+        voter.epoch === epoch && isOfMetadata(finding, undefined);
+      open(freeze, at, { checks: ["Convergence"], isReached });
+    });
     observers.on("QuorumRoleChanged", ({ role }, node, at) => {
       for (const freeze of freezes) {
         const mayEndStall = role === "leader" || node === freeze.node;
@@ -108,7 +119,11 @@ function isHostedBy({ assigned, replicas }: PartitionShadow, broker: number): bo
   return assigned?.includes(broker) === true || (replicas[broker]?.role ?? "none") !== "none";
 }
 
-/** A broker's own metadata also describes the partitions that it does not host. */
-function isOfMetadata(finding: Subject | undefined, broker: number): boolean {
-  return finding?.brokers?.[0] === broker && isCheck(finding.check, "NodesMatchMetadata");
+/**
+ * A broker's own metadata also describes the partitions that it does not host. A finding about a
+ * controller's metadata names no broker.
+ */
+function isOfMetadata(finding: Subject | undefined, broker: number | undefined): boolean {
+  if (finding === undefined) return false;
+  return finding.brokers?.[0] === broker && isCheck(finding.check, "NodesMatchMetadata");
 }

@@ -68,6 +68,18 @@ export class Peers {
     this.#pauses.clear();
   }
 
+  /**
+   * Drops the backoffs that have ended, as Kafka's RequestManager does, so a clock that is set back cannot
+   * revive them. Kafka has no pause before a repetition, so no clock prolongs that.
+   */
+  endBackoffs(now: number): void {
+    if (this.#pauses.size === 0) return;
+    for (const [voter, { until, failed }] of this.#pauses) {
+      const isProlonged = !failed && until - now > this.#options.transport.repetitionPauseMs;
+      if (until <= now || isProlonged) this.#pauses.delete(voter);
+    }
+  }
+
   /** True if any request is in flight. */
   get waits(): boolean {
     return this.#requests.size > 0;

@@ -31,7 +31,7 @@ import { type QuorumOptions, QuorumState, type Role } from "./quorum-state.ts";
 import { Replication } from "./replication.ts";
 import { assertElectionAnswered, type ElectionRequest } from "./response-assertions.ts";
 import { SnapshotKeeper } from "./snapshot-keeper.ts";
-import type { MetadataLogOpened } from "./steps.ts";
+import type { LeaderBackoffFrozen, MetadataLogOpened } from "./steps.ts";
 import { type RespondAboutVoters, VoterChanges } from "./voter-changes.ts";
 import { BackwardJumps } from "./wall-timer.ts";
 
@@ -300,9 +300,12 @@ export class RaftNode {
 
   #lookAtClock(): void {
     const { now, options } = this.#quorum;
+    this.#peers.endBackoffs(now);
     const by = this.#backwardJumps.look(now);
     if (by === 0) return;
     this.#quorum.observe({ kind: "QuorumClockSetBack", name: options.context.name, by });
+    if (this.role === "follower" && this.#peers.hasFailed(this.leaderId, now))
+      options.context.observeStep<LeaderBackoffFrozen>({ kind: "LeaderBackoffFrozen" });
   }
 
   /** Polls the role. Returns the milliseconds until it is due again. */

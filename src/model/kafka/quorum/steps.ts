@@ -108,6 +108,11 @@ export interface VotersMissing {
   readonly kind: "VotersMissing";
 }
 
+/** A follower's clock was set back while it was backing off after a failed fetch from the leader [KRA-8]. */
+export interface LeaderBackoffFrozen {
+  readonly kind: "LeaderBackoffFrozen";
+}
+
 /** Every step of the metadata quorum. */
 export type QuorumStep =
   | MetadataLogOpened
@@ -122,6 +127,7 @@ export type QuorumStep =
   | HeartbeatSent
   | MetadataReplayed
   | VotersMissing
+  | LeaderBackoffFrozen
   | IsrProposalAccepted;
 
 /** A real broker has applied metadata that precedes its registration, or that ends within a batch. */
