@@ -490,6 +490,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "frozen-broker-without-replica": { seed: "2", waiver: "quorum-clock-set-back" },
   "starved-without-session": { seed: "1", detect: topicRecreated },
   "topic-recreated": { seed: "27653", detect: topicRecreated },
+  "repeated-sequence-under-next-leader": { seed: "1", waiver: "producer-renumbered" },
   "transfer-stored-twice": { seed: "82023544", waiver: "producer-renumbered" },
   "truncated-before-leader-knows": { seed: "1", waiver: "acks-1" },
   "truncated-by-stale-response": { seed: "7000995" },

@@ -74,12 +74,26 @@ interface Bumped {
   readonly firstSentIn: Map<string, number>;
 }
 
+/** A leader without producer state has begun to append sequence numbers that were appended before. */
+interface Replay {
+  readonly broker: number;
+  readonly upTo: number;
+  readonly cause: Renumbering;
+  readonly batches: RecordBatch[];
+}
+
+/** A later leader continues a replay if its last batch of the producer is a part of it. */
+function continues(replay: Replay, broker: number, last: RecordBatch | undefined): boolean {
+  const isLast = ({ baseOffset, partitionLeaderEpoch }: RecordBatch): boolean =>
+    baseOffset === last?.baseOffset && partitionLeaderEpoch === last.partitionLeaderEpoch;
+  return replay.broker === broker || replay.batches.some(isLast);
+}
+
 /** What the leaders of one partition have appended for one producer ID. */
 interface Appended {
   producerEpoch: number;
   highestSequence: number;
-  /** Set while a leader without producer state appends sequence numbers that were appended before. */
-  replay: { readonly broker: number; readonly upTo: number; readonly cause: Renumbering } | null;
+  replay: Replay | null;
   /** Set if a leader accepts this epoch because its state of a newer one has expired. */
   unfenced: { readonly broker: number; readonly cause: Renumbering } | null;
 }
@@ -257,7 +271,7 @@ export class Renumberings {
         : `had no state ${state}`;
       const because = `broker ${broker} ${why}, and accepted sequence number ${baseSequence} at offset ${baseOffset} at ${time(at)}`;
       const cause = { isExpired, at, because };
-      if (isRepeated) known.replay = { broker, upTo: known.highestSequence, cause };
+      if (isRepeated) known.replay = { broker, upTo: known.highestSequence, cause, batches: [] };
       else known.replay = null;
       if (isExpired && batch.producerEpoch < last.producerEpoch) known.unfenced = { broker, cause };
       // Earlier batches that are still in flight now arrive out of sequence.
@@ -276,7 +290,8 @@ export class Renumberings {
         if (value !== null) this.affected.emit(partition, value, { ...unfenced.cause, at });
       }
     }
-    if (replay?.broker !== broker) return;
+    if (replay === null || !continues(replay, broker, last)) return;
+    replay.batches.push(batch);
     if (baseSequence + batch.lastOffsetDelta >= replay.upTo) known.replay = null;
     // After an expiry, a first attempt that was delayed also passes for a new batch.
     const isLate = replay.cause.isExpired && baseSequence <= replay.upTo;
