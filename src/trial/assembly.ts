@@ -74,6 +74,8 @@ type AssemblyOptions = OptionsOf<never> &
     readonly script?: InputScript;
     /** Kafka's side of a comparison must end as the variant's does. */
     readonly isTwinOfVariant?: boolean;
+    /** See `endingOf`. */
+    readonly keepsLeaders?: boolean;
     /** See `Twin`. */
     readonly allowIdle?: boolean;
   };

@@ -125,7 +125,7 @@ export class FailureFinder {
   #isKafkasToo({ result, generated }: Judged, failure: Failure, bugs: readonly string[]): boolean {
     if (result.variant === null) return true;
     if (!this.#options.allowKnownBugs) return false;
-    const onKafka = this.#runner.run(generated, { isOnKafka: true });
+    const onKafka = this.#runner.run(generated, { isOnKafka: true, twinOf: result });
     return bugsIn(onKafka.result, bugs).length === bugs.length && this.hasFailure(onKafka, failure);
   }
 

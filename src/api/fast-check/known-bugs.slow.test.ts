@@ -100,7 +100,7 @@ test("a variant fails if it has the bug's harm where Kafka does not", () => {
     candidates.findLast((id) => isr.includes(id)) ?? null;
   const options = { variant: { name: "elects-last", electLeader }, allowKnownBugs: true };
   expect(outputOf(withFollower, byCount, options)).toMatch(
-    /^Property failed after 1 tests\n.*gap-between/s,
+    /^Property failed after 1 tests\n.*VIOLATED.*gap-between/s,
   );
 });
 

@@ -10,6 +10,7 @@ import type { TrialResult } from "../../trial/result.ts";
 import { Trial, type TrialOptions } from "../../trial/trial.ts";
 import { applyTiming, type Timing } from "../../trial/twins/twin.ts";
 import { variantName } from "../../trial/variant/names.ts";
+import { endingOf } from "../../trial/variant/report.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { noteBlocking } from "../blocked-worker.ts";
 import { countTrial } from "../warm-up.ts";
@@ -35,10 +36,12 @@ export interface Run {
 
 export type Shortcuts = Pick<TrialOptions, "stopAt"> & ReviewOption;
 
-interface RunOptions {
+export interface RunOptions {
   readonly timing?: Timing | undefined;
   /** True to run without the user's variant. */
   readonly isOnKafka?: boolean;
+  /** The result that this run is compared with, and must end like. */
+  readonly twinOf?: TrialResult;
   readonly shortcuts?: Shortcuts;
 }
 
@@ -59,7 +62,7 @@ export class TrialRunner {
     });
   }
 
-  run(generated: GeneratedTrial, { timing, isOnKafka, shortcuts }: RunOptions = {}): Run {
+  run(generated: GeneratedTrial, { timing, isOnKafka, twinOf, shortcuts }: RunOptions = {}): Run {
     const { real, clients } = this.#options;
     const variant = isOnKafka ? null : (this.#options.variant ?? null);
     // Dense faults are short, and rely on slow reconnects to end sessions.
@@ -77,6 +80,7 @@ export class TrialRunner {
         ...shortcuts,
         variant,
         ...(isOnKafka && { isTwinOfVariant: true }),
+        ...(twinOf && endingOf(twinOf.variantReport)),
       },
       generated.cluster.kafka,
       ownPartsOf(generated),

@@ -8,7 +8,7 @@ import { isGivenUp, isOfClients } from "../../trial/variant/promises.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
 import { partingTime } from "../../trial/variant/twins.ts";
 import type { Failure, FailureFinder } from "./failure-finder.ts";
-import type { Run, TrialRunner } from "./trial-runner.ts";
+import type { Run, RunOptions, TrialRunner } from "./trial-runner.ts";
 
 /** Why a failed run does not refute a variant. */
 export type Acquittal = "unchanged" | "clients" | "kafka" | "chance";
@@ -64,7 +64,9 @@ export class VariantBlame {
       for (const reason of reasonsOf(twin.result, failure, harm)) unmatched.delete(reason);
       return unmatched.size === 0;
     };
-    const onKafka = this.#runner.run(run.generated, { isOnKafka: true });
+    const rerun = (options: RunOptions): Run =>
+      this.#runner.run(run.generated, { ...options, twinOf: run.result });
+    const onKafka = rerun({ isOnKafka: true });
     if (isKafkasToo(onKafka)) return "kafka";
     // A variant can lose what Kafka keeps even with acks=1, so a loss needs the comparison.
     if (harm !== "loss" && areOfClients(reasons, failure)) return "clients";
@@ -73,8 +75,8 @@ export class VariantBlame {
     for (let number = 1; failures < evidence.failures; number++) {
       if (number > evidence.timings) return "chance";
       const timing = { from, number };
-      if (isKafkasToo(this.#runner.run(run.generated, { timing, isOnKafka: true }))) return "kafka";
-      if (this.#hasFailure(this.#runner.run(run.generated, { timing }), failure)) failures++;
+      if (isKafkasToo(rerun({ timing, isOnKafka: true }))) return "kafka";
+      if (this.#hasFailure(rerun({ timing }), failure)) failures++;
     }
     return null;
   }

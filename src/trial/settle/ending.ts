@@ -136,7 +136,7 @@ export class Ending {
       new ReplicaTour(this.#parts, () => this.#converges()).run();
     }
     this.#parts.overlap?.close();
-    if (this.#judgesVariant && this.#hasConverged && !reporter.stopped)
+    if (this.#judgesVariant && !options.keepsLeaders && this.#hasConverged && !reporter.stopped)
       new ReplicaTour(this.#parts, () => this.#converges()).electDiverged();
     const { idleBeforeFinalReads: idle } = options;
     if (idle !== undefined) world.runUntilCondition(reporter.isStopped, world.now + idle);

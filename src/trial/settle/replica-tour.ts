@@ -85,7 +85,7 @@ export class ReplicaTour {
    * what the leader has lost is not elected, because it would hide that loss.
    */
   electDiverged(): void {
-    const { cluster, view } = this.#parts;
+    const { cluster, view, variant } = this.#parts;
     this.#elect([...view.topics.values()].flat(), ({ topic, partition, state }) => {
       const shadow = cluster.invariants?.shadow.partition(topic, partition);
       if (shadow === undefined || state === null) return undefined;
@@ -94,7 +94,9 @@ export class ReplicaTour {
         !shadow.has(id, end) &&
         log.lackedFrom(shadow.deletedBelow, end, shadow.replica(id).log) < end;
       if (lacksRecords(state.leader)) return undefined;
-      return state.isr.find((id) => lacksRecords(id) && !shadow.isLeaving(id));
+      const diverged = state.isr.find((id) => lacksRecords(id) && !shadow.isLeaving(id));
+      if (variant !== null && diverged !== undefined) variant.hasElectedDiverged = true;
+      return diverged;
     });
   }
 

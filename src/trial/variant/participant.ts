@@ -35,6 +35,7 @@ export function mayBeViolatedOnReview(check: string, { violations, outside }: Fi
 
 export class VariantParticipant implements Participant {
   readonly running: RunningVariant;
+  hasElectedDiverged = false;
   readonly #options: OptionsOf<never>;
   readonly #runAlone: RunAlone;
   readonly #brokenRules = new Set<string>();
@@ -165,6 +166,7 @@ export class VariantParticipant implements Participant {
       assumptions: [...assumptions],
       brokenRules: [...this.#brokenRules],
       attributions: [...this.#attributions],
+      ...(this.hasElectedDiverged && { electedDiverged: true }),
     };
   }
 }

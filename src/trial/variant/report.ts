@@ -28,6 +28,16 @@ export interface VariantReport {
   /** The checks of Kafka's own protocol that failed after it had differed. They are not violations. */
   readonly brokenRules: readonly string[];
   readonly attributions: readonly Attribution[];
+  /** Set if the trial ended by electing an in-sync replica that lacked committed records. */
+  readonly electedDiverged?: true;
+}
+
+/**
+ * The options that make a rerun end as this trial did. If its harm showed without a final election, harm that
+ * only such an election would show on Kafka does not excuse it.
+ */
+export function endingOf(report: VariantReport | undefined): { readonly keepsLeaders: boolean } {
+  return { keepsLeaders: report?.electedDiverged !== true };
 }
 
 export const NEVER_DIFFERED = "your variant never decided differently from Kafka";
