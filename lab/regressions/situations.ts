@@ -539,6 +539,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "marker-lost-in-same-epoch": { seed: "84025921", waiver: "transactions-torn" },
   "producers-rebuilt-from-lost-start": { seed: "84034181", detect: logStartMovesBack },
   "fetch-of-missed-epoch": { seed: "84006597", waiver: "two-histories" },
+  "stream-output-behind-throttle": { seed: "1", waiver: "throttled" },
   "marker-behind-throttle": { seed: "1", waiver: "throttled" },
   "truncated-to-compacted-start": {
     seed: "2",

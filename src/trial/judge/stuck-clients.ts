@@ -42,7 +42,10 @@ export function judgeStuckClients(
     const waived = (where: Position | null): string | null =>
       where && waivedReason(own, where, transactions ?? [], trial);
     const reason =
-      own.reason ?? waived({ ...place, offset }) ?? waived(awaitedTransaction(own, tally()));
+      own.reason ??
+      waived({ ...place, offset }) ??
+      waived(awaitedTransaction(own, tally())) ??
+      waivedOutput(own, tally(), trial);
     listOf(byClient, `${state.of} ${state.client}`).push({ ...own, reason });
   }
   const stuck = [...byClient.values()].map((all) => {
@@ -74,8 +77,22 @@ function withLastWait(stuck: StuckClient, tally: Tally): StuckClient {
 function awaitedTransaction(stuck: StuckClient, tally: Tally): Position | null {
   const { transaction, unmarked } = tally.lastWaitOf(stuck);
   if (transaction !== undefined) return transaction.place;
-  if (unmarked === undefined) return null;
-  return { topic: topicOfKey(unmarked), partition: partitionOfKey(unmarked), offset: -1 };
+  return unmarked === undefined ? null : wholePartition(unmarked);
+}
+
+function wholePartition(key: string): Position {
+  return { topic: topicOfKey(key), partition: partitionOfKey(key), offset: -1 };
+}
+
+/** A stream application cannot get through its input while it cannot write one of its results. */
+function waivedOutput(stuck: StuckClient, tally: Tally, trial: Judging): string | null {
+  if (stuck.of !== "reads") return null;
+  for (const partition of tally.blockedOutputsOf(stuck.client)) {
+    const writer: StuckClient = { ...stuck, of: "writes", partition };
+    const reason = waivedReason(writer, wholePartition(partition), [], trial);
+    if (reason !== null) return reason;
+  }
+  return null;
 }
 
 /** Reports the stall if a waiver covers it, and returns that waiver's reason. */

@@ -156,6 +156,16 @@ export class Tally {
     );
   }
 
+  /** Returns the partitions that a group's members could not write when the trial gave up on its readers. */
+  blockedOutputsOf(group: string): string[] {
+    const at = this.#readersEnd() - 1;
+    const members = this.#parts.recorder.clients.filter((one) => one.group === group);
+    return this.#writes.outages
+      .filter(({ from, to }) => from <= at && at < to)
+      .filter(({ client }) => members.some(({ name }) => name === client))
+      .map(({ partition }) => partition);
+  }
+
   get backoffs(): Backoffs {
     return this.#parts.watch.backoffs;
   }
