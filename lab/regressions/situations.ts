@@ -540,6 +540,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "producers-rebuilt-from-lost-start": { seed: "84034181", detect: logStartMovesBack },
   "fetch-of-missed-epoch": { seed: "84006597", waiver: "two-histories" },
   "stream-output-behind-throttle": { seed: "1", waiver: "throttled" },
+  "decision-lost-with-producer-id": { seed: "1", waiver: "transactions-torn" },
   "marker-behind-throttle": { seed: "1", waiver: "throttled" },
   "truncated-to-compacted-start": {
     seed: "2",

@@ -5,6 +5,7 @@
  * damage in that partition ends with the producer's next committed marker. A loss in the transaction log
  * affects every partition, until each of its transactional IDs has completed a new transaction.
  */
+import { isDecided } from "../../invariants/controller/decisions.ts";
 import type {
   Loss,
   Micros,
@@ -35,7 +36,7 @@ export const TRANSACTIONS_TORN = defineCause({
   reason: "records that a transaction depends on were lost",
   fact: "records that a transaction read or wrote, or its coordinator's decision, were lost",
   reach:
-    "that partition up to the next marker of each affected producer; if the transaction log lost records, every partition until its transactional IDs have committed again",
+    "that partition up to the next marker of each affected producer; if the transaction log lost records, every partition until its transactional IDs have committed again, and the markers of a decision that it lost",
   remedies: ["three-replicas", "two-in-sync", "clean-elections", "flush"],
   waives: [...TRANSACTIONS, "G1a", "G1b", "inconsistent-offsets", ...ORDER, ...GONE, ...SKIPS],
   // The new log may have a record where a consumer had skipped a marker.
@@ -226,6 +227,8 @@ class TornTransactions {
   #changed(o: ObservationOf<"TransactionChanged">): void {
     const { transactionalId: id, producerEpoch, from, to } = o;
     const known = this.#latest.get(id);
+    if (known !== undefined && known.producerId !== o.producerId && isDecided(known.to))
+      this.#decisionLost(known);
     if (known?.producerId !== o.producerId || producerEpoch >= known.producerEpoch)
       this.#latest.set(id, o);
     for (const damage of this.#damages) {
@@ -236,6 +239,36 @@ class TornTransactions {
       damage.ids.delete(id);
       if (damage.ids.size === 0) this.#awaitOpenTransactions(damage);
     }
+  }
+
+  /** The transactional ID has started over with a new producer ID, so no repair brings the old one's markers. */
+  #decisionLost({ transactionalId, topics }: ObservationOf<"TransactionChanged">): void {
+    const damage = [...this.#damages].find(({ ids }) => ids.has(transactionalId));
+    if (damage === undefined) return;
+    const { shadow, waive } = this.#context;
+    for (const { name, partitions } of topics) {
+      for (const index of partitions) {
+        const partition = shadow.partition(name, index);
+        waive({
+          at: damage.at,
+          because: damage.because,
+          partition,
+          checks: [DECISIONS],
+          // A finding does not say which decision lacks its marker.
+          isReached: (_, finding) =>
+            finding?.detail === "no-marker" && !this.#awaitsMarker(partition),
+        });
+      }
+    }
+  }
+
+  /** True if a coordinator has a decision for the partition that it has not completed. */
+  #awaitsMarker({ topic, partition }: PartitionShadow): boolean {
+    return [...this.#latest.values()].some(
+      ({ to, topics }) =>
+        isDecided(to) &&
+        topics.some(({ name, partitions }) => name === topic && partitions.includes(partition)),
+    );
   }
 
   /** The coordinator is repaired, but partitions may have open transactions that it has forgotten. */
