@@ -29,9 +29,10 @@ export function traced(batch: RecordBatch): TracedBatch {
 
 /** Attaches the batches that compaction removed just before this one. It may list them already. */
 export function behindRemoved(batch: TracedBatch, removed: readonly RecordBatch[]): TracedBatch {
-  const { cleaned } = batch;
+  // A batch that was decoded from a file has no trace yet.
+  const cleaned: Partial<TracedCleaning> | null = batch.cleaned;
   const offsets = new Set(removed.map(({ baseOffset }) => baseOffset));
-  const others = cleaned?.removedBefore.filter(({ baseOffset }) => !offsets.has(baseOffset)) ?? [];
+  const others = cleaned?.removedBefore?.filter(({ baseOffset }) => !offsets.has(baseOffset)) ?? [];
   const removedBefore = [...removed, ...others];
   const kept = cleaned?.kept ?? batch.records.map((_, position) => position);
   const deleteHorizonMs = cleaned?.deleteHorizonMs ?? -1;
