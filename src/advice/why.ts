@@ -80,7 +80,8 @@ export async function explainHarm(
       async faults(): Promise<void> {
         found.baseline = await countHarm(runner, base);
         await findNeededFaults(runner, base, disturbances, found);
-        if (variant !== null) found.variant = await leaveOutVariant(runner, base, variant);
+        if (variant !== null)
+          found.variant = await leaveOutVariant(runner, base, variant, result.variantReport);
       },
       remedies: (): Promise<void> => findRemedies(runner, base, target, found),
       async curves(): Promise<void> {

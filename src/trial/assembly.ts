@@ -64,18 +64,16 @@ import { StepRunner } from "./steps/step-runner.ts";
 import { EventLog } from "./story/event-log.ts";
 import { variantName } from "./variant/names.ts";
 import { VariantParticipant } from "./variant/participant.ts";
+import type { RerunEnding } from "./variant/report.ts";
 import { RunningVariant } from "./variant/running-variant.ts";
 import type { RunAlone } from "./variant/twins.ts";
 import { UndoneChanges } from "./variant/undone-changes.ts";
 
 /** Only the twin of a trial is given its inputs. */
 type AssemblyOptions = OptionsOf<never> &
-  ReviewOption & {
+  ReviewOption &
+  RerunEnding & {
     readonly script?: InputScript;
-    /** Kafka's side of a comparison must end as the variant's does. */
-    readonly isTwinOfVariant?: boolean;
-    /** See `endingOf`. */
-    readonly keepsLeaders?: boolean;
     /** See `Twin`. */
     readonly allowIdle?: boolean;
   };

@@ -5,11 +5,12 @@ import type { ReviewOption } from "../../trial/options.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import { applyTiming, type Timing } from "../../trial/twins/twin.ts";
+import { onKafkaInsteadOf, type RerunEnding } from "../../trial/variant/report.ts";
 
 /** Yields the share of the sample that is done, after each trial. */
 export type Sampling<Result> = Generator<number, Result, undefined>;
 
-type RunOptions = Partial<TrialOptions> & ReviewOption & { readonly isTwinOfVariant?: true };
+type RunOptions = Partial<TrialOptions> & ReviewOption & RerunEnding;
 
 /** The cost of a sample, in events. A limit on time would make its result depend on the machine. */
 const BUDGET = 120_000;
@@ -44,10 +45,12 @@ export class SampleRunner {
     return this.#run(scenario, seed, { limits: {} });
   }
 
-  runOnKafka({ scenario, seed }: TrialResult, timing?: Timing): Sampling<TrialResult> {
+  runOnKafka(
+    { scenario, seed, variantReport }: TrialResult,
+    timing?: Timing,
+  ): Sampling<TrialResult> {
     return this.#run(scenario, seed, {
-      variant: null,
-      isTwinOfVariant: true,
+      ...onKafkaInsteadOf(variantReport),
       limits: {},
       onWorld: ({ world }) => applyTiming(world, timing),
     });

@@ -10,7 +10,7 @@ import type { TrialResult } from "../../trial/result.ts";
 import { Trial, type TrialOptions } from "../../trial/trial.ts";
 import { applyTiming, type Timing } from "../../trial/twins/twin.ts";
 import { variantName } from "../../trial/variant/names.ts";
-import { endingOf } from "../../trial/variant/report.ts";
+import { endingOf, onKafkaInsteadOf } from "../../trial/variant/report.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { noteBlocking } from "../blocked-worker.ts";
 import { countTrial } from "../warm-up.ts";
@@ -38,7 +38,7 @@ export type Shortcuts = Pick<TrialOptions, "stopAt"> & ReviewOption;
 
 export interface RunOptions {
   readonly timing?: Timing | undefined;
-  /** True to run without the user's variant. */
+  /** True to run without the user's variant. It needs `twinOf`. */
   readonly isOnKafka?: boolean;
   /** The result that this run is compared with, and must end like. */
   readonly twinOf?: TrialResult;
@@ -79,8 +79,7 @@ export class TrialRunner {
         ...trialFor(String(generated.seed)),
         ...shortcuts,
         variant,
-        ...(isOnKafka && { isTwinOfVariant: true }),
-        ...(twinOf && endingOf(twinOf.variantReport)),
+        ...(twinOf && (isOnKafka ? onKafkaInsteadOf : endingOf)(twinOf.variantReport)),
       },
       generated.cluster.kafka,
       ownPartsOf(generated),

@@ -1,6 +1,7 @@
 /** Finds out which faults, operations and variant a harm needs, by leaving them out. */
 import { type Disturbance, withDisturbances } from "../../trial/twins/disturbances.ts";
-import { isVariantPath } from "../../trial/variant/names.ts";
+import type { Twin } from "../../trial/twins/twin.ts";
+import { endingOf, onKafkaInsteadOf, type VariantReport } from "../../trial/variant/report.ts";
 import {
   type Arm,
   type Comparison,
@@ -70,14 +71,17 @@ export async function findNeededFaults(
 
 export type VariantLeftOut = Omit<LeftOut, "fault"> & { readonly name: string };
 
-/** Compares the trial with the same one on unchanged Kafka. */
+/** Compares the trial with the same one on unchanged Kafka. A planted bug has no `report`. */
 export async function leaveOutVariant(
   runner: Runner,
   base: Arm,
   name: string,
+  report: VariantReport | undefined,
 ): Promise<VariantLeftOut> {
-  const twin = { ...base.twin, variant: null, isTwinOfVariant: isVariantPath(name) };
-  return { name, ...roleIn(await compareArms(runner, base, { ...base, twin }), false) };
+  const armOf = (change?: Partial<Twin>): Arm => ({ ...base, twin: { ...base.twin, ...change } });
+  const withVariant = armOf(report && endingOf(report));
+  const onKafka = armOf(report ? onKafkaInsteadOf(report) : { variant: null });
+  return { name, ...roleIn(await compareArms(runner, withVariant, onKafka), false) };
 }
 
 /** `isAvoidable` is true if another experiment had the harm without what was left out. */

@@ -4,7 +4,12 @@ import type { Micros } from "../../sim/index.ts";
 import { HEALTH_MEASURES, type HealthMeasure, isOfPartitions } from "../../trial/failure/health.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
-import { type DecisionCount, hasDiffered, type VariantReport } from "../../trial/variant/report.ts";
+import {
+  type DecisionCount,
+  hasDiffered,
+  onKafkaInsteadOf,
+  type VariantReport,
+} from "../../trial/variant/report.ts";
 
 /** The latencies are null if no write was acknowledged. Earlier journals lack the measures of health. */
 interface Figures extends Partial<Pick<Health, HealthMeasure["field"]>> {
@@ -70,7 +75,7 @@ export function compareWithKafka(
   const { variantReport: report } = result;
   if (report === undefined) return {};
   const variant = options.verdictOnly ? null : figuresOf(result);
-  const twin = { ...options, variant: null, isTwinOfVariant: true };
+  const twin = { ...options, ...onKafkaInsteadOf(report) };
   const kafka = variant && hasDiffered(report) ? figuresOf(runTrial(twin)) : variant;
   return { compared: { report, figures: variant && kafka && { kafka, variant } } };
 }

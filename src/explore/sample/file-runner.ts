@@ -7,6 +7,7 @@ import type { TrialResult } from "../../trial/result.ts";
 import { evaluate, type NamedProperty } from "../../trial/steps/checks/snapshot.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import { applyTiming } from "../../trial/twins/twin.ts";
+import { onKafkaInsteadOf, type RerunEnding } from "../../trial/variant/report.ts";
 import { VariantError } from "../../trial/variant/variant.ts";
 import type { Host } from "../engine/subject.ts";
 
@@ -18,7 +19,7 @@ export interface TrialInput {
   readonly seed: string;
 }
 
-type RunOptions = Partial<TrialOptions> & ReviewOption & { readonly isTwinOfVariant?: true };
+type RunOptions = Partial<TrialOptions> & ReviewOption & RerunEnding;
 
 /** Building and checking a trial costs about as much as this many events, and each partition adds to that. */
 const TRIAL_COST = 2_000;
@@ -77,8 +78,7 @@ export class FileRunner {
   runOnKafka(result: TrialResult, number: number): Running<TrialResult | null> {
     const timing = number === 0 ? undefined : { from: result.phases[0]?.to ?? 0, number };
     return this.#run(result, {
-      variant: null,
-      isTwinOfVariant: true,
+      ...onKafkaInsteadOf(result.variantReport),
       onWorld: ({ world }) => applyTiming(world, timing),
     });
   }

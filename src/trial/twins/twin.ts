@@ -6,6 +6,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import type { Micros, World } from "../../sim/index.ts";
 import { type Delivery, InputScript } from "../../workloads/input-script.ts";
 import type { OptionsOf } from "../options.ts";
+import type { RerunEnding } from "../variant/report.ts";
 import type { Variant } from "../variant/variant.ts";
 
 /** From this time on, latencies, backoffs and other random choices follow the timing's number. */
@@ -18,13 +19,11 @@ export function applyTiming(world: World, timing: Timing | undefined): void {
   if (timing !== undefined) world.at(timing.from, () => world.random.branch(timing.number));
 }
 
-export interface Twin {
+export interface Twin extends RerunEnding {
   readonly scenario: Scenario;
   readonly seed: string;
   /** Only a twin that stays in its thread may have a value here. */
   readonly variant: Variant | string | null;
-  /** True if it runs Kafka in place of a user's variant, and must end as the variant's trial does. */
-  readonly isTwinOfVariant?: boolean;
   /** True if it is conclusive without any write, because the finding that it looks for needs none. */
   readonly allowIdle?: boolean;
   readonly startDate?: number;

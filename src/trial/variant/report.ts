@@ -32,12 +32,27 @@ export interface VariantReport {
   readonly electedDiverged?: true;
 }
 
+/** How a rerun of a variant's trial ends. */
+export interface RerunEnding {
+  /** True if it runs Kafka in place of a user's variant, and must be checked as the variant's trial is. */
+  readonly isTwinOfVariant?: boolean;
+  /** True if it does not end by electing an in-sync replica that lacks committed records. */
+  readonly keepsLeaders?: boolean;
+}
+
 /**
  * The options that make a rerun end as this trial did. If its harm showed without a final election, harm that
  * only such an election would show on Kafka does not excuse it.
  */
-export function endingOf(report: VariantReport | undefined): { readonly keepsLeaders: boolean } {
+export function endingOf(report: VariantReport | undefined): RerunEnding {
   return { keepsLeaders: report?.electedDiverged !== true };
+}
+
+/** The options of every rerun on Kafka that is compared with the trial of a variant. */
+export function onKafkaInsteadOf(
+  report: VariantReport | undefined,
+): RerunEnding & { readonly variant: null } {
+  return { variant: null, isTwinOfVariant: true, ...endingOf(report) };
 }
 
 export const NEVER_DIFFERED = "your variant never decided differently from Kafka";

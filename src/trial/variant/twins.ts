@@ -4,7 +4,7 @@ import { getOrCreate } from "../../util/maps.ts";
 import type { OptionsOf } from "../options.ts";
 import type { TrialResult } from "../result.ts";
 import type { TwinRun, Twins } from "./attribution.ts";
-import { endingOf } from "./report.ts";
+import { endingOf, onKafkaInsteadOf } from "./report.ts";
 
 /** Runs a trial without any twins of its own. */
 export type RunAlone = (options: OptionsOf<{ readonly world: World }>) => TrialResult;
@@ -40,8 +40,7 @@ export function twinsOf(
       const at = timing === 0 ? from : partingTime(result, twins("kafka", 0), from);
       return run({
         ...base,
-        ...endingOf(result.variantReport),
-        ...(side === "kafka" && { variant: null, isTwinOfVariant: true }),
+        ...(side === "kafka" ? onKafkaInsteadOf : endingOf)(result.variantReport),
         onWorld({ world }) {
           if (timing > 0) world.at(at, () => world.random.branch(timing));
         },
