@@ -23,6 +23,7 @@ import type { OwnParts } from "../../trial/own-parts.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { needsWholeTrial, type ShrinkTarget, targetOf } from "../../trial/shrink/target.ts";
+import { NOT_COMPARED } from "../../trial/variant/report.ts";
 import { nearest } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import {
@@ -148,7 +149,14 @@ function defaultFinding(
   if (file?.property !== undefined) return main;
   // If the recorded failure is gone, a harm that is left must not stand in for it.
   if (file !== null && hasDemands(file)) return findings.find(failsRun);
-  return result.verdict === "unknown" ? findings.find(({ kind }) => kind !== "harm") : main;
+  return result.verdict === "unknown" ? findings.find((found) => isInDoubt(found, result)) : main;
+}
+
+/** True if the trial is inconclusive because the variant may have caused this waived finding. */
+function isInDoubt({ kind, check }: TrialFinding, { why, variantReport }: TrialResult): boolean {
+  if (kind !== "waived" || why !== NOT_COMPARED) return false;
+  const { attributions = [] } = variantReport ?? {};
+  return attributions.some((found) => found.check === check && found.cause === "unknown");
 }
 
 /** `duplicate` names both a check and a harm. The check comes first. */
@@ -183,7 +191,7 @@ function formatNothingFound(
   if (result.verdict !== "unknown")
     return `the verdict is ${result.verdict}, with no findings: nothing to shrink`;
   return (
-    `the trial is inconclusive, and no check failed, so there is nothing to shrink: ${result.why}. ` +
+    `the trial is inconclusive, and no check was violated, so there is nothing to shrink: ${result.why}. ` +
     'To see what happened, run it again with "trial replay" or "trial run", and add --verbose or --log short.' +
     other
   );

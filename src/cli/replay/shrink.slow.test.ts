@@ -32,6 +32,19 @@ faults:
   - { pause: p1, at: 18s, for: 300ms }
 `;
 folder.write("noisy.yaml", NOISY);
+/** A loss with acks=1 is waived. It has nothing to do with the producer that never sends. */
+const LOSS_BESIDE_BLOCKED_PRODUCER = `name: unrelated
+timeouts: fast
+duration: 4s
+converge: 5s
+topics: [{ name: orders, replicas: [[1, 2, 3]] }]
+producers:
+  - { rate: 10, config: { acks: 1 } }
+  - { rate: 1, config: { linger.ms: 60000, delivery.timeout.ms: 120000 } }
+faults:
+  - { partition: b1, peers: brokers, at: 1s, for: 1s }
+  - { kill: b1, at: 1500ms, for: 2s }
+`;
 const VARIANT = ["--variant", "unclean-election-always"];
 
 interface ShrinkObject {
@@ -113,6 +126,17 @@ describe("shrink", () => {
     const { code, err } = await folder.trial("shrink", "store/latest/failure.json");
     expect(code).toBe(2);
     expect(err).toMatch(/is inconclusive.*nothing to shrink: linger.ms=60000.*"trial replay"/);
+  });
+
+  test("does not take a waived finding for the failure of an inconclusive trial", async () => {
+    folder.write("unrelated.yaml", LOSS_BESIDE_BLOCKED_PRODUCER);
+    const named = ["unrelated.yaml", "--seed", "1"];
+    const { out } = await folder.trial("run", ...named);
+    expect(out).toMatch(/^INCONCLUSIVE/);
+    expect(out).not.toContain("trial shrink");
+    const { code, err } = await folder.trial("shrink", ...named, "--budget", "1s");
+    expect(code).toBe(2);
+    expect(err).toMatch(/is inconclusive.*nothing to shrink.*pass --check.* \(C-\d+\)/);
   });
 
   test("exits with 2 if there is nothing to shrink", async () => {
