@@ -34,6 +34,22 @@ test("a passing trial has the same events in verdict-only mode", async () => {
   expect(whole).toMatchObject(same);
 });
 
+test("an inconclusive trial leaves the same failure file in verdict-only mode", async () => {
+  const runner = inlineRunner();
+  const values = {
+    "linger.ms": 60_000,
+    "delivery.timeout.ms": 120_000,
+    duration: "2s",
+    converge: "5s",
+  };
+  const overrides = Object.entries(values).map(([key, value]) => ({ key, value: String(value) }));
+  const blocked = { ...batch(null, "1"), source: findScenario("healthy", "."), overrides };
+  const [whole] = await runner.run(blocked);
+  const [short] = await runner.run({ ...blocked, verdictOnly: true });
+  expect([short.status, typeof short.failureFile]).toEqual(["inconclusive", "string"]);
+  expect(short.failureFile).toBe(whole.failureFile);
+});
+
 test("slow work starts a worker thread, and only one", async () => {
   let [spentMs, started] = [0, 0];
   const other = new FakeRunner(1, async ({ seeds }) => seeds.map((task) => fakeTrial("x", task)));

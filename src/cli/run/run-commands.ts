@@ -90,7 +90,10 @@ export function registerRunning({ command, end, io }: Registrar): void {
       "distribute the trials to workers through this Redis URL (see trial worker)",
     )
     .option("--bail <count>", "stop after this many failures")
-    .option("--verdict-only", "end each trial at its first violation, and write no failure files")
+    .option(
+      "--verdict-only",
+      "end each trial at its first violation, which then leaves no failure file",
+    )
     .option("--resume [journal]", "continue an interrupted campaign (default: the newest)");
   withSettings(campaign)
     .option("--verbose", "show every scenario, waiver, check and goal")
