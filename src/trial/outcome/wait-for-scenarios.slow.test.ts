@@ -1,13 +1,16 @@
 /** Tests the wait-for chains, lags and counts of outages whose real cause is known. */
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { SECOND } from "../../sim/index.ts";
 import { brokenBy } from "../failure/requirements.ts";
 import { groupedOutages } from "../summary/format-outages.ts";
 import { formatCause } from "../summary/format-outcome.ts";
 import { formatSummary, summarize } from "../summary/summary.ts";
 import { runTrial } from "../trial.ts";
+import { Tally } from "./tally.ts";
+import { formatChain } from "./wait-for.ts";
 
 function trial(text: string) {
   const file = parseScenarioFile(`name: case\ndescription: A case.\n${text}`, "case");
@@ -23,6 +26,37 @@ const ORDERS =
   "topics: [{ name: orders, replicas: [[1, 2, 3]], config: { min.insync.replicas: 2 } }]";
 
 describe("the chain", () => {
+  test.each([
+    ["0s", true],
+    ["2s", false],
+  ])(
+    "of a transactional client that is cut off at %s names initTransactions: %s",
+    (at, isNamed) => {
+      const actions = vi.spyOn(Tally.prototype, "actions");
+      const { result } = trial(`timeouts: fast
+duration: 8s
+${ORDERS}
+producers: []
+transfers: { count: 1 }
+admin: [{ at: 1s, elect: preferred }]
+faults: [{ partition: t1, at: ${at}, for: 5s }]`);
+      expect(result.actions).toHaveLength(1);
+      const [tally] = actions.mock.contexts;
+      actions.mockRestore();
+      const from = result.plan.faults[0].at + SECOND;
+      const stall = {
+        of: "writes",
+        client: "t1",
+        partition: "__transaction_state-0",
+        from,
+        to: from,
+      };
+      const chain = tally.waitDuring(stall, from);
+      expect(chain.root.faults[0].kind).toBe("partition");
+      expect(formatChain(chain.subject, chain).includes("initTransactions")).toBe(isNamed);
+    },
+  );
+
   test.each([
     ["partition: b1", "the network was cut at b1"],
     ["power-off: b1", "b1 was down"],

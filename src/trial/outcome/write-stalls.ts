@@ -28,15 +28,24 @@ const NEW_PARTITION: Micros = 2 * SECOND;
 /** A pause this long between a failed send and the next one says nothing about the cluster. */
 const UNTRIED_FROM: Micros = 5 * SECOND;
 
+/** A call of `initTransactions` also ends with its process. Returns Infinity if it is still pending. */
+export function initializationEnd(
+  { client, from, to }: Initialization,
+  watch: ClusterWatch,
+): Micros {
+  const exit = watch.stopsOf(client).find(({ state, at }) => state === "down" && at >= from);
+  return Math.min(to, exit?.at ?? Infinity);
+}
+
 /** Returns the outages of producers in `initTransactions`. Their partition is that of the coordinator. */
 export function initializationStalls(
   initializations: readonly Initialization[],
   watch: ClusterWatch,
   end: Micros,
 ): Stall[] {
-  return initializations.flatMap(({ client, transactionalId, from, to: returnedAt }, i) => {
-    const exit = watch.stopsOf(client).find(({ state, at }) => state === "down" && at >= from);
-    const to = Math.min(returnedAt, exit?.at ?? end, end);
+  return initializations.flatMap((initialization, i) => {
+    const { client, transactionalId, from } = initialization;
+    const to = Math.min(initializationEnd(initialization, watch), end);
     const isFirst = initializations.findIndex((other) => other.client === client) === i;
     if (isFirst && to - from < NEW_PARTITION) return [];
     const partition =

@@ -24,6 +24,7 @@ import {
   type WaitChain,
   wait,
 } from "../wait-for.ts";
+import { initializationEnd } from "../write-stalls.ts";
 import { behindTransaction, WaitingClient } from "./clients.ts";
 import { unserved } from "./control-plane.ts";
 import { ASKS_AGAIN, type GroupPlace, unassignedChain } from "./groups.ts";
@@ -85,7 +86,7 @@ export function explainWait(stall: Stall, at: Micros, circumstances: Circumstanc
   if (partition === ZOOKEEPER)
     return { subject: "the client", ...unserved(state, client, stall.from) };
   if (topicOfKey(partition) === TRANSACTIONS_TOPIC && of === "writes")
-    return { subject, ...withoutRemoteRoot(uninitialized(state, client), stall) };
+    return { subject, ...withoutRemoteRoot(transactional(state, client, circumstances), stall) };
   if (state.statesOf(partition).length === 0)
     return { subject, ...stated("the partition had no leader yet") };
   if (watch.isDeleted(partition, at)) return { subject, ...deleted(partition, state) };
@@ -108,15 +109,23 @@ function withoutRemoteRoot(chain: WaitChain, { from }: Stall): WaitChain {
   return kind === "quorum" && endedAt < from - NOTICED_WITHIN ? { ...chain, root: null } : chain;
 }
 
-/** Follows a producer's wait in `initTransactions`. */
-function uninitialized(state: PastState, node: string): WaitChain {
-  const step = wait("producer-id", [node], "was in initTransactions");
+/** Follows a producer's wait for its transaction coordinator. Of its calls, only `initTransactions` is recorded. */
+function transactional(
+  state: PastState,
+  node: string,
+  { recorder, watch }: Circumstances,
+): WaitChain {
+  const { at } = state;
+  const isInitializing = recorder.initializations.some(
+    (call) => call.client === node && call.from <= at && at < initializationEnd(call, watch),
+  );
+  const steps = isInitializing ? [wait("producer-id", [node], "was in initTransactions")] : [];
   const brokers = Array.from({ length: state.recorded.facts.brokers }, (_, i) => brokerName(i + 1));
   if (brokers.every((broker) => state.isStopped(broker)))
-    return { waits: [step], root: allRoots(brokers.map((broker) => state.nodeFault(broker))) };
+    return { waits: steps, root: allRoots(brokers.map((broker) => state.nodeFault(broker))) };
   const client = new WaitingClient(state, node);
   const requests = [...client.forCoordinators(null), ...client.forMetadata()];
-  return through([step], firstExplained(requests));
+  return through(steps, firstExplained(requests));
 }
 
 /** Adds the faults without which a producer that still waits for a former leader would have got through. */
