@@ -43,8 +43,9 @@ export type ClusterChoices = {
   >;
 } & {
   /**
-   * With `true`, each cluster gets a few of the extras that weaken no guarantee, such as fetching from followers
-   * and throttles. With a list of names, it gets each of those in half of the runs.
+   * With `true`, each cluster gets a few of the extras that lose and reorder no write, such as fetching
+   * from followers and throttles. One of them is retention, which can make a consumer skip records. With a
+   * list of names, it gets each of those in half of the runs.
    */
   readonly extras?: boolean | readonly string[];
 };

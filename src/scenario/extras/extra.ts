@@ -13,7 +13,10 @@ import { type Dice, Schedule } from "../situations/schedule.ts";
 export interface Extra {
   /** With `extras: true`, the seed chooses it in one of this many trials to which it applies. */
   readonly oneIn: number;
-  /** Set if it weakens no guarantee and injects no fault. A property's `extras: true` chooses among these. */
+  /**
+   * Set if it injects no fault, and cannot make Kafka lose, reorder or replace a record. Retention may still
+   * remove unread records. A property's `extras: true` chooses among these.
+   */
   readonly isHarmless?: true;
   readonly description: string;
   applies(trial: Host): boolean;
