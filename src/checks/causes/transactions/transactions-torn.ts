@@ -20,6 +20,7 @@ import {
   defineCause,
   endOf,
   GONE,
+  mapIn,
   nextMarker,
   ORDER,
   onTransactionChanged,
@@ -58,13 +59,16 @@ interface Tear {
   end: number;
 }
 
+/** The highest epoch of each producer ID. Epochs of different producer IDs are not comparable. */
+type Epochs = ReadonlyMap<number, number>;
+
 /** Everything that one loss affects. */
 interface Damage extends Occurrence {
   readonly decisions: Waiver;
   /** The values of the affected transactions. */
   readonly values: Set<string>;
-  /** The transactional IDs that have yet to complete a new transaction, with the epoch that each had. */
-  readonly ids: Map<string, number>;
+  /** The transactional IDs that have yet to complete a new transaction, with the epochs that each had. */
+  readonly ids: Map<string, Epochs>;
   /** Those of `ids` whose current transaction began after the loss. */
   readonly restarted: Set<string>;
   /** By input partition: how far a stream application had read at the repair. Null until then. */
@@ -79,6 +83,8 @@ class TornTransactions {
   readonly #transactional = new Set<PartitionShadow>();
   /** By transactional ID: its latest change in its highest epoch. */
   readonly #latest = new Map<string, ObservationOf<"TransactionChanged">>();
+  /** By transactional ID. */
+  readonly #epochs = new Map<string, Map<number, number>>();
   /** The input of each result of a stream application, and the end of what it has read. */
   readonly #inputs = new Map<string, ObservationOf<"ResultMade">>();
   readonly #read = new Map<PartitionShadow, number>();
@@ -125,7 +131,7 @@ class TornTransactions {
   #stateLost({ partition: home }: PartitionShadow, { deposed }: Loss, cause: Occurrence): void {
     const damage = this.#damage(cause, {});
     for (const [id, latest] of this.#latest) {
-      if (latest.home === home) damage.ids.set(id, latest.producerEpoch);
+      if (latest.home === home) damage.ids.set(id, new Map(this.#epochs.get(id)));
     }
     for (const partition of this.#transactional) {
       const { end } = partition.committed;
@@ -225,15 +231,17 @@ class TornTransactions {
 
   /** An epoch that went back must catch up first, because partitions reject older ones [TXN-24]. */
   #changed(o: ObservationOf<"TransactionChanged">): void {
-    const { transactionalId: id, producerEpoch, from, to } = o;
+    const { transactionalId: id, producerId, producerEpoch, from, to } = o;
     const known = this.#latest.get(id);
-    if (known !== undefined && known.producerId !== o.producerId && isDecided(known.to))
+    if (known !== undefined && known.producerId !== producerId && isDecided(known.to))
       this.#decisionLost(known);
-    if (known?.producerId !== o.producerId || producerEpoch >= known.producerEpoch)
+    if (known?.producerId !== producerId || producerEpoch >= known.producerEpoch)
       this.#latest.set(id, o);
+    const highest = mapIn(this.#epochs, id);
+    highest.set(producerId, Math.max(producerEpoch, highest.get(producerId) ?? -1));
     for (const damage of this.#damages) {
-      const epoch = damage.ids.get(id);
-      if (epoch === undefined || producerEpoch < epoch) continue;
+      const epochs = damage.ids.get(id);
+      if (epochs === undefined || producerEpoch < (epochs.get(producerId) ?? -1)) continue;
       if (to === "Ongoing" && from !== "Ongoing") damage.restarted.add(id);
       if (to !== "CompleteCommit" || !damage.restarted.has(id)) continue;
       damage.ids.delete(id);

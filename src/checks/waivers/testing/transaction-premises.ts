@@ -21,17 +21,33 @@ const ORDERS = [{ name: "orders", partitions: [0] }];
 const T1 = { transactionalId: "t1", producerId: 5, producerEpoch: -1 };
 const called = (stream: Stream, call: string): Stream =>
   emit(stream, "TransactionCalled", { producer: "t1", ...T1, call });
-const changed = (stream: Stream, to: string, startTimestamp = 0, from = "Ongoing"): Stream =>
+const changed = (
+  stream: Stream,
+  to: string,
+  startTimestamp = 0,
+  from = "Ongoing",
+  producer: object = {},
+): Stream =>
   emit(stream, "TransactionChanged", {
     broker: 1,
     home: 0,
     coordinatorEpoch: 0,
     ...T1,
+    ...producer,
     from,
     to,
     topics: ORDERS,
     startTimestamp,
   });
+/** The transaction log loses a record while t1 is in epoch 5, and `producer` then commits for t1. */
+function committedAfterLoss(producer: object): string | null {
+  const stream = ended(transactional(cluster()), true).commit(1, 3);
+  changed(stream, "Ongoing", 0, "Empty", { producerEpoch: 5 });
+  internalRecordLost(stream, TRANSACTION_LOG, "t1", true);
+  changed(stream, "Ongoing", 0, "Empty", producer);
+  changed(stream, "CompleteCommit", 0, "PrepareCommit", producer).write(1, "b").commit(1, 4);
+  return waiverOf(stream, "AbortedNotRead", { offset: 4 });
+}
 const clockChanged = (): Stream =>
   emit(cluster(), "FaultStarted", { fault: { kind: "clock-jump" }, targets: ["b1"] });
 /** A transaction's offsets and commit markers are replicated, and the next offsets follow after a pause. */
@@ -220,6 +236,10 @@ export const TRANSACTION_PREMISES = {
         .commit(1, 4);
       return waiverOf(stream, "AbortedNotRead", { offset: 4 });
     },
+    "the epoch that went back has not caught up": (premise) =>
+      committedAfterLoss({ producerEpoch: premise ? 4 : 5 }),
+    "the lower epoch is of the same producer ID": (premise) =>
+      committedAfterLoss({ producerEpoch: 0, ...(!premise && { producerId: 2000 }) }),
   },
   "end-forgotten": {
     "the marker was not replicated yet": (premise) =>
