@@ -72,6 +72,8 @@ export interface Finding extends Omit<PublicFinding, "excusedAs"> {
    * node or time, so the same failure has the same detail in another trial.
    */
   readonly detail?: string;
+  /** The KRaft controller whose own state is wrong. The released formats have no field for it. */
+  readonly controller?: number;
   /** Set for a check that a user wrote, which may have the name of a built-in one. */
   readonly isCustom?: true;
   readonly excusedAs?: Excuse;
@@ -83,7 +85,12 @@ const details = new WeakMap<PublicFinding, string>();
 export const CUSTOM_FINDINGS = new WeakSet<object>();
 
 /** Returns the finding as results, files and users' callbacks have it. */
-export function toPublic({ detail = "", isCustom, ...finding }: Finding): PublicFinding {
+export function toPublic({
+  detail = "",
+  isCustom,
+  controller,
+  ...finding
+}: Finding): PublicFinding {
   const { excusedAs, ...rest } = finding;
   const published =
     excusedAs === undefined ? rest : { ...finding, excusedAs: formatExcuse(excusedAs) };

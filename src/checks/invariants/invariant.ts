@@ -30,6 +30,7 @@ export interface Subject {
   readonly offset?: number | undefined;
   readonly writtenIn?: number | undefined;
   readonly brokers?: readonly number[];
+  readonly controller?: number | undefined;
   readonly record?: string | null;
   readonly others?: readonly string[];
   readonly excusedAs?: Excuse;
@@ -69,7 +70,8 @@ export class Check {
   fail(at: Micros, problem: Problem | string, subject: Subject = {}): void {
     this.found++;
     if (this.found > REPORTED_AT_MOST) return;
-    const { partition, offset, writtenIn, brokers, record, others, excusedAs } = subject;
+    const { partition, offset, writtenIn, brokers, controller, record, others, excusedAs } =
+      subject;
     const { detail, text: observed } = typeof problem === "string" ? failure("", problem) : problem;
     this.#report({
       check: this.name,
@@ -83,6 +85,7 @@ export class Check {
       ...(offset === undefined ? {} : { offset }),
       ...(writtenIn === undefined ? {} : { writtenIn }),
       ...(brokers === undefined ? {} : { brokers }),
+      ...(controller === undefined ? {} : { controller }),
       ...(record === undefined || record === null ? {} : { record }),
       ...(others === undefined ? {} : { others }),
       ...(excusedAs === undefined ? {} : { excusedAs }),

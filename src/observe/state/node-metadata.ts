@@ -21,6 +21,7 @@ export interface Difference {
   readonly detail: "settings" | "role" | "cache" | "offset";
   readonly text: string;
   readonly broker?: number;
+  readonly controller?: number;
   readonly partition?: PartitionView;
 }
 
@@ -92,7 +93,7 @@ export class NodeMetadata {
     }
     for (const { id, hasRole, hasVote, endOffset } of quorum.voters.values()) {
       if (hasRole && hasVote && endOffset <= changed)
-        yield { detail: "offset", text: `controller ${id} ${lacks}` };
+        yield { detail: "offset", controller: id, text: `controller ${id} ${lacks}` };
     }
   }
 

@@ -83,7 +83,9 @@ export const QUORUM_CLOCK_SET_BACK = defineCause({
       }
       if (broker === undefined) return;
       const isReached = (partition: PartitionShadow | null, finding?: Subject): boolean =>
-        partition === null || isHostedBy(partition, broker) || isOfMetadata(finding, broker);
+        finding?.controller === undefined
+          ? partition === null || isHostedBy(partition, broker) || isOfMetadata(finding, broker)
+          : finding.controller === voterOn(node)?.id;
       open(freeze, at, { checks: OF_REPLICAS, isReached });
       open(freeze, at, { checks: OF_STALE_METADATA });
     });
@@ -94,7 +96,7 @@ export const QUORUM_CLOCK_SET_BACK = defineCause({
       // A new epoch ends the backoff.
       const { epoch } = voter;
       const isReached = (_: unknown, finding?: Subject): boolean =>
-        voter.epoch === epoch && isOfMetadata(finding, undefined);
+        voter.epoch === epoch && finding?.controller === voter.id;
       open(freeze, at, { checks: ["Convergence"], isReached });
     });
     observers.on("QuorumRoleChanged", ({ role }, node, at) => {
@@ -119,11 +121,8 @@ function isHostedBy({ assigned, replicas }: PartitionShadow, broker: number): bo
   return assigned?.includes(broker) === true || (replicas[broker]?.role ?? "none") !== "none";
 }
 
-/**
- * A broker's own metadata also describes the partitions that it does not host. A finding about a
- * controller's metadata names no broker.
- */
-function isOfMetadata(finding: Subject | undefined, broker: number | undefined): boolean {
+/** A broker's own metadata also describes the partitions that it does not host. */
+function isOfMetadata(finding: Subject | undefined, broker: number): boolean {
   if (finding === undefined) return false;
   return finding.brokers?.[0] === broker && isCheck(finding.check, "NodesMatchMetadata");
 }

@@ -42,10 +42,11 @@ function watchMatchingMetadata({ observers, kafka, check }: CheckContext): void 
   function evaluate(differences: Iterable<Difference>, at: Micros): void {
     if (!metadata.isComparable) return;
     rule.evaluated++;
-    for (const { detail, text, broker, partition: of } of differences) {
+    for (const { detail, text, broker, controller, partition: of } of differences) {
       rule.fail(at, failure(detail, text), {
         ...(of && { partition: kafka.partition(of.topic, of.partition) }),
         ...(broker !== undefined && { brokers: [broker] }),
+        controller,
         excusedAs: detail === "settings" ? "wrong-settings" : "Convergence",
       });
     }

@@ -22,6 +22,17 @@ function cluster(features: Partial<ClusterFacts["features"]> = {}): KRaftStory {
   );
 }
 
+/** Controllers 3002 and 3003 follow on nodes 31 and 32. */
+function following(): Stream {
+  const { stream } = cluster();
+  const role = { role: "follower", epoch: 1, leader: 3001 };
+  emit(stream, "QuorumRoleChanged", { ...role, controller: 3002 }, 31);
+  return emit(stream, "QuorumRoleChanged", { ...role, controller: 3003 }, 32);
+}
+
+const lagOf = (stream: Stream, node: object): string | null =>
+  waiverOf(stream, "NodesMatchMetadata", { topic: undefined, excusedAs: "Convergence", ...node });
+
 const batchOf = (record: MetadataRecord, prefixHash = 7) => ({
   baseOffset: 0,
   epoch: 1,
@@ -401,6 +412,15 @@ export const KRAFT_PREMISES: PremiseCases = {
       );
       emit(stream, "QuorumRoleChanged", { ...next, controller: 3001, role: "follower" }, 30);
       return stall(stream.wait(premise ? 5 : 30));
+    },
+    "the lagging controller is the one whose backoff is frozen": (premise) => {
+      const stream = emit(following(), "QuorumClockSetBack", { name: "ctl", by: 60_000 }, 31);
+      stream.observers.emitStep({ kind: "LeaderBackoffFrozen" } as never, 31, stream.at);
+      return lagOf(stream, { controller: premise ? 3002 : 3003 });
+    },
+    "the lagging node is that broker, and not a controller": (premise) => {
+      const stream = emit(following(), "QuorumClockSetBack", { name: "b3", by: 60_000 }, 13);
+      return lagOf(stream, premise ? { brokers: [3] } : { controller: 3003 });
     },
     "that broker hosts the partition": (premise) => {
       const stream = emit(cluster().stream, "BrokerStarting", { broker: 4 }, 14);
