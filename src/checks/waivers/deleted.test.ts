@@ -218,3 +218,42 @@ describe("a record that a stale leader committed alone and acknowledges as a fol
     expect(story(false)).toBe(null);
   });
 });
+
+describe("a record that was lost before the log start offset passed its offset", () => {
+  /** Broker 2 takes over without "b", and writes "x" at its offset. */
+  const replaced = (uncleanLeaderElection: boolean): Stream => {
+    const stream = new Stream({ topic: { uncleanLeaderElection } }).committed("a");
+    stream.isr(1, 1, [1]).lead(1, 1, [1]).write(1, "b").commit(1, 2).answer(1, 1);
+    return stream.kill(1).expire(1).isr(2, 2, [2]).lead(2, 2, [2]).write(2, "x").commit(2, 2);
+  };
+  const deleted = (stream: Stream, broker: number, reason: "retention" | "deleteRecords") =>
+    stream.state({ kind: "LogStartMoved", broker, ...PLACE, logStartOffset: 2, reason });
+
+  it("is not waived as deleted, unlike the record that replaced it [C-45]", () => {
+    const stream = deleted(replaced(false), 2, "retention");
+    expect(clause(stream, "lost-write", { offset: 1, record: "b" })).toBe(null);
+    expect(clause(stream, "unseen", { record: "b" })).toBe(null);
+    expect(clause(stream, "lost-write", { offset: 1, record: "x" })).toBe("C-45");
+  });
+
+  it("is not waived if its own leader overwrote it, even after a consumer's reset", () => {
+    const stream = new Stream().committed("a", "b").write(1, "x", { at: 1 });
+    const reset = { consumer: "c1", ...PLACE, strategy: "earliest", from: 0, to: 2 } as const;
+    deleted(stream, 1, "deleteRecords").state({ kind: "ConsumerReset", ...reset });
+    expect(clause(stream, "lost-write", { offset: 1, record: "b" })).toBe(null);
+    expect(clause(stream, "lost-write", { offset: 0, record: "a" })).toBe("C-45");
+  });
+
+  it("keeps the waiver of the cause that lost it [C-8]", () => {
+    const stream = deleted(replaced(true), 2, "retention");
+    expect(clause(stream, "lost-write", { offset: 1, record: "b" })).toBe("C-8");
+  });
+
+  it("counts as deleted if it was committed until a leader with a later log start took over", () => {
+    const stream = new Stream({ topic: { uncleanLeaderElection: true } }).committed("a");
+    stream.isr(1, 1, [1]).lead(1, 1, [1]).write(1, "b").commit(1, 2);
+    deleted(stream, 1, "retention").isr(2, 2, [2]).lead(2, 2, [2]).write(2, "x").commit(2, 2);
+    stream.isr(1, 3, [1]).lead(1, 3, [1]);
+    expect(clause(stream, "lost-write", { offset: 1, record: "x" })).toBe("C-45");
+  });
+});

@@ -7,7 +7,7 @@ import type {
   ReplicaShadow,
   Subject,
 } from "../cause.ts";
-import { defineCause, GONE, MISSED, REPEATS, SKIPS, time } from "../cause.ts";
+import { bytesOf, defineCause, GONE, MISSED, REPEATS, SKIPS, time } from "../cause.ts";
 import { Moves, madeOf } from "../shared/moves.ts";
 
 interface RemovedStart {
@@ -38,7 +38,8 @@ export const DELETED_UNREAD = defineCause({
   clause: "C-45",
   reason: "retention or DeleteRecords removed the records",
   fact: "retention or DeleteRecords removed records before they were read",
-  reach: "offsets below the new log start offset, and consumers that were positioned there",
+  reach:
+    "the records that were in the log when its start offset passed them, and consumers that were positioned there",
   remedies: ["broker-timestamps", "longer-retention"],
   waives: [...GONE, ...MISSED, ...SKIPS, ...REPEATS],
   watch(context) {
@@ -61,18 +62,20 @@ export const DELETED_UNREAD = defineCause({
         series.find((advance) => advance.to > offset && advance.to >= wentOnAt)?.text ?? text;
       const former = replica.stray ? ({ readers: "former" } as const) : {};
       const isReached = (_: unknown, finding?: Subject): boolean =>
-        !partition.deletedEarly.has(finding?.record ?? "");
+        !partition.deletedEarly.has(finding?.record ?? "") && !isOfLostRecord(partition, finding);
       waive({ at, because, partition, to, checks, isReached, ...former });
     });
     const removedStarts = trackRemovedStarts(context);
     use(Moves).moved.listen((move) => {
       const { at, partition, from, cause, last, extent, deleted, replaced } = move;
+      const isReached = (_: unknown, finding?: Subject): boolean =>
+        !isOfLostRecord(partition, finding);
       if (deleted !== undefined) {
         const because =
           `the log start offset of ${partition.name} on broker ${deleted.broker} had advanced to ` +
           `${deleted.logStartOffset}; ${cause}`;
         const readers = deleted.stray ? "former" : "any";
-        waive({ ...extent, because, readers });
+        waive({ ...extent, because, readers, isReached });
         if (move.to < move.from) {
           const records = madeOf(partition);
           waive({ at, because, records, checks: ["StreamedOnce"] });
@@ -87,10 +90,22 @@ export const DELETED_UNREAD = defineCause({
       const because =
         `the log start offset of ${partition.name} on broker ${start.broker} had advanced to ${start.offset} ` +
         `before that replica ${start.how} at ${time(start.removedAt)}; ${cause}`;
-      waive({ ...extent, because });
+      waive({ ...extent, because, isReached });
     });
   },
 });
+
+/** True if a finding is about a missing record that no log start offset passed, and that the leader lacks. */
+function isOfLostRecord(partition: PartitionShadow, finding: Subject | undefined): boolean {
+  if (finding?.record === undefined) return false;
+  const { check, excusedAs, record, offset = -1 } = finding;
+  if (excusedAs !== "unseen" && !GONE.some((one) => one === check)) return false;
+  const stored = partition.newestLeader?.log.valueAt(offset);
+  // The history has a value's text, and numbers the values that an application sends more than once.
+  return ![record, record.replace(/ \(\d+\)$/, "")]
+    .flatMap((text) => [text, bytesOf(text)])
+    .some((value) => value === stored || partition.deletedValues.has(value));
+}
 
 /** Remembers the log start offsets of the current topic's replicas that a reassignment or a crash has removed. */
 function trackRemovedStarts(context: Context): (of: PartitionShadow) => RemovedStart[] {

@@ -70,6 +70,7 @@ export class KafkaShadow {
       const replica = partition.replica(o.broker);
       if (o.reason === "retention") replica.deletedByItself = o.logStartOffset;
       else if (o.reason === "truncation") replica.deletedByItself = 0;
+      if (o.reason !== "leader") partition.deletedValues.note(replica.log, o.logStartOffset);
       noteLogStart(partition, replica, o.logStartOffset);
       foldDeleted(partition);
     });
@@ -263,6 +264,8 @@ export class KafkaShadow {
     const { logStartOffset } = replica;
     const who = { ...o, at, logStartOffset, deletedBelow: partition.deletedBelow };
     const { committed, doomed } = partition;
+    // The new leader's log start also passes the committed records that it never had.
+    partition.deletedValues.note((doomed ?? committed).log, partition.deletedBelow);
     for (const loss of (doomed ?? committed).follow(replica.log, who)) {
       this.#lost(partition, loss);
     }

@@ -6,6 +6,7 @@ import type { Leadership } from "../../../model/kafka/zookeeper/znodes.ts";
 import type { PartitionView, ReplicaView } from "../../../observe/state/cluster-view.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { DeletedValues } from "../logs/deleted-values.ts";
 import { EmptiedBatches } from "../logs/emptied-batches.ts";
 import { CommittedLog, type Loss } from "../replication/committed-log.ts";
 import { ReplicaLog } from "./replica-log.ts";
@@ -292,6 +293,8 @@ export class PartitionShadow {
    * the log end of a new leader that reuses the offsets.
    */
   deletedBelow = 0;
+  /** Includes those of deleted topics with the same name. */
+  readonly deletedValues = new DeletedValues();
   /** By value: the records that retention deleted although no committed setting has allowed it yet. */
   readonly deletedEarly = new Map<string, { readonly offset: number; readonly broker: number }>();
   /** Hash of the log up to a batch, by (base offset, leader epoch): all logs must agree [I-9]. */
