@@ -5,6 +5,47 @@ import { type Micros, parseDuration, type World } from "../sim/index.ts";
 import type { Liveness, LogEnds, Pending } from "./liveness.ts";
 
 /**
+ * The subjects that stayed pending throughout the last quarter of a wait. Once one has stalled, the wait ends
+ * at an arbitrary moment, at which a healthy one may have a commit or a rebalance in flight.
+ */
+export class Stalls {
+  readonly #liveness: Pick<Liveness, "pendingByLevel">;
+  #subjects: ReadonlySet<string> | null = null;
+  #ends: LogEnds | undefined;
+
+  constructor(liveness: Pick<Liveness, "pendingByLevel">) {
+    this.#liveness = liveness;
+  }
+
+  sample(ends: LogEnds): void {
+    this.#ends = ends;
+    const subjects = this.#liveness.pendingByLevel(ends).flat().map(subjectOf);
+    this.#subjects = new Set(subjects.filter((subject) => this.#hasStalled(subject)));
+  }
+
+  /** The other stalls at the level of `first`. Those at a later level may be its effects. */
+  besides(first: Subject, except: Iterable<Subject> = []): Pending[] {
+    const judged = new Set([first, ...except].map(subjectOf));
+    const level = this.#liveness
+      .pendingByLevel(this.#ends)
+      .find((all) => all.some((one) => subjectOf(one) === subjectOf(first)));
+    return (level ?? []).filter(
+      (one) => this.#hasStalled(subjectOf(one)) && !judged.has(subjectOf(one)),
+    );
+  }
+
+  #hasStalled(subject: string): boolean {
+    return this.#subjects?.has(subject) ?? true;
+  }
+}
+
+type Subject = Pick<Pending, "group" | "topic" | "partition">;
+
+function subjectOf({ group, topic, partition }: Subject): string {
+  return `${group} ${topic} ${partition}`;
+}
+
+/**
  * Returns a finding if something is still pending after `limit`, and otherwise null. The limit is
  * extended where Kafka is known to need longer.
  */
@@ -13,6 +54,7 @@ export function convergence(
   liveness: Liveness,
   limit: string,
   stopped: () => boolean,
+  stalls?: Stalls,
 ): Finding | null {
   const { now: healed } = world;
   const until = healed + (parseDuration(limit) as Micros);
@@ -20,7 +62,10 @@ export function convergence(
   const lastQuarter = until - (until - healed) / 4;
   let ends: LogEnds | undefined;
   const done = (): boolean => {
-    if (world.now >= lastQuarter) ends ??= liveness.offsetsTopicEnds();
+    if (world.now >= lastQuarter) {
+      ends ??= liveness.offsetsTopicEnds();
+      stalls?.sample(ends);
+    }
     return stopped() || liveness.pending() === null;
   };
   world.runUntilCondition(every(100, done), until);

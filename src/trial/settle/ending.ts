@@ -2,7 +2,7 @@
 
 import { THROTTLED } from "../../checks/causes/replication/throttled.ts";
 import type { Finding } from "../../checks/finding.ts";
-import { convergence, every, notConverged } from "../../cluster/convergence.ts";
+import { convergence, every, notConverged, Stalls } from "../../cluster/convergence.ts";
 import type { Pending } from "../../cluster/liveness.ts";
 import { hasFollowerAhead, pendingMetadata, pendingServers } from "../../cluster/liveness.ts";
 import { effectsOf } from "../../faults/plan.ts";
@@ -171,8 +171,11 @@ export class Ending {
     const needsRestarts = (): boolean => this.#settles && restarts.areDue;
     const backlogs = new Backlogs(this.#parts);
     const isInterrupted = (): boolean => reporter.stopped || needsRestarts() || backlogs.areOverdue;
-    const wait = (): Finding | null =>
-      convergence(world, liveness, scenario.converge, isInterrupted);
+    let stalls = new Stalls(liveness);
+    const wait = (): Finding | null => {
+      stalls = new Stalls(liveness);
+      return convergence(world, liveness, scenario.converge, isInterrupted, stalls);
+    };
     let missed = wait();
     while (!reporter.stopped && isInterrupted()) {
       if (needsRestarts()) restarts.restartBrokers();
@@ -182,12 +185,12 @@ export class Ending {
     if (reporter.stopped) return false;
     reporter.coverage.evaluated("Convergence");
     this.#hasConverged = missed === null;
-    this.#isServing = missed === null || this.#isOnlyThrottled(missed, new Set());
+    this.#isServing = missed === null || this.#isOnlyThrottled(missed, new Set(), stalls);
     return this.#hasConverged;
   }
 
   /** Reports a stall. A throttle excuses only its own partition, so the others must still converge. */
-  #isOnlyThrottled(missed: Finding, throttled: Set<PartitionView>): boolean {
+  #isOnlyThrottled(missed: Finding, throttled: Set<PartitionView>, stalls: Stalls): boolean {
     const { world, view, cluster, liveness, scenario, reporter } = this.#parts;
     const finding = this.#parts.withStallCause(missed);
     const { topic, partition } = finding;
@@ -197,6 +200,8 @@ export class Ending {
     const backlog = stalled && saturatedCopy(world, scenario, stalled);
     if (backlog === null) this.#reportStall(finding);
     else this.#reportBlocked(backlog, finding);
+    if (stalled === null && waiver !== undefined)
+      this.#reportOtherStalls(stalls.besides(finding, throttled));
     if (stalled === null || backlog !== null) return false;
     throttled.add(stalled);
     const ends = liveness.offsetsTopicEnds();
@@ -208,8 +213,21 @@ export class Ending {
     const next = reporter.stopped ? null : pending();
     return (
       next === null ||
-      this.#isOnlyThrottled(notConverged(next, world.now, scenario.converge), throttled)
+      this.#isOnlyThrottled(notConverged(next, world.now, scenario.converge), throttled, stalls)
     );
+  }
+
+  /** A waiver may not reach the other stalls. Reports each new cause, up to the first stall without one. */
+  #reportOtherStalls(others: readonly Pending[]): void {
+    const { world, cluster, scenario, reporter } = this.#parts;
+    for (const pending of others) {
+      if (reporter.stopped) return;
+      const finding = notConverged(pending, world.now, scenario.converge);
+      const outside = cluster.waivers?.outside(finding) ?? null;
+      if (outside !== null && reporter.found.hasCause(outside)) continue;
+      this.#reportStall(this.#parts.withStallCause(finding));
+      if (outside === null) return;
+    }
   }
 
   #reportStall(finding: Finding): void {

@@ -26,6 +26,8 @@ const TO_SETTLE = 10 * SECOND;
 /** A member retries an offset fetch within this time. */
 const OFFSET_FETCH_RETRY = 5 * SECOND;
 
+type GroupPending = Pending & Pick<Finding, "excusedAs">;
+
 interface GroupState {
   readonly topics: ReadonlySet<string>;
   /** Client ids of the expected members. Empty if the group may legitimately reject members. */
@@ -161,33 +163,49 @@ class GroupLiveness {
   }
 
   /** Returns the first reason why a group is not stable, or null. */
-  pending(): (Pending & Pick<Finding, "excusedAs" | "group">) | null {
-    if (!this.#load.stopped) return null;
-    for (const [group, { topics, members }] of this.#groups) {
-      if (this.#rebalances(group)) {
-        const reason = `group ${group} is rebalancing`;
-        return { detail: "rebalance", reason, group, excusedAs: "unformed-group" };
+  pending(): GroupPending | null {
+    for (const pending of this.allPending()) return pending;
+    return null;
+  }
+
+  /** The reasons of every group that is not stable. */
+  *allPending(): Generator<GroupPending> {
+    if (!this.#load.stopped) return;
+    const unformed = new Set<string>();
+    for (const [group, state] of this.#groups) {
+      for (const pending of this.#whyUnformed(group, state)) {
+        unformed.add(group);
+        yield pending;
       }
-      const all = new Set(this.#admitted(group).flatMap(([, own]) => [...own.keys()]));
-      for (const { topic, partition } of this.#liveness.partitions()) {
-        if (!topics.has(topic) || all.has(`${topic}-${partition}`)) continue;
-        return {
-          detail: "unassigned",
-          reason: `no member of group ${group} reads ${topic}-${partition}`,
-          group,
-          excusedAs: "unformed-group",
-          topic,
-          partition,
-        };
-      }
-      const missing = this.#missing(group, members);
-      if (missing === undefined) continue;
-      const assignors = this.#assignors.get(missing);
-      const excuse = assignors && { excusedAs: { kind: "not-admitted" as const, assignors } };
-      const reason = `${missing} is running but is not a member of ${group}`;
-      return { detail: "not-member", reason, group, ...excuse };
     }
-    return this.#waitsForOffsets();
+    yield* this.#waitsForOffsets(unformed);
+  }
+
+  #whyUnformed(group: string, { topics, members }: GroupState): GroupPending[] {
+    if (this.#rebalances(group)) {
+      const reason = `group ${group} is rebalancing`;
+      return [{ detail: "rebalance", reason, group, excusedAs: "unformed-group" }];
+    }
+    const all = new Set(this.#admitted(group).flatMap(([, own]) => [...own.keys()]));
+    const unassigned = this.#liveness
+      .partitions()
+      .filter(({ topic, partition }) => topics.has(topic) && !all.has(`${topic}-${partition}`));
+    if (unassigned.length > 0) {
+      return unassigned.map(({ topic, partition }) => ({
+        detail: "unassigned",
+        reason: `no member of group ${group} reads ${topic}-${partition}`,
+        group,
+        excusedAs: "unformed-group",
+        topic,
+        partition,
+      }));
+    }
+    const missing = this.#missing(group, members);
+    if (missing === undefined) return [];
+    const assignors = this.#assignors.get(missing);
+    const excuse = assignors && { excusedAs: { kind: "not-admitted" as const, assignors } };
+    const reason = `${missing} is running but is not a member of ${group}`;
+    return [{ detail: "not-member", reason, group, ...excuse }];
   }
 
   /** The partitions of each node that the group does not keep out. */
@@ -219,14 +237,13 @@ class GroupLiveness {
     });
   }
 
-  #waitsForOffsets(): Pending | null {
-    for (const { client, topic, partition, at } of this.#withheld.values()) {
-      if (this.#world.now - at > OFFSET_FETCH_RETRY) continue;
+  *#waitsForOffsets(except: ReadonlySet<string>): Generator<Pending> {
+    for (const { group, client, topic, partition, at } of this.#withheld.values()) {
+      if (except.has(group) || this.#world.now - at > OFFSET_FETCH_RETRY) continue;
       const what = `the committed offset of ${topic}-${partition}`;
       const reason = `${client} waits for ${what} (UNSTABLE_OFFSET_COMMIT)`;
-      return { detail: "unstable-offset", reason, topic, partition };
+      yield { detail: "unstable-offset", reason, topic, partition };
     }
-    return null;
   }
 }
 
