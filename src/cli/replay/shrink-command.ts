@@ -92,7 +92,8 @@ export async function shrinkCommandLine(
   const say = printerOf(io, options.json === true);
   const { input, choice, kafka, file } = await readInput(argument, options, io);
   if (typeof choice === "string") return nothing(`${argument}: ${choice}`, options, io);
-  const { target, keepSettings, note } = choice;
+  const { target, keepSettings, note, warning } = choice;
+  if (warning !== undefined) io.err(`warning: ${warning}\n`);
   if (note !== undefined) say([field("Property", note), ""]);
   const began = io.now();
   let shrinker: Shrinker;

@@ -45,6 +45,8 @@ export interface Choice {
   readonly keepSettings: boolean;
   /** For a counterexample, this says what the target has to do with the property. */
   readonly note?: string | undefined;
+  /** Set if the trial is inconclusive, and the target is not what made it so. */
+  readonly warning?: string;
   /** Set if every trial with the target refutes this property. */
   readonly refutes?: PropertyFailure;
   /** The property's invariant. */
@@ -93,7 +95,8 @@ export function chooseTarget(
   const target = targetOf(finding, { ...failure.demands, ...loaded });
   // Only a check or a waiver ties a failure to its cause. Any other could come from weaker settings.
   const keepSettings = needsWholeTrial(target) && target.clause === null;
-  if (property === undefined) return { target, keepSettings };
+  if (property === undefined)
+    return { target, keepSettings, ...(isDefault && warningAbout(finding, failure.result)) };
   const refutes = code !== undefined || target.check === failedCheckOf(property);
   const caveat = refutes ? "" : " instead, so the result may not refute the property";
   return {
@@ -149,7 +152,11 @@ function defaultFinding(
   if (file?.property !== undefined) return main;
   // If the recorded failure is gone, a harm that is left must not stand in for it.
   if (file !== null && hasDemands(file)) return findings.find(failsRun);
-  return result.verdict === "unknown" ? findings.find((found) => isInDoubt(found, result)) : main;
+  if (result.verdict !== "unknown") return main;
+  return (
+    findings.find((found) => isInDoubt(found, result)) ??
+    findings.find(({ kind }) => kind !== "harm")
+  );
 }
 
 /** True if the trial is inconclusive because the variant may have caused this waived finding. */
@@ -157,6 +164,14 @@ function isInDoubt({ kind, check }: TrialFinding, { why, variantReport }: TrialR
   if (kind !== "waived" || why !== NOT_COMPARED) return false;
   const { attributions = [] } = variantReport ?? {};
   return attributions.some((found) => found.check === check && found.cause === "unknown");
+}
+
+function warningAbout(finding: TrialFinding, result: TrialResult): Pick<Choice, "warning"> {
+  if (result.verdict !== "unknown" || finding.kind !== "waived" || isInDoubt(finding, result))
+    return {};
+  return {
+    warning: `this shrinks a waived finding of ${finding.check}, and not what made the trial inconclusive: ${result.why}`,
+  };
 }
 
 /** `duplicate` names both a check and a harm. The check comes first. */
@@ -191,7 +206,7 @@ function formatNothingFound(
   if (result.verdict !== "unknown")
     return `the verdict is ${result.verdict}, with no findings: nothing to shrink`;
   return (
-    `the trial is inconclusive, and no check was violated, so there is nothing to shrink: ${result.why}. ` +
+    `the trial is inconclusive, and no check failed, so there is nothing to shrink: ${result.why}. ` +
     'To see what happened, run it again with "trial replay" or "trial run", and add --verbose or --log short.' +
     other
   );

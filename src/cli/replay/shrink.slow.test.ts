@@ -128,15 +128,15 @@ describe("shrink", () => {
     expect(err).toMatch(/is inconclusive.*nothing to shrink: linger.ms=60000.*"trial replay"/);
   });
 
-  test("does not take a waived finding for the failure of an inconclusive trial", async () => {
+  test("warns that a waived finding is not what made a trial inconclusive", async () => {
     folder.write("unrelated.yaml", LOSS_BESIDE_BLOCKED_PRODUCER);
     const named = ["unrelated.yaml", "--seed", "1"];
     const { out } = await folder.trial("run", ...named);
     expect(out).toMatch(/^INCONCLUSIVE/);
     expect(out).not.toContain("trial shrink");
     const { code, err } = await folder.trial("shrink", ...named, "--budget", "1s");
-    expect(code).toBe(2);
-    expect(err).toMatch(/is inconclusive.*nothing to shrink.*pass --check.* \(C-\d+\)/);
+    expect(code).toBe(0);
+    expect(err).toMatch(/warning: this shrinks a waived finding.*inconclusive: linger.ms=60000/);
   });
 
   test("exits with 2 if there is nothing to shrink", async () => {
