@@ -375,6 +375,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "controller-replaced": { seed: "25776", detect: partitionedControllerReplaced },
   "controller-session-expired": { seed: "930256", detect: electionWithoutSession },
   "crash-while-loading": { seed: "3" },
+  "cut-in-recreated-topic": { seed: "5", waiver: "cut-to-high-watermark" },
   "deleted-by-partial-replica": { seed: "13500165", waiver: "last-known-leader" },
   "deleted-during-config-read": { seed: "82021197", detect: topicRecreated },
   "deleted-during-flush": { seed: "710203" },

@@ -156,6 +156,23 @@ describe("truncation by high watermark [C-16] [C-17]", () => {
     expect(story("hw")).toBe("C-16");
     expect(story("epoch")).toBe(null);
   });
+
+  /** Broker 3 has had a high watermark of 2 for long enough to checkpoint it. */
+  const checkpointed = () => {
+    const stream = new Stream({ features: { truncation: "hw" } }).committed("a", "b");
+    stream.commit(3, 2, false).wait(11).commit(3, 2, false).wait(11);
+    return stream.write(1, "c").fetch(3, 1).commit(3, 3, false);
+  };
+
+  it("does not waive a truncation below the checkpoint, even after a restart", () => {
+    const stream = checkpointed().kill(3).restart(3, 3).follow(3, 1, 0);
+    expect(stream.truncate(3, 1, "highWatermark").clause("HighWatermarkBelowIsr")).toBe(null);
+  });
+
+  it("ignores the checkpoint of a deleted topic", () => {
+    const stream = checkpointed().recreated().committed("d", "e");
+    expect(stream.truncate(3, 1, "highWatermark").clause("HighWatermarkBelowIsr")).toBe("C-16");
+  });
 });
 
 describe("ZooKeeper [C-1g]", () => {

@@ -39,6 +39,17 @@ export const CUT_TO_HIGH_WATERMARK = defineCause({
       if (mark !== undefined && at - mark.at < CHECKPOINT_AGE) return;
       marks.set(replica, { at, checkpointed: mark?.newest ?? 0, newest: o.to });
     });
+    // A loaded high watermark is at most the log end offset, which is 0 for a recreated topic or replica.
+    observers.on("LogLoaded", (o) => {
+      const replica = shadow.partition(o.topic, o.partition).replica(o.broker);
+      const mark = marks.get(replica);
+      if (mark === undefined) return;
+      marks.set(replica, {
+        at: mark.at,
+        checkpointed: Math.min(mark.checkpointed, o.logEndOffset),
+        newest: Math.min(mark.newest, o.logEndOffset),
+      });
+    });
     observers.on("LogTruncated", (o, _node, at) => {
       if (facts.features.truncation === "epoch") return;
       if (o.reason !== "highWatermark" || o.to >= o.from) return;
