@@ -112,3 +112,27 @@ describe("a replica that had deleted its whole log, where its new leader has dif
     expect(story(4)).not.toBe("C-45");
   });
 });
+
+describe("the log start offset of a deleted replica", () => {
+  const deleted = () => {
+    const start = { kind: "LogStartMoved", broker: 3, ...PLACE, logStartOffset: 3 } as const;
+    return new Stream()
+      .committed("a", "b", "c")
+      .state({ ...start, reason: "retention" })
+      .wait();
+  };
+  const clause = (stream: Stream, check: string) => {
+    const said = { description: "it has the records", observed: "broker 3 lacks them" };
+    return stream.clauseOf({ check, at: stream.at, ...said, ...PLACE, offset: 1, brokers: [3] });
+  };
+
+  it("does not excuse a follower of the recreated topic", () => {
+    const stream = deleted().recreated().write(1, "d").fetch(3, 1).follow(3, 1, 0);
+    stream.write(1, "e").fetch(3, 1).follow(3, 1, 0);
+    expect(clause(stream, "LogMatching")).toBe(null);
+  });
+
+  it("has not moved back when the broker creates the replica again", () => {
+    expect(clause(deleted().delete(3).load(3, 0), "ReplicaFilesIntact")).toBe(null);
+  });
+});

@@ -42,6 +42,9 @@ export const LOG_START_FORGOTTEN = defineCause({
       const state = stateOf(o);
       state.start = Math.max(state.start, o.logStartOffset);
     });
+    observers.on("ReplicaStopped", (o) => {
+      if (o.deleted) states.get(shadow.partition(o.topic, o.partition))?.delete(o.broker);
+    });
     // The last epoch of a log without records starts at its end, and is dropped on load or on truncation.
     observers.on("LogLoaded", (o, _node, at) => {
       const state = stateOf(o);

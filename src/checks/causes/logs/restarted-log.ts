@@ -63,6 +63,9 @@ export const RESTARTED_LOG = defineCause({
       if (o.reason === "truncation" && before > start) restartedLog(o, start, at);
       own.set(o.broker, start);
     });
+    observers.on("ReplicaStopped", (o) => {
+      if (o.deleted) starts.get(shadow.partition(o.topic, o.partition))?.delete(o.broker);
+    });
     /**
      * The log ends at its start offset, or below it after a power loss. It has no leader epoch, so
      * the follower continues from there whatever the leader has below.

@@ -178,6 +178,9 @@ function watchAcknowledgments({ observers, kafka, check }: CheckContext): void {
     const replica = replicaOf(kafka, o);
     committed.set(replica, Math.max(highWatermark, committed.get(replica) ?? 0));
   };
+  observers.on("ReplicaStopped", (o) => {
+    if (o.deleted) committed.delete(replicaOf(kafka, o));
+  });
   observers.on("BecameLeader", (o) => reach(o, o.highWatermark));
   observers.on("HighWatermarkMoved", (o) => {
     if (o.isLeader && o.to > o.from) reach(o, o.to);

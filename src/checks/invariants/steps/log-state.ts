@@ -49,6 +49,12 @@ function watchEpochCaches(
   /** No cache can describe a log whose epochs decrease. EpochCache reports such a log. */
   const disordered = new Set<ReplicaShadow>();
   onReusedEpoch(context, (replica) => disordered.add(replica));
+  observers.on("ReplicaStopped", (o) => {
+    if (!o.deleted) return;
+    const replica = replicaOf(kafka, o);
+    forgotten.delete(replica);
+    disordered.delete(replica);
+  });
   observers.on("LogAppended", (o, _node, at) => {
     const epoch = o.batch.partitionLeaderEpoch;
     const replica = replicaOf(kafka, o);
