@@ -451,6 +451,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "restart-with-failed-directory": { seed: "82017765", detect: startsWithFailedDirectory },
   "restart-with-former-isr": { seed: "3", waiver: "stale-leadership" },
   "restoration-behind-hanging-transaction": { seed: "1", waiver: "hanging-transaction" },
+  "retry-after-older-epoch": { seed: "1", waiver: "producer-expired" },
   "retry-into-recreated-topic": { seed: "83004949", waiver: "overtaken-retry" },
   "same-offset-in-recreated-topic": { seed: "83001972", detect: topicRecreated },
   "retries-end-before-transaction": { seed: "1" },

@@ -124,7 +124,13 @@ export class Stream extends ClusterStream {
   write(
     broker: number,
     value: string,
-    with_: { sequence?: number; producerEpoch?: number; at?: number; epoch?: number } = {},
+    with_: {
+      sequence?: number;
+      producerEpoch?: number;
+      at?: number;
+      epoch?: number;
+      timestamp?: number;
+    } = {},
   ): this {
     const replica = this.replica(broker);
     const sequence = with_.sequence ?? -1;
@@ -132,7 +138,7 @@ export class Stream extends ClusterStream {
       sequence < 0
         ? {}
         : { producerId: 7, producerEpoch: with_.producerEpoch ?? 0, baseSequence: sequence };
-    const record = { timestamp: 0, key: null, value, headers: [] };
+    const record = { timestamp: with_.timestamp ?? 0, key: null, value, headers: [] };
     const batch = newBatch({ records: [record], ...producer });
     const offset = with_.at ?? replica.end;
     return this.append(broker, stampBatch(batch, offset, with_.epoch ?? replica.epoch), true);

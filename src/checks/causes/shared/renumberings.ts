@@ -91,8 +91,10 @@ function continues(replay: Replay, broker: number, last: RecordBatch | undefined
 
 /** What the leaders of one partition have appended for one producer ID. */
 interface Appended {
+  /** The epoch of the latest batch. */
   producerEpoch: number;
-  highestSequence: number;
+  /** By epoch, because a leader without state can return to an older one. */
+  readonly highestSequences: Map<number, number>;
   replay: Replay | null;
   /** Set if a leader accepts this epoch because its state of a newer one has expired. */
   unfenced: { readonly broker: number; readonly cause: Renumbering } | null;
@@ -254,16 +256,26 @@ export class Renumberings {
     at: Micros,
   ): void {
     const partition = this.#shadow.partition(topic, index);
+    const { baseSequence, baseOffset, producerId, producerEpoch } = batch;
+    const previous = this.#appended.get(partition)?.get(producerId);
     const known = this.#appendedIn(partition, batch);
-    const { baseSequence, baseOffset, producerId } = batch;
+    const highest = known.highestSequences.get(producerEpoch) ?? -1;
     if (baseSequence === 0) {
       const starts = mapIn(this.#epochStarts, partition);
-      starts.set(`${producerId} ${batch.producerEpoch}`, { broker, at });
+      starts.set(`${producerId} ${producerEpoch}`, { broker, at });
     }
     const last = partition.replica(broker).sequences.last(producerId);
     const isExpired = last !== undefined && this.#mayHaveExpired(broker, last, at);
-    const isRepeated = baseSequence <= known.highestSequence;
-    const isGap = baseSequence > known.highestSequence + 1;
+    const isRepeated = baseSequence <= highest;
+    const isGap = baseSequence > highest + 1;
+    // The older epoch that followed an expiry has replaced the state of this one, and need not expire itself.
+    if (
+      isRepeated &&
+      previous?.unfenced &&
+      previous.producerEpoch === last?.producerEpoch &&
+      previous.producerEpoch < producerEpoch
+    )
+      known.replay = { broker, upTo: highest, cause: previous.unfenced.cause, batches: [] };
     if (isExpired || (last === undefined && (isRepeated || isGap))) {
       const state = `for producer ID ${producerId} in ${partition.name}`;
       const why = isExpired
@@ -271,9 +283,9 @@ export class Renumberings {
         : `had no state ${state}`;
       const because = `broker ${broker} ${why}, and accepted sequence number ${baseSequence} at offset ${baseOffset} at ${time(at)}`;
       const cause = { isExpired, at, because };
-      if (isRepeated) known.replay = { broker, upTo: known.highestSequence, cause, batches: [] };
+      if (isRepeated) known.replay = { broker, upTo: highest, cause, batches: [] };
       else known.replay = null;
-      if (isExpired && batch.producerEpoch < last.producerEpoch) known.unfenced = { broker, cause };
+      if (isExpired && producerEpoch < last.producerEpoch) known.unfenced = { broker, cause };
       // Earlier batches that are still in flight now arrive out of sequence.
       if (baseSequence > 0) this.#causes.set(partition, cause);
       if (baseSequence > 0 && !isExpired) mapIn(this.#overtaken, producerId).set(partition, cause);
@@ -283,7 +295,10 @@ export class Renumberings {
       if (isExpired && (isRepeated || isGap || !follows(batch, last)))
         this.jumped.emit(partition, { at, because });
     }
-    known.highestSequence = Math.max(known.highestSequence, baseSequence + batch.lastOffsetDelta);
+    known.highestSequences.set(
+      producerEpoch,
+      Math.max(highest, baseSequence + batch.lastOffsetDelta),
+    );
     const { replay, unfenced } = known;
     if (unfenced?.broker === broker) {
       for (const value of batch.records.map(identityOf)) {
@@ -305,7 +320,8 @@ export class Renumberings {
     const producers = mapIn(this.#appended, partition);
     let known = producers.get(producerId);
     if (known?.producerEpoch !== producerEpoch) {
-      known = { producerEpoch, highestSequence: -1, replay: null, unfenced: null };
+      const highestSequences = known?.highestSequences ?? new Map<number, number>();
+      known = { producerEpoch, highestSequences, replay: null, unfenced: null };
       producers.set(producerId, known);
     }
     return known;

@@ -79,6 +79,15 @@ function heldFetches({ maxBytes = 150, idleFor = 0 }): string | null {
   return waiverOf(stream, "Convergence");
 }
 
+/** A delayed batch of an older epoch, with the given timestamp, arrives between a batch and its retry. */
+function retriedAfterOlderEpoch(expires: boolean, timestamp: number): string | null {
+  const stream = new Stream({ producerIdExpirationMs: expires ? 5_000 : 500_000 });
+  stream.committed("a").write(1, "x", { sequence: 0, producerEpoch: 1 }).wait(10);
+  stream.write(1, "w", { sequence: 3, timestamp });
+  stream.write(1, "x", { sequence: 0, producerEpoch: 1 });
+  return waiverOf(stream, "duplicate", X);
+}
+
 export const PRODUCER_PREMISES = {
   misconfigured: {
     "the follower may fetch less than its minimum": (premise) =>
@@ -206,6 +215,10 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
       stream.sent("p1", "x", 2, 0).write(1, "x", { sequence: 0 });
       return waiverOf(stream, "duplicate", X);
     },
+    "the state expired before and after a batch of an older epoch": (premise) =>
+      retriedAfterOlderEpoch(premise, 0),
+    "the state expired before a batch of an older epoch with a recent timestamp": (premise) =>
+      retriedAfterOlderEpoch(premise, 10_000),
   },
   "producer-renumbered": {
     "the leader rejected a sequence number": (premise) => renumbered(premise ? 45 : 6, 1),
