@@ -38,6 +38,12 @@ export interface Catch {
   readonly faults: readonly string[];
 }
 
+/** A trial in which the unmodified model has a violation. */
+export interface ControlFailure extends Catch {
+  /** The variant for which the trial was generated, if any. The seed alone may give another trial. */
+  readonly generatedFor?: string;
+}
+
 export interface HuntResult {
   readonly variant: string | null;
   readonly base: number;
@@ -46,7 +52,7 @@ export interface HuntResult {
   readonly trials: number;
   readonly caught: Catch | null;
   /** Trials in which the unmodified model fails too. They do not count as a catch. */
-  readonly loud: readonly Catch[];
+  readonly loud: readonly ControlFailure[];
   /** The messages of exceptions that the model threw. A variant may break an assertion. */
   readonly crashes: readonly string[];
   readonly events: number;
@@ -60,7 +66,7 @@ export function hunt(task: HuntTask, extensions: readonly Extension[] = []): Hun
   const { source, variant, base, search, maxEvents, budgetMs } = task;
   const { trialFor } = prepare({ source, variant, extensions }, parseOnce(source, extensions));
   const from = performance.now();
-  const loud: Catch[] = [];
+  const loud: ControlFailure[] = [];
   const crashes: string[] = [];
   let caught: Catch | null = null;
   let events = 0;
@@ -89,7 +95,8 @@ export function hunt(task: HuntTask, extensions: readonly Extension[] = []): Hun
     else {
       // A violation counts only if the unmodified model passes the same trial.
       const control = runTrial({ scenario, seed, limits, extensions });
-      if (control.verdict === "violated") loud.push(describe(control, trials));
+      if (control.verdict === "violated")
+        loud.push({ ...describe(control, trials), generatedFor: variant });
       else caught = found;
     }
   }

@@ -134,10 +134,10 @@ function lines(table: KillTable, searches: readonly SearchName[]): string[] {
     }
   }
   for (const { search, trials, loud } of table.silence) {
-    const verdict =
-      loud.length === 0
-        ? "no violations"
-        : `VIOLATED with seeds ${loud.map(({ seed }) => seed).join(", ")}`;
+    const seeds = loud.map(({ seed, generatedFor }) =>
+      generatedFor === undefined ? seed : `${seed} (as generated for ${generatedFor})`,
+    );
+    const verdict = loud.length === 0 ? "no violations" : `VIOLATED with seeds ${seeds.join(", ")}`;
     out.push(`unmodified model, ${search}: ${plural(trials, "trial")}, ${verdict}`);
   }
   out.push(`${wall(table.wallMs)}${table.cut ? "; ended before all hunts were done" : ""}`);

@@ -4,7 +4,7 @@
  */
 
 import type { ScenarioSource } from "../../campaign/library.ts";
-import type { Catch, HuntResult, HuntTask } from "../../campaign/variants/hunt.ts";
+import type { Catch, ControlFailure, HuntResult, HuntTask } from "../../campaign/variants/hunt.ts";
 import type { SearchName } from "../../campaign/variants/searches.ts";
 import { VARIANTS, type VariantEntry, type VariantId } from "../../model/variants/registry.ts";
 import type { HuntRunner } from "./runner.ts";
@@ -51,7 +51,7 @@ export interface KillRow {
 export interface Silence {
   readonly search: SearchName;
   readonly trials: number;
-  readonly loud: readonly Catch[];
+  readonly loud: readonly ControlFailure[];
 }
 
 export interface KillTable {
@@ -145,6 +145,7 @@ function rowOf(id: VariantId, search: SearchName, results: readonly HuntResult[]
 
 function silenceOf(search: SearchName, results: readonly HuntResult[]): Silence {
   const own = results.filter((result) => result.search === search);
+  // The control hunts run last, so a seed that fails without any variant is reported as such.
   const loud = new Map(own.flatMap((result) => result.loud).map((found) => [found.seed, found]));
   return {
     search,
