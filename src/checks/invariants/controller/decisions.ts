@@ -23,6 +23,8 @@ interface Decision {
   readonly mayBeOver: boolean;
   /** Its coordinator saw it replicated. A decision that was only loaded may exist in just one log. */
   readonly isFinal: boolean;
+  /** Its transaction has completed, so any missing marker has been reported. */
+  isComplete: boolean;
 }
 
 export const DECISIONS = {
@@ -65,7 +67,7 @@ class Decisions {
         const known = this.#decisions.get(one.producerId);
         const isOver = known?.mayBeOver && !isDecided(one.state);
         if (known !== undefined && (isOver || !known.isFinal)) known.unmarked.clear();
-        if (known === undefined || unmarkedOf(known).length === 0)
+        if (known === undefined || known.isComplete || unmarkedOf(known).length === 0)
           this.#decide(one, one.state, at, { before: known });
       }
     });
@@ -111,21 +113,20 @@ class Decisions {
     const before = read?.before;
     const mayBeOver = before?.committed === committed && before.producerEpoch === producerEpoch;
     const about = { at, transactionalId, committed, producerEpoch };
-    const decision = { ...about, unmarked, mayBeOver, isFinal: read === null };
+    const decision = { ...about, unmarked, mayBeOver, isFinal: read === null, isComplete: false };
     this.#decisions.set(o.producerId, decision);
   }
 
   #complete(o: TransactionChanged, at: Micros): void {
     this.#check.evaluated++;
     const decision = this.#decisions.get(o.producerId);
-    if (decision?.mayBeOver) {
+    if (decision === undefined) return;
+    decision.isComplete = true;
+    if (decision.mayBeOver) {
       for (const partition of decision.unmarked)
         if (endsWithMarker(partition, o.producerId, decision)) decision.unmarked.delete(partition);
     }
-    const missing =
-      decision === undefined
-        ? []
-        : unmarkedOf(decision).filter((one) => !this.#isReplicated(one, decision));
+    const missing = unmarkedOf(decision).filter((one) => !this.#isReplicated(one, decision));
     const [partition] = missing;
     if (partition === undefined) return;
     const observed =
