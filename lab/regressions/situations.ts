@@ -538,6 +538,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "settings-read-before-deletion": { seed: "84009823", waiver: "topic-config-unseen" },
   "stale-commit-at-deleted-offsets": { seed: "84013962", waiver: "unclean-election" },
   "group-removed-without-tombstones": { seed: "84018933", detect: classicRecordAfterMembers },
+  "abort-marker-lost": { seed: "84201310", waiver: "transactions-torn" },
   "decision-loaded-after-skipped-marker": { seed: "84201973", waiver: "skipped-marker" },
   "marker-lost-in-same-epoch": { seed: "84025921", waiver: "transactions-torn" },
   "producers-rebuilt-from-lost-start": { seed: "84034181", detect: logStartMovesBack },

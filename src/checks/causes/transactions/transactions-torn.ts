@@ -17,6 +17,7 @@ import type {
   Watch,
 } from "../cause.ts";
 import {
+  commits,
   defineCause,
   endOf,
   GONE,
@@ -28,8 +29,10 @@ import {
   SKIPS,
   TRANSACTIONS,
   TRANSACTIONS_TOPIC,
+  transactionOf,
 } from "../cause.ts";
 import { Losses } from "../shared/losses.ts";
+import { Transactions } from "../shared/transactions.ts";
 
 export const TRANSACTIONS_TORN = defineCause({
   name: "transactions-torn",
@@ -37,7 +40,7 @@ export const TRANSACTIONS_TORN = defineCause({
   reason: "records that a transaction depends on were lost",
   fact: "records that a transaction read or wrote, or its coordinator's decision, were lost",
   reach:
-    "that partition up to the next marker of each affected producer; if the transaction log lost records, every partition until its transactional IDs have committed again, and the markers of a decision that it lost",
+    "that partition up to the next marker of each affected producer, and the rest of an aborted transaction that this marker commits; if the transaction log lost records, every partition until its transactional IDs have committed again, and the markers of a decision that it lost",
   remedies: ["three-replicas", "two-in-sync", "clean-elections", "flush"],
   waives: [...TRANSACTIONS, "G1a", "G1b", "inconsistent-offsets", ...ORDER, ...GONE, ...SKIPS],
   // The new log may have a record where a consumer had skipped a marker.
@@ -77,6 +80,7 @@ interface Damage extends Occurrence {
 
 class TornTransactions {
   readonly #context: Watch;
+  readonly #transactions: Transactions;
   /** The topic that a stream application reads. */
   readonly #streamed: string | undefined;
   /** Partitions to which a transaction has written. */
@@ -95,6 +99,7 @@ class TornTransactions {
   constructor(context: Watch) {
     const { observers, facts, shadow, use } = context;
     this.#context = context;
+    this.#transactions = use(Transactions);
     this.#streamed = facts.streams?.from;
     use(Losses).waived.listen(({ partition, loss, effect }) => this.#lost(partition, loss, effect));
     observers.on("LogAppended", ({ asLeader, batch, topic, partition }) => {
@@ -121,11 +126,35 @@ class TornTransactions {
       const producers = new Set(batches.map(({ producerId }) => producerId));
       for (const batch of batches) addValues(damage, batch);
       this.#tear(damage, partition, producers, loss);
+      for (const id of producers) {
+        const marker = batches.find(({ isControl, producerId }) => isControl && producerId === id);
+        if (marker !== undefined && !commits(marker)) this.#abortLost(partition, id, loss, cause);
+      }
     }
     // A stream application has already processed the records that were at these offsets.
     if (partition.topic === this.#streamed) {
       this.#waiveInputs(cause, (input, offset) => input === partition && offset < loss.to);
     }
+  }
+
+  /**
+   * The producer's next marker can commit the records that precede a lost abort marker. If the producer never
+   * learned the outcome, the checkers conclude that the transaction committed, and miss its other records.
+   */
+  #abortLost(partition: PartitionShadow, producerId: number, loss: Loss, cause: Occurrence): void {
+    const has = (value: string): boolean => {
+      const { log } = partition.committed;
+      const marker = nextMarker(log, producerId, loss.from);
+      if (marker === null || !commits(marker)) return false;
+      const revived = transactionOf(log, marker)
+        .filter(({ baseOffset }) => baseOffset < loss.from)
+        .flatMap(({ records }) => records.flatMap((record) => record.value ?? []));
+      return (
+        !revived.includes(value) &&
+        revived.some((one) => this.#transactions.uncommittedWith(producerId, one).includes(value))
+      );
+    };
+    this.#context.waive({ ...cause, records: { has }, checks: GONE });
   }
 
   #stateLost({ partition: home }: PartitionShadow, { deposed }: Loss, cause: Occurrence): void {
