@@ -39,7 +39,7 @@ export const TRANSACTION_REOPENED = defineCause({
   reason: "a truncation left a replica with the wrong state of a transaction",
   fact: "a replica whose producers had all expired truncated its log, and took the state of its transactions from an older snapshot",
   reach:
-    "the partition's stalls until the producer's next marker and, if that is an abort, the producer's records from that transaction on; or the records of a transaction whose marker was truncated, which `read_committed` consumers can receive",
+    "the partition's stalls until the producer's next marker and, if that is an abort, the producer's records from that transaction on; or the records of a transaction whose marker was truncated, which `read_committed` consumers can receive, and, if it aborts, the earlier values of its keys, which that replica can compact away",
   remedies: ["longer-producer-memory"],
   waives: [
     ...new Set([
@@ -49,6 +49,7 @@ export const TRANSACTION_REOPENED = defineCause({
       ...MISSED,
       ...EXPOSED,
       "ProducerStateMatchesLog" as const,
+      "CompactionKeepsLatest" as const,
     ]),
   ],
   bug: {
@@ -135,6 +136,30 @@ function waiveUnnoticed(
   waive({ ...cause, records, checks: MISSED });
   const isReached = (): boolean => log.has(last);
   waive({ ...cause, partition, brokers: [broker], checks: ["ProducerStateMatchesLog"], isReached });
+  // The cleaner finds aborted records through the index, so it lets these supersede committed ones.
+  waive({
+    ...cause,
+    partition,
+    brokers: [broker],
+    offsets: supersededBy(batches, log),
+    checks: ["CompactionKeepsLatest"],
+    isUnconfirmedForm: true,
+    isReached: (_, finding) =>
+      finding?.record !== undefined &&
+      log.has(last) &&
+      isAbort(nextMarker(log, last.producerId, last.baseOffset)),
+  });
+}
+
+/** The offsets of the log's records that precede a record of `batches` with the same key. */
+function supersededBy(batches: readonly RecordBatch[], log: ReplicaLog): ReadonlySet<number> {
+  const keysOf = ({ baseOffset, records }: RecordBatch) =>
+    records.map(({ key }, position) => ({ key, offset: baseOffset + position }));
+  const newer = batches.flatMap(keysOf);
+  const superseded = log.batches
+    .flatMap(keysOf)
+    .filter(({ key, offset }) => newer.some((one) => one.key === key && one.offset > offset));
+  return new Set(superseded.map(({ offset }) => offset));
 }
 
 function valuesOf(batches: readonly RecordBatch[]): ReadonlySet<string> {
