@@ -466,6 +466,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "superseded-after-partition": { seed: "2", detect: supersededLeaderServes },
   "superseded-among-five": { seed: "1", detect: supersededLeaderServes },
   "superseded-while-paused": { seed: "1", detect: supersededLeaderServes },
+  "timeout-below-reconnect-backoff": { seed: "2" },
   "topic-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
   "offset-removed-by-former-coordinator": { seed: "3", detect: commitOutlastsTwoRemovals },
   "reassigned-beside-stray-replica": { seed: "1", detect: reassignedBesideStray },

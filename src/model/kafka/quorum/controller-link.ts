@@ -136,16 +136,22 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
     this.#connection = null;
     this.#pause = Math.min(LONGEST_PAUSE, Math.max(FIRST_PAUSE, 2 * this.#pause));
     this.#notBefore = this.#context.now() + this.#pause;
+    this.#failRequests();
+  }
+
+  #failRequests(): void {
     const failed = this.#requests;
     this.#requests = [];
     for (const { onResponse } of failed) onResponse(null);
   }
 
+  /** A request that expires during the reconnect backoff does not renew it, as in InterBrokerSendThread. */
   #checkDeadlines(): void {
     if (this.#requests.length === 0) return;
     const earliest = Math.min(...this.#requests.map(({ deadline }) => deadline));
     const wait = earliest - this.#context.now();
     if (wait > 0) this.#clock.set(wait);
+    else if (this.#connection === null) this.#failRequests();
     else this.#lost();
   }
 }
