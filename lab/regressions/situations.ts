@@ -463,6 +463,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "stale-leader-reports-truncation": { seed: "5792", detect: staleLeaderReportsTruncation },
   "static-leader-returns": { seed: "760189", waiver: "added-unnoticed" },
   "stopped-before-startup": { seed: "82017905", isIdle: true, detect: stoppedBeforeStartup },
+  "streams-output-deleted": { seed: "1" },
   "superseded-after-partition": { seed: "2", detect: supersededLeaderServes },
   "superseded-among-five": { seed: "1", detect: supersededLeaderServes },
   "superseded-while-paused": { seed: "1", detect: supersededLeaderServes },

@@ -11,7 +11,6 @@ import { FOR_CONSUMERS, FOR_PRODUCERS } from "../../scenario/clients/streams-set
 import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
 import { streamNames } from "../../scenario/facts.ts";
 import { MILLISECOND, parseDuration, SECOND, type SimNode, type World } from "../../sim/index.ts";
-import { OpenSends } from "../../workloads/produce.ts";
 import {
   type BusyMembers,
   COMMIT_INTERVAL,
@@ -19,6 +18,7 @@ import {
   type StreamOptions,
   streamWorkload,
 } from "../../workloads/streams/application.ts";
+import { ResultSends } from "../../workloads/streams/at-least-once.ts";
 import { OpenRound } from "../../workloads/streams/in-transactions.ts";
 import type { Members } from "../settle/group-liveness.ts";
 import type { TransferParts } from "./transfers.ts";
@@ -51,7 +51,8 @@ export function addStreams(parts: StreamParts): readonly SimNode[] {
     recorder.clients.push({ name, ...processes, ...member });
     if (!exactlyOnce) recorder.clients.push({ name, first: firstSend, count: SENDS_PER_CLIENT });
     const round = new OpenRound(recorder, firstProcess + PROCESSES_PER_CLIENT - 1);
-    const sends = new OpenSends(recorder);
+    const sends = new ResultSends(recorder);
+    parts.members.retrying.add(sends);
     const options = {
       ...optionsOf(parts, exactlyOnce),
       name,

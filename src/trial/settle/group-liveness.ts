@@ -41,6 +41,7 @@ export interface Members {
   stopped: boolean;
   /** Stream application members that have unfinished work. */
   readonly busy: BusyMembers;
+  readonly retrying: Liveness["retrying"];
 }
 
 /**
@@ -56,7 +57,7 @@ export function expectGroups(
   if (scenario.consumers.some(({ group, count }) => group !== undefined && count > 0)) {
     liveness.groups = new GroupLiveness(cluster, scenario, liveness, load);
   }
-  return { stopped: false, busy: new Map() };
+  return { stopped: false, busy: new Map(), retrying: liveness.retrying };
 }
 
 class GroupLiveness {

@@ -248,10 +248,13 @@ export class CatchingUp {
   }
 
   #otherReason(name: string, reader: AwaitedReader, place: TopicPartition): string | null {
-    const { cluster, recorder, readers } = this.#parts;
+    const { cluster, recorder, readers, scenario } = this.#parts;
     const members = recorder.clients.filter((one) => (one.group ?? one.name) === name);
     const partition = cluster.view.partition(place.topic, place.partition);
     if (partition.assignment === null) return NO_PARTITION;
+    const output = name === APPLICATION ? scenario.streams?.to : undefined;
+    if (output !== undefined && reader.error !== null && !cluster.view.topics.has(output))
+      return `its output topic ${output} does not exist`;
     const epoch = partition.state?.leaderEpoch ?? -1;
     for (const member of members) {
       const awaited = this.#awaitedEpochs.get(`${member.name} ${partition.name}`) ?? -1;

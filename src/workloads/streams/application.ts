@@ -38,9 +38,8 @@ import {
   type ProcessFactory,
 } from "../../sim/index.ts";
 import { type HistoryRecorder, partitionName } from "../history-recorder.ts";
-import type { OpenSends } from "../produce.ts";
 import type { PolledConsumer, ReaderProgress } from "../reader-progress.ts";
-import { AtLeastOnce } from "./at-least-once.ts";
+import { AtLeastOnce, type ResultSends } from "./at-least-once.ts";
 import type { Windows } from "./count-store.ts";
 import type { Delivery } from "./delivery.ts";
 import { InTransactions, type OpenRound } from "./in-transactions.ts";
@@ -71,7 +70,7 @@ export interface StreamOptions {
   /** The next round number. It persists across restarts. */
   readonly counter: { next: number };
   readonly round: OpenRound;
-  readonly sends: OpenSends;
+  readonly sends: ResultSends;
   readonly busy: BusyMembers;
   readonly readers: ReaderProgress;
 }

@@ -9,17 +9,53 @@ import {
   type RecordMetadata,
   type TopicPartition,
 } from "../../model/clients/api.ts";
-import type { Completion, Flow } from "../../sim/index.ts";
-import { partitionName } from "../history-recorder.ts";
+import type { Completion, Flow, Micros } from "../../sim/index.ts";
+import { type HistoryRecorder, partitionName } from "../history-recorder.ts";
 import { PolledRecords } from "../polled-records.ts";
-import type { InFlightSend, OpenSends } from "../produce.ts";
+import { type InFlightSend, OpenSends } from "../produce.ts";
 import type { Delivery, DeliveryParts, Result } from "./delivery.ts";
 import type { Input } from "./tasks.ts";
 
 const ACKS_ALL = -1;
 
+/** A member's sends in flight, and the partitions to which one has failed. It outlives the member's clients. */
+export class ResultSends {
+  readonly #open: OpenSends;
+  readonly #partitions = new Map<InFlightSend, string>();
+  readonly #failed = new Set<string>();
+
+  constructor(recorder: HistoryRecorder) {
+    this.#open = new OpenSends(recorder);
+  }
+
+  get size(): number {
+    return this.#partitions.size;
+  }
+
+  retried(): readonly string[] {
+    return [...this.#partitions.values()].filter((name) => this.#failed.has(name));
+  }
+
+  add(send: InFlightSend, partition: string): void {
+    this.#open.add(send);
+    this.#partitions.set(send, partition);
+  }
+
+  remove(send: InFlightSend, hasFailed: boolean): void {
+    const partition = this.#partitions.get(send);
+    if (partition !== undefined) this.#failed[hasFailed ? "add" : "delete"](partition);
+    this.#open.remove(send);
+    this.#partitions.delete(send);
+  }
+
+  abandon(at: Micros): void {
+    this.#open.abandon(at);
+    this.#partitions.clear();
+  }
+}
+
 export interface Lanes {
-  readonly open: OpenSends;
+  readonly open: ResultSends;
   /** The first logical process number for this incarnation. Each in-flight send uses one. */
   readonly first: number;
 }
@@ -64,11 +100,11 @@ export class AtLeastOnce implements Delivery {
     const key = partitionName(result.topic, result.partition);
     const sent = recorder.invokeSend(process, context.kernel.now, key, result.value, ACKS_ALL);
     const send: InFlightSend = { process, acks: ACKS_ALL, sent };
-    open.add(send);
+    open.add(send, key);
     const completion = producer.send(result);
     completion.onSettled(() => {
       this.#free.push(lane);
-      open.remove(send);
+      open.remove(send, completion.value === undefined);
       this.#settled(send, completion);
     });
   }
