@@ -368,6 +368,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "cancellation-cut-short": { seed: "83010027", waiver: "nobody-left-to-elect" },
   "cleaner-before-settings": { seed: "83004253" },
   "commit-after-abort-marker": { seed: "82004413", waiver: "unreplicated-decision" },
+  "commit-compacted-before-marker": { seed: "84203460", detect: topicRecreated },
   "commit-for-deleted-topic": { seed: "5232" },
   "commit-forgotten-by-truncation": { seed: "83002177", waiver: "transaction-reopened" },
   "compacted-fetch-not-padded": { seed: "1", detect: ({ on }) => on("LogCleaned", () => true) },

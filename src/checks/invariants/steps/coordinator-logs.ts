@@ -86,7 +86,7 @@ function watchLoads({ observers, kafka, check }: CheckContext): void {
     const batches = batchesRead(step, at);
     if (batches === null) return;
     compare(step, at, groupDifference(step.classicGroups, batches));
-    const { latest, pending } = replayOffsets(batches);
+    const { latest, pending } = replayOffsets(batches, replicaOf(kafka, step));
     const dropped = pending.find((offset) => !step.pendingOffsets.includes(offset));
     if (dropped !== undefined)
       compare(step, at, `nothing for the pending commit at log offset ${dropped}`);
@@ -132,7 +132,14 @@ interface ReplayedOffsets {
   readonly pending: readonly number[];
 }
 
-function replayOffsets(batches: readonly RecordBatch[]): ReplayedOffsets {
+/**
+ * A transaction's commit takes effect at its marker, so it outlives a tombstone that precedes the marker. The
+ * cleaner still removes it in favor of that tombstone, and the shadow log keeps it.
+ */
+function replayOffsets(
+  batches: readonly RecordBatch[],
+  { emptied }: ReplicaShadow,
+): ReplayedOffsets {
   const latest = new Map<Bytes, number>();
   const open = new Map<number, [Bytes, number][]>();
   for (const batch of batches) {
@@ -148,8 +155,9 @@ function replayOffsets(batches: readonly RecordBatch[]): ReplayedOffsets {
     for (const [i, record] of batch.records.entries()) {
       const key = record?.key ?? null;
       if (key === null || !isOffsetKey(key)) continue;
-      if (batch.isTransactional) pending.push([key, batch.baseOffset + i]);
-      else latest.set(key, record.value === null ? -1 : batch.baseOffset + i);
+      const offset = batch.baseOffset + i;
+      if (!batch.isTransactional) latest.set(key, record.value === null ? -1 : offset);
+      else if (!emptied.isRecordRemoved(batch, i)) pending.push([key, offset]);
     }
   }
   return {
