@@ -417,6 +417,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "left-before-sync": { seed: "50186", detect: leavesBeforeSync },
   "log-discarded-after-power-loss": { seed: "4", waiver: "log-taken-for-stray" },
   "lost-after-hole": { seed: "4385", detect: lostAfterHole },
+  "marker-acknowledged-as-follower": { seed: "84209745" },
   "marker-in-recreated-topic": { seed: "50052", detect: markerInRecreatedTopic },
   "marker-of-deleted-segment": { seed: "6", detect: cleansDeleted(({ batch }) => batch.isControl) },
   "marker-lost-without-successor": { seed: "82009253", waiver: "leader-removed-itself" },

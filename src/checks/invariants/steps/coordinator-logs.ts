@@ -29,10 +29,24 @@ export const COORDINATOR_LOG_STEPS = {
 
 function watchWrites({ observers, kafka, check }: CheckContext): void {
   const written = replicaRule(kafka, check("CoordinatorWritesReplicated"));
+  /**
+   * The offset below which each replica, as leader, saw its own writes replicated. A response waits for
+   * all of its partitions, and by then the replica may be a follower with a lower high watermark.
+   */
+  const replicated = new Map<ReplicaShadow, number>();
+  observers.on("HighWatermarkMoved", (o) => {
+    if (o.isLeader) replicated.set(replicaOf(kafka, o), o.to);
+  });
+  observers.on("LogAppended", (o) => {
+    if (!o.asLeader) return;
+    const replica = replicaOf(kafka, o);
+    if (o.batch.baseOffset < (replicated.get(replica) ?? 0)) replicated.delete(replica);
+  });
   observers.onStep("CoordinatorWriteCompleted", (step, _node, at) => {
-    const { highWatermark } = replicaOf(kafka, step);
+    const replica = replicaOf(kafka, step);
+    const { highWatermark } = replica;
     const problem =
-      step.offset < highWatermark
+      step.offset < Math.max(highWatermark, replicated.get(replica) ?? 0)
         ? null
         : `treats its write at offset ${step.offset} as replicated, but the high watermark is ${highWatermark}`;
     written(step, at, problem);
