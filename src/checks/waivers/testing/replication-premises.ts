@@ -145,15 +145,36 @@ function toldToStop(fields: object): string | null {
 /** Broker 1 returns as the coordinator of a transaction in `state`, although it was reassigned away. */
 function removedCoordinator(state: string, detail = "end-transaction:null"): string | null {
   const home = { topic: "__transaction_state", partition: 0 };
-  const data = JSON.stringify({ version: 3, partitions: { "0": [2, 3] } });
-  const path = `/brokers/topics/${home.topic}`;
-  const stream = cluster().txn({ type: "create", path, data, ephemeralOwner: 0 });
-  const log = { logEndOffset: 0, highWatermark: 0, prefixHash: 0 };
-  emit(stream, "BecameLeader", { broker: 1, ...home, leaderEpoch: 0, isr: [1, 2], ...log }, 11);
+  const stream = ledByRemovedBroker(home);
   const transactions = [{ transactionalId: "t1", state, producerId: 7, topics: [] }];
   emit(stream, "TransactionsLoaded", { broker: 1, leaderEpoch: 0, transactions }, 11);
   emit(stream, "BrokerRegistered", { broker: 1, brokerEpoch: 50 }, 11);
   return waiverOf(stream, "EverybodyGoesOn", { ...home, detail });
+}
+
+/** Broker 1 leads a partition that is assigned to brokers 2 and 3. */
+function ledByRemovedBroker(home: { topic: string; partition: number }): Stream {
+  const data = JSON.stringify({ version: 3, partitions: { "0": [2, 3] } });
+  const path = `/brokers/topics/${home.topic}`;
+  const stream = cluster().txn({ type: "create", path, data, ephemeralOwner: 0 });
+  const log = { logEndOffset: 0, highWatermark: 0, prefixHash: 0 };
+  return emit(
+    stream,
+    "BecameLeader",
+    { broker: 1, ...home, leaderEpoch: 0, isr: [1, 2], ...log },
+    11,
+  );
+}
+
+/** Broker 1 registers again as a removed group coordinator. Then `broker` appends the metadata of group g. */
+function removedGroupCoordinator(broker: number, group = "g"): string | null {
+  const home = { topic: "__consumer_offsets", partition: 0 };
+  const stream = ledByRemovedBroker(home);
+  emit(stream, "BrokerRegistered", { broker: 1, brokerEpoch: 50 }, 11).wait();
+  const records = [{ timestamp: 0, key: "\0\x02\0\x01g", value: "\0".repeat(24), headers: [] }];
+  const append = { broker, ...home, asLeader: true, leaderEpoch: 0, batch: newBatch({ records }) };
+  emit(stream, "LogAppended", append, 10 + broker);
+  return waiverOf(stream, "Convergence", { excusedAs: "unformed-group", group });
 }
 
 /** Broker 1 leads again in epoch 2, with another record at offset 2 than broker 3, which then fetches. */
@@ -458,6 +479,8 @@ export const REPLICATION_PREMISES: PremiseCases = {
       removedCoordinator(premise ? "PrepareAbort" : "Ongoing"),
     "the producer was already running": (premise) =>
       removedCoordinator("PrepareAbort", premise ? "write:TIMEOUT" : "take-over:TIMEOUT"),
+    "the group rebalances at that broker": (premise) => removedGroupCoordinator(premise ? 1 : 2),
+    "the finding is about that group": (premise) => removedGroupCoordinator(1, premise ? "g" : "h"),
     "no request named the partition": (premise) => toldToStop(premise ? { partition: 1 } : {}),
     "none had its broker epoch": (premise) => toldToStop(premise ? { brokerEpoch: 49 } : {}),
     "none came from the current controller": (premise) =>
