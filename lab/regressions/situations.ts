@@ -546,6 +546,10 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "decision-loaded-after-skipped-marker": { seed: "84201973", waiver: "skipped-marker" },
   "compacted-by-unindexed-abort": { seed: "84205301", waiver: "transaction-reopened" },
   "group-at-removed-coordinator": { seed: "1", waiver: "removed-leader-serves" },
+  "probe-rejected-for-skew": {
+    seed: "1",
+    detect: ({ on }) => on("RecordFailed", ({ code }) => code === "INVALID_TIMESTAMP"),
+  },
   "marker-lost-in-same-epoch": { seed: "84025921", waiver: "transactions-torn" },
   "producers-rebuilt-from-lost-start": { seed: "84034181", detect: logStartMovesBack },
   "fetch-of-missed-epoch": { seed: "84006597", waiver: "two-histories" },

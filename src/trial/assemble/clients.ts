@@ -57,6 +57,9 @@ import { LATE_LOAD_LIMIT } from "./size.ts";
 import { addStreams } from "./streams.ts";
 import { addTransfers, type TransferParts } from "./transfers.ts";
 
+/** The node that runs the trial's own clients, such as those of the recovery probe. */
+export const ADMIN_NODE = "admin";
+
 export interface ClientParts {
   readonly cluster: Cluster;
   readonly scenario: Scenario;
@@ -130,7 +133,7 @@ export function addAdmin(parts: ClientParts): {
   let done = scenario.cluster.brokers === 0;
   let machine: ProcessContext | null = null;
   const node = cluster.world.addNode({
-    name: "admin",
+    name: ADMIN_NODE,
     group: "client",
     factory: (context) => {
       machine = context;

@@ -21,10 +21,9 @@ import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { streamNames, transferNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, type ProcessContext, SECOND, type World } from "../../sim/index.ts";
-import { OPERATOR } from "../../workloads/admin.ts";
 import { newcomer, type PendingWrite } from "../../workloads/final-writes.ts";
 import type { BusyMembers } from "../../workloads/streams/application.ts";
-import { type ClientParts, subscriptionOf } from "../assemble/clients.ts";
+import { ADMIN_NODE, type ClientParts, subscriptionOf } from "../assemble/clients.ts";
 import type { CoverageRecorder } from "../judge/coverage.ts";
 import { groupsBeyondProbe, writeRecentRecords } from "./recent-records.ts";
 
@@ -66,7 +65,7 @@ export function probeRecovery(
   const homes = new Map(transactionalIds.map((id) => [id, homeOf(id, scenario)]));
   const config = TIMEOUTS[scenario.timeouts].producer as Partial<ProducerConfig>;
   const { addresses } = cluster;
-  const { written, reads } = awaitReaders(parts, places);
+  const { written, isWritten, reads } = awaitReaders(parts, places);
   let requested = false;
   run((context) => {
     for (const request of words.producers.values()) request(places);
@@ -100,10 +99,27 @@ export function probeRecovery(
       place: homeOf(who, scenario),
     });
   }
-  const blocked = [...words.open].filter((wish) => !isRejectedForSkew(wish, parts));
+  const blocked = blockedWithoutSkew(parts, isWritten);
   if (blocked.length < words.open.size)
     coverage.suspended("EverybodyGoesOn", "for writes whose timestamps a leader's clock rules out");
   return blocked.map((wish) => unfulfilled(wish, world.now));
+}
+
+/** The pending operations that a leader's clock does not rule out. */
+function blockedWithoutSkew(
+  parts: RecoveryProbeParts,
+  isWritten: Readers["isWritten"],
+): PendingWrite[] {
+  const { words } = parts;
+  const skewed = [...words.open].filter((wish) => isRejectedForSkew(wish, parts));
+  // A group cannot read a record that was rejected.
+  const hasNothingToRead = ({ kind, place }: PendingWrite): boolean =>
+    kind === "read" &&
+    !isWritten(place) &&
+    skewed.some(
+      (one) => one.place.topic === place.topic && one.place.partition === place.partition,
+    );
+  return [...words.open].filter((wish) => !skewed.includes(wish) && !hasNothingToRead(wish));
 }
 
 /** Healing stops a clock's drift, but leaves the offset that it has gained, which may exceed a topic's limits. */
@@ -114,7 +130,7 @@ function isRejectedForSkew(
   const leader = view.partition(topic, partition).state?.leader ?? -1;
   const broker = world.nodeNamed(brokerName(leader));
   if (error !== "INVALID_TIMESTAMP" || broker === undefined) return false;
-  const client = world.nodeNamed(who) ?? world.nodeNamed(OPERATOR) ?? broker;
+  const client = world.nodeNamed(who) ?? world.nodeNamed(ADMIN_NODE) ?? broker;
   const ahead = client.clock.wallMillis(world.now) - broker.clock.wallMillis(world.now);
   const config = view.settings.everCommitted(leader, topic).at(-1);
   if (config === undefined) return false;
@@ -174,6 +190,7 @@ export function unfulfilled(
 interface Readers {
   /** Reports a record that the probe has written. */
   readonly written: (place: TopicPartition, offset: number) => void;
+  readonly isWritten: (place: TopicPartition) => boolean;
   /** What each group has to read. */
   readonly reads: ReadonlyMap<string, readonly PendingWrite[]>;
 }
@@ -235,7 +252,9 @@ function awaitReaders(
       look(nameOf(group, place));
     }
   };
-  return { written: report, reads };
+  const isWritten: Readers["isWritten"] = (place) =>
+    groups.some(({ group = "" }) => written.has(nameOf(group, place)));
+  return { written: report, isWritten, reads };
 }
 
 export function homeOf(transactionalId: string, { cluster }: Scenario): TopicPartition {
