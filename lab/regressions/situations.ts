@@ -402,6 +402,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
     detect: ({ on }) => on("RecordSent", ({ attempt }) => attempt > 1),
   },
   "first-batch-overtaken": { seed: "2", waiver: "producer-renumbered" },
+  "overtaken-beyond-converge": { seed: "2", waiver: "producer-renumbered" },
   "follower-deleted-more": { seed: "23224", detect: followerDeletedMore },
   "follower-start-goes-back": { seed: "910288", waiver: "log-start-forgotten" },
   "follower-without-hole": { seed: "301", waiver: "gap-between-segments" },

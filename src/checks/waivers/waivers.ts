@@ -12,6 +12,7 @@ import type { Context } from "../causes/cause.ts";
 import { CAUSES } from "../causes/index.ts";
 import { BlockedWrites } from "../causes/producers/misconfigured.ts";
 import { Losses } from "../causes/shared/losses.ts";
+import { OvertakenBatches } from "../causes/shared/overtaken-batches.ts";
 import { Replicas } from "../causes/shared/replicas.ts";
 import type { Finding, Subject } from "../finding.ts";
 import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
@@ -26,6 +27,7 @@ export class Waivers {
   readonly #registry: WaiverRegistry;
   readonly #meter: ExposureMeter;
   readonly #blockedWrites: BlockedWrites;
+  readonly #overtaken: OvertakenBatches;
 
   /**
    * Construct this after `shadow` and before the checks, which ask about findings as soon as they
@@ -52,6 +54,12 @@ export class Waivers {
     }
     use(Losses).start();
     this.#blockedWrites = use(BlockedWrites);
+    this.#overtaken = use(OvertakenBatches);
+  }
+
+  /** Whether a leader has rejected a batch since `from` because a later one had overtaken it. */
+  hasRejectedOvertakenBatch(from: Micros): boolean {
+    return this.#overtaken.lastRejectedAt > from;
   }
 
   /** The producers that a setting kept from writing to a topic. Call it at the end of the trial. */

@@ -166,15 +166,20 @@ export class Ending {
   }
 
   #converges(): boolean {
-    const { world, liveness, scenario, reporter, restarts } = this.#parts;
+    const { world, cluster, liveness, scenario, reporter, restarts } = this.#parts;
     // An operation that was delayed past healing may leave another broker in need of a restart.
     const needsRestarts = (): boolean => this.#settles && restarts.areDue;
     const backlogs = new Backlogs(this.#parts);
     const isInterrupted = (): boolean => reporter.stopped || needsRestarts() || backlogs.areOverdue;
     let stalls = new Stalls(liveness);
-    const wait = (): Finding | null => {
+    const wait = (until: Micros = world.now + longestWait(scenario)): Finding | null => {
+      const from = world.now;
       stalls = new Stalls(liveness);
-      return convergence(world, liveness, scenario.converge, isInterrupted, stalls);
+      const finding = convergence(world, liveness, scenario.converge, isInterrupted, stalls);
+      // A producer retries an overtaken batch for `delivery.timeout.ms`, which may exceed the limit.
+      const isRetrying =
+        finding?.detail === "sends" && cluster.waivers?.hasRejectedOvertakenBatch(from);
+      return isRetrying && world.now < until && !isInterrupted() ? wait(until) : finding;
     };
     let missed = wait();
     while (!reporter.stopped && isInterrupted()) {
