@@ -8,7 +8,7 @@ import { formatRecord } from "../../../src/stories/notation.ts";
 import { GRACE } from "../../../src/stories/session.ts";
 import { attempt, type ClientJvms } from "./client-jvms.ts";
 
-type JavaOutcome = { value: string; offset: number | null; error: string | null };
+type JavaOutcome = { text: string; offset: number | null; error: string | null };
 
 export class RealProducer implements T.DrivenProducer {
   readonly type = "producer";
@@ -29,14 +29,18 @@ export class RealProducer implements T.DrivenProducer {
     this.#hasEqualTimeouts = timeout !== undefined && timeout === config["request.timeout.ms"];
   }
 
-  /** The Java client sends each record's text as a value without a key, to one explicit partition. */
+  /** The Java client sends to one explicit partition. An outcome names its record by `text`. */
   send(records: readonly T.OutgoingRecord[]): void {
     const [first] = records;
     if (first === undefined) return;
     const destination = { topic: first.topic, partition: first.partition ?? 0 };
     this.#records.push(...records.map((record) => ({ ...record, ...destination })));
-    const values = records.map(formatRecord);
-    this.#jvms.call("send", { name: this.#name, ...destination, values });
+    const named = records.map(({ key, value }) => ({
+      key,
+      value,
+      text: formatRecord({ key, value }),
+    }));
+    this.#jvms.call("send", { name: this.#name, ...destination, records: named });
   }
 
   transaction(step: T.TransactionStep, limit: Micros): T.Status {
@@ -50,8 +54,8 @@ export class RealProducer implements T.DrivenProducer {
   }
 
   takeOutcomes() {
-    const settled = this.#newOutcomes().map(({ value, offset, error }): T.SendOutcome => {
-      const index = this.#records.findIndex((record) => formatRecord(record) === value);
+    const settled = this.#newOutcomes().map(({ text, offset, error }): T.SendOutcome => {
+      const index = this.#records.findIndex((record) => formatRecord(record) === text);
       const record = this.#records.splice(index, 1)[0] as T.OutgoingRecord;
       // Either of two equal timeouts may expire first. The application gets a TimeoutException from both.
       const name = this.#hasEqualTimeouts && error === "REQUEST_TIMED_OUT" ? "TIMEOUT" : error;

@@ -218,20 +218,22 @@ public final class Client {
 
   private Object send(JsonNode call) {
     String name = call.get("name").asText();
-    for (JsonNode value : call.get("values")) {
-      var record = new ProducerRecord<String, String>(call.get("topic").asText(), call.get("partition").asInt(), null, value.asText());
+    for (JsonNode given : call.get("records")) {
+      String text = given.get("text").asText();
+      var record = new ProducerRecord<String, String>(
+          call.get("topic").asText(), call.get("partition").asInt(), given.get("key").textValue(), given.get("value").textValue());
       try {
-        producers.get(name).send(record, (metadata, error) -> settled(name, value.asText(), metadata, error));
+        producers.get(name).send(record, (metadata, error) -> settled(name, text, metadata, error));
       } catch (RuntimeException rejected) {
-        settled(name, value.asText(), null, rejected);
+        settled(name, text, null, rejected);
       }
     }
     return null;
   }
 
-  private void settled(String name, String value, RecordMetadata metadata, Exception error) {
+  private void settled(String name, String text, RecordMetadata metadata, Exception error) {
     Map<String, Object> outcome = new HashMap<>();
-    outcome.put("value", value);
+    outcome.put("text", text);
     outcome.put("offset", error == null ? metadata.offset() : null);
     outcome.put("error", error == null ? null : nameOf(error));
     var all = outcomes.get(name);
