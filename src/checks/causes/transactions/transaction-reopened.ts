@@ -63,15 +63,24 @@ export const TRANSACTION_REOPENED = defineCause({
   watch(context) {
     const { observers, shadow } = context;
     const mayHaveExpired = trackExpiry(context);
+    /** Where each log was truncated. A real broker may fetch again before its log is inspected. */
+    const truncations = new Map<ReplicaLog, number>();
+    observers.on("LogTruncated", (o) => {
+      truncations.set(shadow.partition(o.topic, o.partition).replica(o.broker).log, o.to);
+    });
     observers.onStep("LogInspected", (step, _node, at) => {
-      if (step.after !== "truncation") return;
       const { broker, logEndOffset: end } = step;
       const partition = shadow.partition(step.topic, step.partition);
       const { log } = partition.replica(broker);
+      const truncatedTo = truncations.get(log) ?? end;
+      truncations.delete(log);
+      if (step.after !== "truncation") return;
+      const isKept = ({ producerId, baseOffset }: RecordBatch): boolean =>
+        producerId >= 0 && baseOffset < truncatedTo;
       const isExpired = (batch: RecordBatch): boolean => mayHaveExpired(broker, batch, at);
-      const newest = log.batches.findLast(({ producerId }) => producerId >= 0);
+      const newest = log.batches.findLast(isKept);
       if (newest === undefined || !isExpired(newest)) return;
-      const last = lastBatches(log);
+      const last = lastBatches(log.batches.filter(isKept));
       if (!last.every(isExpired)) return;
       const cause = `broker ${broker} truncated ${partition.name} at ${time(at)} after its producers had expired`;
       const open = step.producers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
@@ -84,6 +93,10 @@ export const TRANSACTION_REOPENED = defineCause({
       for (const batch of last) {
         if (batch.isControl || !batch.isTransactional) continue;
         if (open.some(({ producerId }) => producerId === batch.producerId)) continue;
+        // If the marker is back already, only an abort that the index lacks shows the bug.
+        const marker = nextMarker(log, batch.producerId, batch.baseOffset);
+        const isIndexed = step.aborted.some(({ lastOffset }) => lastOffset === marker?.baseOffset);
+        if (marker !== null && (commits(marker) || isIndexed)) continue;
         const because = `${cause}, and did not notice that the transaction at offset ${batch.baseOffset} was open again`;
         waiveUnnoticed(context, { at, because }, partition, broker, batch);
       }
@@ -91,10 +104,9 @@ export const TRANSACTION_REOPENED = defineCause({
   },
 });
 
-/** The last batch of each idempotent or transactional producer. */
-function lastBatches({ batches }: ReplicaLog): RecordBatch[] {
-  const known = batches.filter(({ producerId }) => producerId >= 0);
-  return [...new Map(known.map((batch) => [batch.producerId, batch])).values()];
+/** The last batch of each producer. */
+function lastBatches(batches: readonly RecordBatch[]): RecordBatch[] {
+  return [...new Map(batches.map((batch) => [batch.producerId, batch])).values()];
 }
 
 /** The producer's next marker decides the transaction again, with all that the producer wrote since. */
@@ -143,7 +155,6 @@ function waiveUnnoticed(
     brokers: [broker],
     offsets: supersededBy(batches, log),
     checks: ["CompactionKeepsLatest"],
-    isUnconfirmedForm: true,
     isReached: (_, finding) =>
       finding?.record !== undefined &&
       log.has(last) &&

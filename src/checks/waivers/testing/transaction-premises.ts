@@ -92,6 +92,17 @@ function unnoticed(idle: number): Stream {
   const state = { logEndOffset: 2, epochs: [], aborted: [], producers: [], expiredAt: -1_000 };
   return emitStep(stream, "LogInspected", { after: "truncation", ...state });
 }
+/** Broker 1 truncates a marker, and has fetched it again when its log is inspected. */
+function refetched({ committed = false, isIndexed = false }): string | null {
+  const stream = transactional(new Stream({ producerIdExpirationMs: 1_000 }).committed("a"));
+  ended(stream, committed).at += 1_000 * MILLISECOND;
+  ended(stream.truncate(1, 2), committed);
+  const entry = { producerId: 5, firstOffset: 1, lastOffset: 2, lastStableOffset: 3 };
+  const aborted = isIndexed ? [entry] : [];
+  const state = { logEndOffset: 3, epochs: [], aborted, producers: [], expiredAt: -1_000 };
+  emitStep(stream, "LogInspected", { after: "truncation", ...state });
+  return waiverOf(stream, "AbortedNotRead", X);
+}
 const markedAgain = (stream: Stream, committed: boolean): Stream =>
   stream.append(
     1,
@@ -263,6 +274,8 @@ export const TRANSACTION_PREMISES = {
       waiverOf(markedAgain(reopened({}), !premise), "lost-write", X),
     "every producer has expired when a marker is truncated": (premise) =>
       waiverOf(unnoticed(premise ? 1_000 : 500), "AbortedNotRead", X),
+    "a marker that was fetched again is an abort": (premise) => refetched({ committed: !premise }),
+    "the index lacks that abort": (premise) => refetched({ isIndexed: !premise }),
     "the record is its producer's": (premise) =>
       waiverOf(markedAgain(reopened({}), false), "lost-write", premise ? X : { record: "a" }),
   },
