@@ -492,6 +492,11 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   },
   "reelected-during-flush": { seed: "1", detect: failedAfterReelection },
   "log-start-inside-batch": { seed: "1", waiver: "divergence-below-log-start" },
+  "proposal-of-deposed-leader": {
+    seed: "1",
+    detect: ({ on, view }) =>
+      on("IsrProposed", (o) => o.broker === 1 && view.partition("orders", 0).state.leader === 2),
+  },
   "clock-set-back-after-backoff": { seed: "1", detect: appendsAfterSetBack },
   "clock-set-back-during-backoff": { seed: "1", waiver: "quorum-clock-set-back" },
   "frozen-broker-without-replica": { seed: "2", waiver: "quorum-clock-set-back" },

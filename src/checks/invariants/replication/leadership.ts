@@ -134,20 +134,28 @@ function watchElections({ kafka, observers, facts, check }: CheckContext): void 
   const fromIsr = check("LeaderFromIsr");
   /**
    * When a KRaft reassignment completes, one record can add a replica to the ISR and make it leader
-   * [QCT-32].
+   * [QCT-32]. The controller may apply any proposal that was made on the current partition epoch.
    */
-  const requested = new Map<PartitionShadow, IsrProposed>();
+  const requested = new Map<PartitionShadow, IsrProposed[]>();
   observers.on("IsrProposed", (o) => {
-    if (facts.features.kraft === true) requested.set(kafka.partition(o.topic, o.partition), o);
+    if (facts.features.kraft !== true) return;
+    const partition = kafka.partition(o.topic, o.partition);
+    const version = partition.writes.at(-1)?.state.version ?? 0;
+    const proposals = [...(requested.get(partition) ?? []), o];
+    requested.set(
+      partition,
+      proposals.filter(({ partitionEpoch }) => partitionEpoch === version),
+    );
   });
   kafka.onStateWritten((partition, { state, previous, agreed, at }) => {
     const { leader } = state;
     if (previous === null || leader === NO_LEADER || leader === previous.leader) return;
     if (fromIsr.holds(isElectable(previous, leader))) return;
-    const proposal = requested.get(partition);
-    const joins = proposal?.proposed.includes(leader);
-    const isDue = proposal?.partitionEpoch === previous.version;
-    if (joins && isDue && proposal?.broker === previous.leader) return;
+    const addsLeader = ({ broker, partitionEpoch, proposed }: IsrProposed): boolean =>
+      broker === previous.leader &&
+      partitionEpoch === previous.version &&
+      proposed.includes(leader);
+    if (requested.get(partition)?.some(addsLeader)) return;
     const observed =
       `broker ${leader} was elected leader of ${partition.name} in epoch ` +
       `${state.leaderEpoch}; the ISR was [${previous.isr.join(", ")}]`;
