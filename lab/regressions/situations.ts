@@ -492,6 +492,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   },
   "reelected-during-flush": { seed: "1", detect: failedAfterReelection },
   "log-start-inside-batch": { seed: "1", waiver: "divergence-below-log-start" },
+  "kept-records-read": { seed: "1", waiver: "divergence-below-log-start" },
   "proposal-of-deposed-leader": {
     seed: "1",
     detect: ({ on, view }) =>

@@ -396,6 +396,9 @@ export const REPLICATION_FACTS = {
     reason: saw("LogStartMoved"),
     because: {
       [KEPT_BELOW_START]: keptBelowStart,
+      [`${KEPT_BELOW_START}, and became leader with offset {offset} still readable`]: (s, t) =>
+        keptBelowStart(s, t) &&
+        t.has("BecameLeader", { broker: s.broker, log: s.log }, (e) => e.at >= s.at),
       [`${KEPT_BELOW_START}, and acknowledged a retry of offset {offset} as leader`]: (s, t) =>
         keptBelowStart(s, t) &&
         t.has("ProduceAnswered", { broker: s.broker, log: s.log }, (e) => {

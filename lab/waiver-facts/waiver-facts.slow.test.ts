@@ -70,6 +70,7 @@ describe("every printed waiver is true", () => {
     ["a consumer reads from a corrupt follower", "rot-on-read-replica", "corrupt-read-replica"],
     ["a leader holds each fetch of a follower", "fetch-below-min-bytes"],
     ["a log starts inside a batch", "log-start-inside-batch", "divergence-below-log-start"],
+    ["a leader has kept divergent records", "kept-records-read", "divergence-below-log-start"],
     ["a delayed EndTxn precedes a send", "late-end-before-send", "late-end-of-transaction"],
     ["an offset commit hangs", "probe-ends-hanging-commit", "hanging-transaction"],
     ["a fetch reaches the wrong broker", "fetch-misrouted-to-follower", "misrouted-fetch"],

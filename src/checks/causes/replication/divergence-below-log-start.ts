@@ -1,5 +1,5 @@
 /** A leader forgets the epochs below its log start offset, so a follower truncates no further than that. */
-import type { OfReplica, PartitionShadow, RecordBatch, ReplicaShadow } from "../cause.ts";
+import type { OfReplica, PartitionShadow, RecordBatch, ReplicaShadow, Waive } from "../cause.ts";
 import { defineCause, GONE, type Micros, STALLED, time } from "../cause.ts";
 
 const OF_RETRY = [
@@ -22,7 +22,7 @@ export const DIVERGENCE_BELOW_LOG_START = defineCause({
   reason: "a follower kept uncommitted records below its leader's log start offset",
   fact: "a follower continued at its leader's log start offset, and had other batches than the committed ones just below it",
   reach:
-    "that replica's files and its acknowledgments of those batches, and the partition's stalls while it cannot append",
+    "that replica's files, its acknowledgments of those batches, their offsets if it leads while they are readable, and the partition's stalls while it cannot append",
   waives: ["ReplicaFilesIntact", ...OF_RETRY, ...STALLED],
   bug: {
     summary:
@@ -46,13 +46,27 @@ export const DIVERGENCE_BELOW_LOG_START = defineCause({
         `because its leader's log started at ${to}`;
       return { batches, extent: { at, because, partition }, from };
     };
-    observers.on("LogAppended", (o, _node, at) => {
-      const to = o.batch.baseOffset;
-      const found = o.asLeader ? null : keptBelow(o, to, at);
+    const continueAt = (o: OfReplica, to: number, at: Micros): void => {
+      const found = keptBelow(o, to, at);
       if (found === null) return;
       const { batches, extent, from } = found;
       kept.set(extent.partition.replica(o.broker), { ...extent, batches });
       waive({ ...extent, from, to, checks: ["ReplicaFilesIntact"] });
+    };
+    observers.on("LogAppended", (o, _node, at) => {
+      if (!o.asLeader) continueAt(o, o.batch.baseOffset, at);
+    });
+    // A follower whose log ends at the leader's log start offset joins the ISR without an append.
+    observers.on("IsrProposed", (o, _node, at) => {
+      const partition = shadow.partition(o.topic, o.partition);
+      for (const broker of o.proposed.filter((id) => !o.isr.includes(id)))
+        continueAt({ ...o, broker }, partition.replica(broker).view.logEndOffset, at);
+    });
+    observers.on("BecameLeader", (o, _node, at) => {
+      if (kept.size === 0) return;
+      const replica = shadow.partition(o.topic, o.partition).replica(o.broker);
+      const own = kept.get(replica);
+      if (own !== undefined) waiveReadable(waive, replica, own, at);
     });
     observers.on("FollowerFailed", (o, _node, at) => {
       if (o.reason !== "append") return;
@@ -80,6 +94,17 @@ export const DIVERGENCE_BELOW_LOG_START = defineCause({
     });
   },
 });
+
+/** Until a fetch response moves the replica's own log start offset, consumers can read the kept batches. */
+function waiveReadable(waive: Waive, replica: ReplicaShadow, own: Kept, at: Micros): void {
+  for (const batch of own.batches) {
+    const from = Math.max(batch.baseOffset, replica.view.logStartOffset);
+    const to = batch.baseOffset + batch.lastOffsetDelta + 1;
+    if (from >= to || !replica.log.has(batch)) continue;
+    const because = `${own.because}, and became leader with offset ${from} still readable`;
+    waive({ at, because, partition: own.partition, from, to, checks: ["inconsistent-offsets"] });
+  }
+}
 
 /** The replica's last batches below `end` at whose offsets others have been committed, oldest first. */
 function uncommittedBelow(
