@@ -62,6 +62,25 @@ function registersTwice({ on }: Detector): void {
   );
 }
 
+/** A restarted broker is eligible to lead while its last registration is a delayed one from before. */
+function eligibleAfterDelayedRegistration({ on, view }: Detector): void {
+  const starts = new Map<number, number>();
+  const running = new Map<number, string>();
+  const delayed = new Set<number>();
+  on("NodeStarted", ({ incarnation }, node) => starts.set(node, incarnation));
+  on("BrokerStarting", ({ broker }, node) => running.set(broker, `b${broker}-${starts.get(node)}`));
+  on("MetadataCommitted", ({ batches }) => {
+    for (const record of batches.flatMap(({ records }) => records)) {
+      if (record.type !== "RegisterBroker") continue;
+      if (record.incarnationId === running.get(record.brokerId)) delayed.delete(record.brokerId);
+      else delayed.add(record.brokerId);
+    }
+  });
+  on("BecameLeader", ({ topic, partition }) =>
+    view.partition(topic, partition).state?.eligible?.some((id) => delayed.has(id)),
+  );
+}
+
 /** A commit is acknowledged after its own coordinator, and then a former one, have removed the offset. */
 function commitOutlastsTwoRemovals({ on }: Detector): void {
   const epochs: number[] = [];
@@ -581,5 +600,9 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
       ),
   },
   "voter-added-again": { seed: "2", isIdle: true },
+  "eligible-after-delayed-registration": {
+    seed: "85101732",
+    detect: eligibleAfterDelayedRegistration,
+  },
   "wiped-twice": { seed: "22070" },
 };

@@ -44,16 +44,21 @@ export const ELIGIBLE = {
   },
 } satisfies Invariants;
 
+/** The `incarnationId` in a broker's registration, such as `b1-2`. */
+function incarnationName(broker: number, incarnation: number | undefined): string {
+  return `b${broker}-${incarnation}`;
+}
+
 function watchUncleanRestarts({ kafka, facts, observers, check }: CheckContext): void {
   const rule = check("UncleanRestartsNotEligible");
-  /** Whether each incarnation of a broker, by its name such as `b1-2`, started after a clean shutdown. */
+  /** Whether each incarnation of a broker, by its name, started after a clean shutdown. */
   const isClean = new Map<string, boolean>();
   const incarnations = new Map<number, number>();
   observers.on("NodeStarted", ({ incarnation }, node) => {
     incarnations.set(node, incarnation);
   });
   observers.on("BrokerStarting", ({ broker, clean }, node) => {
-    isClean.set(`b${broker}-${incarnations.get(node)}`, clean);
+    isClean.set(incarnationName(broker, incarnations.get(node)), clean);
   });
   kafka.view.quorum.onCommitted(({ records }, at) => {
     for (const record of records) {
@@ -131,18 +136,25 @@ function watchEligible(context: CheckContext): void {
    * lost.
    */
   const unknown = new Set<number>();
+  /** Previous incarnations. Their delayed registrations do not tell the controller of a restart. */
+  const ended = new Set<string>();
 
   kafka.onStateWritten((partition, { state, at }) => {
     if ((state.eligible?.length ?? 0) === 0) return;
     checkLists(partition, state, at);
     checkLogs(partition, at);
   });
-  observers.on("NodeStarted", (_o, node) => {
-    for (const [broker, of] of kafka.nodes) if (of === node) unknown.add(broker);
+  observers.on("NodeStarted", ({ incarnation }, node) => {
+    for (const [broker, of] of kafka.nodes) {
+      if (of !== node) continue;
+      unknown.add(broker);
+      ended.add(incarnationName(broker, incarnation - 1));
+    }
   });
   kafka.view.quorum.onCommitted(({ records }, at) => {
     for (const record of records) {
-      if (record.type !== "RegisterBroker" || !unknown.delete(record.brokerId)) continue;
+      if (record.type !== "RegisterBroker" || ended.has(record.incarnationId)) continue;
+      if (!unknown.delete(record.brokerId)) continue;
       for (const partition of kafka.partitions) checkLogs(partition, at);
     }
   });
