@@ -19,6 +19,11 @@ describe("the first role of a node [KRA-6]", () => {
     expect(firstRole(led, { ...node, voters: 1 })).toMatchObject({ role: "candidate", epoch: 6 });
     expect(firstRole(led, { ...node, id: 9, isVoter: false })).toMatchObject({ role: "follower" });
   });
+
+  it("is resigned for a leader that removed itself from the voters", () => {
+    const led = { epoch: 5, leaderId: 1, votedFor: -1 };
+    expect(firstRole(led, { ...node, isVoter: false })).toMatchObject({ role: "resigned" });
+  });
 });
 
 it("handles an epoch seen in a message [KRA-9, KRA-10]", () => {

@@ -45,8 +45,8 @@ export function firstRole(
     return { role: "candidate", epoch: Math.max(epoch, lastEpoch) + 1, leaderId: -1, votedFor: id };
   }
   if (epoch < lastEpoch) return { role: "unattached", ...NO_VOTE, epoch: lastEpoch };
-  // Its last writes may be lost, so it never leads this epoch again.
-  if (isVoter && leaderId === id) return { role: "resigned", epoch, leaderId, votedFor };
+  // Its last writes may be lost, so it never leads this epoch again. It may no longer be a voter.
+  if (id >= 0 && leaderId === id) return { role: "resigned", epoch, leaderId, votedFor };
   if (isVoter && votedFor === id) return { role: "candidate", ...asVoted };
   if (leaderId >= 0) return { role: "follower", epoch, leaderId, votedFor: -1 };
   return { role: "unattached", ...asVoted };
