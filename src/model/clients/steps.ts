@@ -111,8 +111,17 @@ export interface ResetFoundNoRecord {
   readonly retryAt: number;
 }
 
+/** The application has called `seekToBeginning`, which overrides any committed offset. */
+export interface RewindRequested {
+  readonly kind: "RewindRequested";
+  readonly consumer: string;
+  readonly topic: string;
+  readonly partition: number;
+}
+
 /** Every step of a producer or consumer. */
 export type ClientStep =
+  | RewindRequested
   | MemberHeartbeatAccepted
   | MemberHeartbeatTried
   | RevocationBegan

@@ -221,9 +221,15 @@ function watchCommitsFollowReading(context: CheckContext): void {
   const sentBack = new Map<string, number>();
   /** The keys of `sentBack` whose partitions have been revoked or assigned since. */
   const reassigned = new Set<string>();
+  /** The partitions whose pending reset the application asked for, with keys as in `sentBack`. */
+  const rewinding = new Set<string>();
+  observers.onStep("RewindRequested", (o) => {
+    rewinding.add(`${o.consumer} ${o.topic}-${o.partition}`);
+  });
   observers.on("AssignmentChanged", ({ consumer, partitions }) => {
     for (const { topic, partition } of partitions) {
       forget({ consumer, topic, partition });
+      rewinding.delete(`${consumer} ${topic}-${partition}`);
       if (sentBack.size > 0) reassigned.add(`${consumer} ${topic}-${partition}`);
     }
   });
@@ -234,8 +240,9 @@ function watchCommitsFollowReading(context: CheckContext): void {
     reassigned.delete(place);
   };
   observers.on("ConsumerReset", (o) => {
+    const isRequested = rewinding.delete(`${o.consumer} ${o.topic}-${o.partition}`);
     // Without a position, the reset policy applies only if nothing is committed.
-    if (o.from >= 0) sendBack(o, o.to);
+    if (isRequested || o.from >= 0) sendBack(o, o.to);
   });
   observers.on("TruncationDetected", (o) => sendBack(o, o.divergentOffset));
   const reached = (consumer: string, topic: string, partition: number, offset: number) => {

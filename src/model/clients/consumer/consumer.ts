@@ -30,6 +30,7 @@ import { ClientErrorCode } from "../errors.ts";
 import { MetadataUpdater } from "../network/metadata-updater.ts";
 import { NetworkClient, type NetworkUser } from "../network/network-client.ts";
 import { observe } from "../observe.ts";
+import type { RewindRequested } from "../steps.ts";
 import type { ReplacedInConsumer } from "./decisions.ts";
 import { CONSUMER } from "./decisions.ts";
 import { Fetcher } from "./fetcher.ts";
@@ -190,7 +191,11 @@ class KafkaConsumer<K, V> implements Consumer<K, V>, NetworkUser {
   }
 
   seekToBeginning(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.#subscription.get(partition).reset("earliest");
+    for (const { topic, partition } of partitions) {
+      this.#subscription.get({ topic, partition }).reset("earliest");
+      const step = { consumer: this.#network.clientId, topic, partition };
+      this.#context.observeStep<RewindRequested>({ kind: "RewindRequested", ...step });
+    }
   }
 
   seekToEnd(partitions: readonly TopicPartition[]): void {
