@@ -52,6 +52,18 @@ function follows(next: Known, earlier: Known): boolean {
   return !fallsFrom(next, earlier) && BEFORE[next.state].includes(earlier.state);
 }
 
+/** A coordinator that missed a term continues from its own state, not from that term's load. */
+function resumeOwnState(known: Map<string, readonly Known[]>, o: TransactionChanged): void {
+  const own = known.get(o.transactionalId)?.find(({ state }) => state === o.from);
+  if (own !== undefined) known.set(o.transactionalId, [own]);
+}
+
+/** A deposed coordinator's transition was replicated too, so a later coordinator may continue from it. */
+function noteDeposed(known: Map<string, readonly Known[]>, o: TransactionChanged): void {
+  const [earlier = [], next] = [known.get(o.transactionalId), stateAfter(o)];
+  if (earlier.some((one) => follows(next, one))) known.set(o.transactionalId, [next, ...earlier]);
+}
+
 function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("TransactionSteps");
   /** For each id, the last replicated state and the states that coordinators have loaded since. */
@@ -82,13 +94,11 @@ function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContex
 
   onTransactionChanged(
     observers,
-    (o, at) => evaluate(o.transactionalId, o.home, stateAfter(o), false, at),
-    // This transition was replicated too, so a later coordinator may continue from it.
-    (o) => {
-      const [earlier = [], next] = [known.get(o.transactionalId), stateAfter(o)];
-      if (earlier.some((one) => follows(next, one)))
-        known.set(o.transactionalId, [next, ...earlier]);
+    (o, at, missedTerm) => {
+      if (missedTerm) resumeOwnState(known, o);
+      evaluate(o.transactionalId, o.home, stateAfter(o), false, at);
     },
+    (o) => noteDeposed(known, o),
   );
   onTransactionsLoaded(observers, ({ broker, partition, leaderEpoch, transactions }, at) => {
     // A stale leader with a shortened log decides nothing [K-20]. An epoch bump for the same leader
