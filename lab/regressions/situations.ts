@@ -24,6 +24,34 @@ const nameOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
 const currentEpoch = (view: ClusterView, { topic, partition }: Place): number =>
   view.partition(topic, partition).state?.leaderEpoch ?? -1;
 
+/** A coordinator changes a transaction although another broker has loaded it since. */
+function reelectedWithoutLoad({ on, view }: Detector): void {
+  let loadedIn = -1;
+  on("TransactionsLoaded", ({ leaderEpoch }) => {
+    loadedIn = leaderEpoch;
+  });
+  on("TransactionChanged", ({ broker, home, coordinatorEpoch }) => {
+    const leader = view.partition("__transaction_state", home).state?.leader;
+    return leader === broker && coordinatorEpoch < loadedIn;
+  });
+}
+
+/** A consumer without a position is reset to below the offset that it was last served. */
+function rewindOverridesCommit({ on }: Detector): void {
+  const served = new Map<string, number>();
+  on("OffsetsServed", (o) => void served.set(`${o.client} ${nameOf(o)}`, o.offset));
+  on("ConsumerReset", (o) => o.from < 0 && o.to < (served.get(`${o.consumer} ${nameOf(o)}`) ?? -1));
+}
+
+/** A controller that is not a voter starts as a resigned leader. */
+function removedLeaderRestarts({ on, onStep }: Detector): void {
+  let isResignedObserver = false;
+  on("QuorumRoleChanged", ({ role, isObserver }) => {
+    isResignedObserver = role === "resigned" && isObserver === true;
+  });
+  onStep("ElectionStateLoaded", () => isResignedObserver);
+}
+
 function zooKeeperClientSpins({ on }: Detector): void {
   let responses = 0;
   on("ZkClientAnswer", () => ++responses > 5_000);
@@ -599,6 +627,9 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
         o.transactions.some(({ state }) => state.startsWith("Prepare")),
       ),
   },
+  "coordinator-reelected-without-load": { seed: "84217533", detect: reelectedWithoutLoad },
+  "rewind-during-offset-fetch": { seed: "84219776", detect: rewindOverridesCommit },
+  "removed-leader-restarts": { seed: "2", detect: removedLeaderRestarts },
   "voter-added-again": { seed: "2", isIdle: true },
   "eligible-after-delayed-registration": {
     seed: "85101732",
