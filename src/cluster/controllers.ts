@@ -21,6 +21,8 @@ export interface ControllersOptions {
   readonly combined?: boolean | undefined;
   /** The scenario's `cluster.formerRestarts`. */
   readonly formerRestarts?: boolean | undefined;
+  /** The scenario's `cluster.formerTiming`. */
+  readonly formerTiming?: boolean | undefined;
   readonly config: BrokerConfig;
   readonly replaced: ReplacedByVariant;
 }
@@ -38,6 +40,7 @@ export class Controllers {
       voters = count,
       combined = false,
       formerRestarts = false,
+      formerTiming,
       config,
       replaced,
     } = options;
@@ -47,7 +50,8 @@ export class Controllers {
       return { id: controllerId(i + 1), node: first + i };
     });
     this.#firstVoters = all.slice(0, voters).map(({ id }) => id);
-    this.#quorum = count === 0 ? null : { clusterId: "cluster", voters: all, formerRestarts };
+    this.#quorum =
+      count === 0 ? null : { clusterId: "cluster", voters: all, formerRestarts, formerTiming };
     if (count > 0) supervise(world);
     this.nodes = this.#combined
       ? []
@@ -66,8 +70,8 @@ export class Controllers {
   }
 
   #known(id: number) {
-    const { clusterId, voters } = this.#quorum as Quorum;
-    return { id, clusterId, voters, firstVoters: this.#firstVoters };
+    const { clusterId, voters, formerTiming } = this.#quorum as Quorum;
+    return { id, clusterId, voters, formerTiming, firstVoters: this.#firstVoters };
   }
 
   /** The id of the controller that shares a process with the broker at index `place`, or null. */

@@ -35,6 +35,7 @@ export function modelBackend(
     voters,
     combined,
     formerRestarts,
+    formerTiming: cluster.formerTiming,
     config,
     replaced,
   });

@@ -16,7 +16,7 @@ export function kafkaCombined(
     const { clusterId, voters } = controller;
     return kafkaBroker({
       ...broker,
-      quorum: { clusterId, voters, shared, formerRestarts },
+      quorum: { clusterId, voters, shared, formerRestarts, formerTiming: broker.formerTiming },
       stopped: () => shared.shutdown(),
     })(context);
   });

@@ -24,7 +24,7 @@ export const FORMER_CLUSTER_FIELDS = {
     .boolean()
     .optional()
     .describe(
-      "Lets the model's new leaders serve their followers at once, starts the load before the followers of new topics have fetched, and rounds the time between records down to whole microseconds, as earlier releases did. This is only for repeating failures that those releases recorded",
+      "Lets the model's new leaders serve their followers at once, starts the load before the followers of new topics have fetched, renews the backoff to a controller when an unsent request expires, and rounds the time between records down to whole microseconds, as earlier releases did. This is only for repeating failures that those releases recorded",
     ),
   formerMoves: z
     .boolean()

@@ -42,6 +42,8 @@ interface PendingRequest {
 export class ControllerLink implements ConnectionHandler<ControllerFrame> {
   readonly #context: ProcessContext;
   readonly #node: number;
+  /** The scenario's `cluster.formerTiming`. */
+  readonly #formerTiming: boolean;
   readonly #clock: Timer;
   readonly #connect: Timer;
   #connection: Connection<ControllerFrame> | null = null;
@@ -51,8 +53,9 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
   /** The earliest time for the next connection attempt. */
   #notBefore = 0;
 
-  constructor(context: ProcessContext, node: number) {
+  constructor(context: ProcessContext, node: number, formerTiming: boolean = false) {
     this.#context = context;
+    this.#formerTiming = formerTiming;
     this.#node = node;
     this.#clock = context.timer(() => this.#checkDeadlines());
     this.#connect = context.timer(() => this.#open());
@@ -151,7 +154,7 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
     const earliest = Math.min(...this.#requests.map(({ deadline }) => deadline));
     const wait = earliest - this.#context.now();
     if (wait > 0) this.#clock.set(wait);
-    else if (this.#connection === null) this.#failRequests();
+    else if (this.#connection === null && !this.#formerTiming) this.#failRequests();
     else this.#lost();
   }
 }

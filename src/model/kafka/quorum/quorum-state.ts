@@ -35,6 +35,8 @@ export interface QuorumOptions {
   readonly isNew?: boolean;
   /** The scenario's `cluster.formerRestarts`. */
   readonly formerRestarts?: boolean;
+  /** The scenario's `cluster.formerTiming`. */
+  readonly formerTiming?: boolean | undefined;
   readonly clusterId: string;
   readonly config: BrokerConfig;
   readonly decisions: QuorumDecisions;
