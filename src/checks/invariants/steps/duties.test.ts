@@ -241,6 +241,13 @@ describe("a follower", () => {
     },
   );
 
+  it("needs an epoch cache for a recreated topic, whatever the deleted one had forgotten", () => {
+    const start = { kind: "LogStartMoved", ...PLACE, broker: 2, logStartOffset: 2 };
+    const stream = new Stream().committed("a", "b").state({ ...start, reason: "leader" });
+    stream.recreated().write(1, "c").fetch(2, 1);
+    expect(inspected(stream, { logEndOffset: 1 }).caught).toContain("EpochCacheMatchesLog");
+  });
+
   it("forgets its producers when its log starts over", () => {
     const caught = (producers: object[]) => {
       const stream = new Stream().boot(2);
