@@ -163,6 +163,10 @@ function logStartMovesBack({ on }: Detector): void {
   on("LogLoaded", (o) => o.logStartOffset < (truncatedAt.get(o.broker) ?? 0));
 }
 
+function loadsGap({ on }: Detector): void {
+  on("LogLoaded", (o) => o.holes !== undefined);
+}
+
 function stopsTwice({ on }: Detector): void {
   const stopped = new Set<number>();
   on("ShutdownDelayed", ({ broker }) => stopped.has(broker) || stopped.add(broker));
@@ -598,6 +602,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "group-removed-without-tombstones": { seed: "84018933", detect: classicRecordAfterMembers },
   "abort-marker-lost": { seed: "84201310", waiver: "transactions-torn" },
   "decision-loaded-after-skipped-marker": { seed: "84201973", waiver: "skipped-marker" },
+  "compacted-before-truncation": { seed: "1", detect: loadsGap },
   "compacted-by-unindexed-abort": { seed: "84205301", waiver: "transaction-reopened" },
   "group-at-removed-coordinator": { seed: "1", waiver: "removed-leader-serves" },
   "probe-rejected-for-skew": {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { PLACE } from "../../testing/cluster-stream.ts";
 import { Stream } from "../../testing/stream.ts";
 
 describe("a correct cluster", () => {
@@ -54,6 +55,28 @@ describe("NoCommittedRecordLost and NoAcknowledgedWriteLost", () => {
     // The leader has not raised its high watermark, which is all that is wrong with this response.
     const checks = stream.findings.slice(reported).map(({ check }) => check);
     expect(checks).toEqual(["WritesNeedLeaderAndIsr"]);
+  });
+
+  it("do not take the high watermark of a deleted topic for the recreated one's", () => {
+    const stream = new Stream().committed("a", "b").recreated();
+    stream.write(1, "c").fetch(2, 1).fetch(3, 1).answer(1, 0);
+    expect(stream.caught).toEqual(["WritesNeedLeaderAndIsr"]);
+  });
+
+  it.each([
+    [[1], 2, false],
+    [[1, 2], 3, false],
+    [[1], 3, true],
+    [[], 2, true],
+  ])("judge a replica that compacted %j away, and lacks 1 to %i on load", (offsets, to, isLost) => {
+    const stream = new Stream();
+    const batches = [];
+    stream.observers.on("LogAppended", (o) => o.broker === 3 && batches.push(o.batch));
+    stream.committed("a", "b", "c", "d");
+    const removed = offsets.map((at) => ({ batch: batches[at], positions: [0], whole: true }));
+    stream.state({ kind: "LogCleaned", broker: 3, ...PLACE, removed });
+    stream.kill(3).load(3, 4, [{ from: 1, to }]);
+    expect(stream.finish().caught.includes("NoAcknowledgedWriteLost")).toBe(isLost);
   });
 
   it("accept an acks=1 acknowledgment before replication [REP-36]", () => {

@@ -170,11 +170,12 @@ export class KafkaShadow {
     // An empty segment may follow them.
     log.end = o.logEndOffset;
     for (const { from, to, torn } of o.holes ?? []) {
-      // Holes of earlier failures are found again at each load.
-      if (log.indexOf(from) === log.indexOf(to)) continue;
+      const batches = log.batches.slice(log.indexOf(from), log.indexOf(to));
+      // Holes of earlier failures are found again at each load, and have no batches left. A truncation
+      // can also leave a segment whose last batches compaction has removed.
+      if (batches.every((batch) => replica.emptied.isRemoved(batch))) continue;
       const since = replica.loadedAt;
       const reason = torn ? "torn" : "missing on the disk";
-      const batches = log.batches.slice(log.indexOf(from), log.indexOf(to));
       const hole = { at, since, kind: "hole", from, to, leader: -1, reason, batches } as const;
       replica.shortenings.push(hole);
       log.punch(from, to);
