@@ -325,6 +325,19 @@ export const PRODUCER_FACTS = {
     reason: timedOut,
     because: withBump({ "a write of {producer} to {log} timed out at {at}": timedOut }),
   },
+  "sequence-gap-stays": {
+    reason: saw("RecordFailed", ({ code }) => code === "INVALID_TIMESTAMP"),
+    because: {
+      "the leader of {log} rejected a batch as out of sequence at {since}, and the last retry of {producer} failed with INVALID_TIMESTAMP at {at}":
+        (s, t) =>
+          t.has("ProduceAnswered", { log: s.log, errorCode: 45, at: s.since }) &&
+          t.has("RecordFailed", { producer: s.producer, code: "INVALID_TIMESTAMP", at: s.at }),
+    },
+    premises: {
+      "the leader saw a gap": { kind: "ProduceAnswered", errorCode: 19 },
+      "the producer had no retry left": { kind: "RecordSent", attempt: 1 },
+    },
+  },
   "hint-of-deleted-topic": {
     reason: saw("LeaderHintTaken", ({ log }, _s, t) => t.wasRecreated({ log })),
     because: {

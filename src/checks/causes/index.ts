@@ -61,6 +61,7 @@ import { PRODUCER_RENUMBERED } from "./producers/producer-renumbered.ts";
 import { RENUMBERED_AFTER_TIMEOUT } from "./producers/renumbered-after-timeout.ts";
 import { REORDERED_WITHOUT_RETRIES } from "./producers/reordered-without-retries.ts";
 import { SENT_AGAIN } from "./producers/sent-again.ts";
+import { SEQUENCE_GAP_STAYS } from "./producers/sequence-gap-stays.ts";
 import { TWO_LEADERS } from "./producers/two-leaders.ts";
 import { LEADER_REMOVED_ITSELF } from "./quorum/leader-removed-itself.ts";
 import { NEW_DISK_NOT_ELECTED } from "./quorum/new-disk-not-elected.ts";
@@ -230,6 +231,7 @@ export const CAUSES = [
   PRODUCER_EXPIRED,
   PRODUCER_RENUMBERED,
   RENUMBERED_AFTER_TIMEOUT,
+  SEQUENCE_GAP_STAYS,
   OFFSETS_REOPENED,
   TRUNCATED_INSIDE_BATCH,
   EPOCH_START_COMPACTED,
