@@ -603,6 +603,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "abort-marker-lost": { seed: "84201310", waiver: "transactions-torn" },
   "decision-loaded-after-skipped-marker": { seed: "84201973", waiver: "skipped-marker" },
   "compacted-before-truncation": { seed: "1", detect: loadsGap },
+  "downgrade-before-release": { seed: "1", waiver: "downgrade-rebalance-lost" },
   "compacted-by-unindexed-abort": { seed: "84205301", waiver: "transaction-reopened" },
   "group-at-removed-coordinator": { seed: "1", waiver: "removed-leader-serves" },
   "probe-rejected-for-skew": {

@@ -93,9 +93,10 @@ export function offsetOf({ key, value }: Record): { input: string; offset: numbe
 }
 
 interface Members {
-  /** The topics that they subscribe to, and the names of the partitions that they have. */
+  /** The topics that they subscribe to. */
   readonly topics: Set<string>;
-  readonly assigned: Set<string>;
+  /** By partition name: the ID of the member that has it. */
+  readonly assigned: Map<string, string>;
 }
 
 interface ClassicGroup {
@@ -126,7 +127,7 @@ function classicGroupOf(value: Bytes): ClassicGroup {
 }
 
 function membersOf(reader: Reader): Members {
-  const members: Members = { topics: new Set(), assigned: new Set() };
+  const members: Members = { topics: new Set(), assigned: new Map() };
   /** A subscription and an assignment both start with a version and an array of topics. */
   const eachTopic = (read: (topic: string, rest: Reader) => void): void => {
     const inner = new Reader(reader.take(reader.int32()));
@@ -135,12 +136,14 @@ function membersOf(reader: Reader): Members {
     for (let left = inner.int32(); left > 0; left--) read(string(inner), inner);
   };
   for (let left = reader.int32(); left > 0; left--) {
-    // Skip the member ID, instance ID, client ID, host and two timeouts.
-    for (let i = 0; i < 4; i++) string(reader);
+    const memberId = string(reader);
+    // Skip the instance ID, client ID, host and two timeouts.
+    for (let i = 0; i < 3; i++) string(reader);
     reader.skip(8);
     eachTopic((topic) => members.topics.add(topic));
     eachTopic((topic, rest) => {
-      for (let i = rest.int32(); i > 0; i--) members.assigned.add(`${topic}-${rest.int32()}`);
+      for (let i = rest.int32(); i > 0; i--)
+        members.assigned.set(`${topic}-${rest.int32()}`, memberId);
     });
   }
   return members;

@@ -56,7 +56,7 @@ export const ADDED_AFTER_DOWNGRADE = defineCause({
       downgrades.set(group, {
         ...value,
         at,
-        kept: value.readMembers().assigned,
+        kept: new Set(value.readMembers().assigned.keys()),
         waivers: [],
         isStable: false,
         isLeaderReplaced: false,

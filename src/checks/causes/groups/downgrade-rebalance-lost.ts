@@ -1,8 +1,9 @@
 /**
- * A downgrade stores the classic group with the remaining members' assignments, and starts its rebalance only
- * in memory [CGP-60]. A coordinator that loads that record takes the group for stable.
+ * A downgrade stores the classic group with the remaining members' target assignments, and starts its
+ * rebalance only in memory [CGP-60]. A coordinator that loads that record takes the group for stable.
  */
 import { defineCause, type Micros, type PartitionShadow, time, type Waiver } from "../cause.ts";
+import { watchWrittenAssignments } from "../shared/written-assignments.ts";
 
 interface Downgrade {
   readonly at: Micros;
@@ -19,7 +20,7 @@ export const DOWNGRADE_REBALANCE_LOST = defineCause({
   name: "downgrade-rebalance-lost",
   clause: "C-52",
   reason: "a new coordinator did not know that a downgraded group had to rebalance",
-  fact: "a consumer group was stored as a classic group with unassigned partitions, and its coordinator moved or restarted before the rebalance",
+  fact: "a consumer group was stored as a classic group with partitions that no remaining member had received, and its coordinator moved or restarted before the rebalance",
   reach: "those partitions, until the group's next generation or conversion",
   waives: ["Convergence", "unseen"],
   bug: {
@@ -31,7 +32,13 @@ export const DOWNGRADE_REBALANCE_LOST = defineCause({
     evidence: "real",
     command: "trial run downgrade-rebalance-lost --seed 1 --real",
   },
-  watch({ observers, shadow, waive }) {
+  watch(context) {
+    const { observers, shadow, waive } = context;
+    /** By member ID: the partitions that it has received, which may be fewer than its target. */
+    const received = new Map<string | undefined, readonly PartitionShadow[]>();
+    watchWrittenAssignments(context, "all", ({ memberId, partitions }) => {
+      received.set(memberId, partitions);
+    });
     /** By group, until its next generation or group epoch. */
     const downgrades = new Map<string, Downgrade>();
     const end = (group: string, at: Micros): void => {
@@ -45,9 +52,12 @@ export const DOWNGRADE_REBALANCE_LOST = defineCause({
       if (stored?.generation !== downgrades.get(group)?.generation) end(group, at);
       if (stored === null || !isDowngrade) return;
       const { topics, assigned } = stored.readMembers();
+      const isOwned = (partition: PartitionShadow): boolean =>
+        assigned.has(partition.name) &&
+        (received.get(assigned.get(partition.name))?.includes(partition) ?? true);
       const unassigned = [...topics]
         .flatMap((name) => shadow.partitionsOf(name))
-        .flatMap((one) => (one?.assigned == null || assigned.has(one.name) ? [] : one));
+        .flatMap((one) => (one?.assigned == null || isOwned(one) ? [] : one));
       const { generation } = stored;
       downgrades.set(group, { at, home, generation, unassigned, coordinator: broker });
     });

@@ -12,18 +12,19 @@ interface WrittenAssignment {
   readonly partitions: readonly PartitionShadow[];
 }
 
-/** Reports the assignments of the members that are in `members` at that time. */
+/** Reports the assignments of the members that are in `members` at that time, or of all. */
 export function watchWrittenAssignments(
   { observers, shadow }: Watch,
-  members: ReadonlyMap<string, unknown>,
+  members: ReadonlyMap<string, unknown> | "all",
   listener: (assignment: WrittenAssignment, at: Micros) => void,
 ): void {
   observers.on("LogAppended", ({ topic, partition: home, asLeader, batch }, _node, at) => {
-    if (members.size === 0 || !asLeader || topic !== OFFSETS_TOPIC || batch.isControl) return;
+    if (!asLeader || topic !== OFFSETS_TOPIC || batch.isControl) return;
+    if (members !== "all" && members.size === 0) return;
     for (const { group, memberId, assigned } of batch.records.flatMap(
       (one) => assignmentOf(one) ?? [],
     )) {
-      if (!members.has(memberId)) continue;
+      if (members !== "all" && !members.has(memberId)) continue;
       const partitions = [...shadow.partitions].filter(({ view, partition }) =>
         assigned
           .find(({ topicId }) => topicId === wholeUuid(view.topicId ?? ""))
