@@ -604,6 +604,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "decision-loaded-after-skipped-marker": { seed: "84201973", waiver: "skipped-marker" },
   "compacted-before-truncation": { seed: "1", detect: loadsGap },
   "downgrade-before-release": { seed: "1", waiver: "downgrade-rebalance-lost" },
+  "diff-across-gap": { seed: "84229399", waiver: "zookeeper-snapshot-overwritten" },
   "compacted-by-unindexed-abort": { seed: "84205301", waiver: "transaction-reopened" },
   "group-at-removed-coordinator": { seed: "1", waiver: "removed-leader-serves" },
   "probe-rejected-for-skew": {

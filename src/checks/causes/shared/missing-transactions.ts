@@ -5,7 +5,15 @@
  */
 
 import type { MissingTxns } from "../../../observe/state/ensemble.ts";
-import { ENSEMBLE, type Micros, STALLED, UNFOUNDED, type Waiver, type Watch } from "../cause.ts";
+import {
+  ENSEMBLE,
+  type Micros,
+  STALLED,
+  type Subject,
+  UNFOUNDED,
+  type Waiver,
+  type Watch,
+} from "../cause.ts";
 import { UnstartableServers } from "./unstartable-servers.ts";
 
 const OF_SERVERS = [
@@ -17,7 +25,7 @@ const OF_SERVERS = [
 export const MISSING_TRANSACTIONS = {
   reach:
     "the ensemble until a leader has repaired that server; the cluster for good if the server serves with a gap, or a leader lacks committed transactions",
-  waives: [...OF_SERVERS, ...UNFOUNDED],
+  waives: [...OF_SERVERS, ...UNFOUNDED, "ZabFollowerKeepsUp"],
 } as const;
 
 interface Unrepaired {
@@ -74,7 +82,12 @@ export function watchMissingTransactions(
     for (const loss of open) spread(loss, at);
   });
   observers.on("ZkEpochEstablished", ({ server }, _node, at) => {
-    for (const loss of of(server)) if (loss.missing.isGap) spread(loss, at);
+    for (const loss of of(server).filter(({ missing }) => missing.isGap)) {
+      spread(loss, at);
+      // The leader sends its followers a log that skips the gap, and so differs from the history it claims.
+      const isReached = (_: unknown, finding?: Subject): boolean => finding?.detail === "history";
+      waive({ at, because: loss.because, checks: ["ZabFollowerKeepsUp"], isReached });
+    }
   });
   shadow.zooKeeper.onGapServed((gap, at) => {
     for (const loss of open) if (loss.missing === gap) reachKafka(loss, at);

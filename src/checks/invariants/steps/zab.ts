@@ -49,14 +49,18 @@ export const ZAB_STEPS = {
   },
 } satisfies Invariants;
 
-type Rule = (server: number, at: Micros, problem: string | null) => void;
+type Rule = (server: number, at: Micros, problem: string | null, detail?: string) => void;
 
 function ruleOf(context: CheckContext, name: Names["invariant"]): Rule {
   const check = context.check(name);
-  return (server, at, problem) => {
+  return (server, at, problem, detail = "") => {
     check.evaluated++;
-    if (problem !== null)
-      check.fail(at, `ZooKeeper server ${server} ${problem}`, { brokers: [server] });
+    if (problem === null) return;
+    check.fail(
+      at,
+      { detail, text: `ZooKeeper server ${server} ${problem}` },
+      { brokers: [server] },
+    );
   };
 }
 
@@ -142,7 +146,7 @@ function watchFollowers(context: CheckContext, histories: Histories): void {
       state.loggedZxid === loggedZxid || epochOf(state.loggedZxid) === session.epoch;
     const isSame = isExtended && zooKeeper.server(state.server).holds(loggedZxid, loggedHash);
     const problem = `finished synchronizing with a log up to ${zxidText(state.loggedZxid)} that differs from its leader's history up to ${zxidText(loggedZxid)}`;
-    keepsUp(state.server, at, isSame ? null : problem);
+    keepsUp(state.server, at, isSame ? null : problem, "history");
   });
   observers.onStep("ZkEpochStored", (step, _node, at) => {
     const history = sessions.get(step.state.server)?.history ?? step.state;
