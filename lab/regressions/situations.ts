@@ -167,6 +167,19 @@ function loadsGap({ on }: Detector): void {
   on("LogLoaded", (o) => o.holes !== undefined);
 }
 
+function fencedTwice({ view, on }: Detector): void {
+  const fenced = new Set<number>();
+  let isRepeated = false;
+  view.quorum.onCommitted(({ records }) => {
+    for (const record of records) {
+      if (record.type !== "BrokerRegistrationChange" || record.fenced === undefined) continue;
+      isRepeated ||= record.fenced === true && fenced.has(record.brokerEpoch);
+      fenced[record.fenced ? "add" : "delete"](record.brokerEpoch);
+    }
+  });
+  on("MetadataCommitted", () => isRepeated);
+}
+
 function stopsTwice({ on }: Detector): void {
   const stopped = new Set<number>();
   on("ShutdownDelayed", ({ broker }) => stopped.has(broker) || stopped.add(broker));
@@ -605,6 +618,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "compacted-before-truncation": { seed: "1", detect: loadsGap },
   "downgrade-before-release": { seed: "1", waiver: "downgrade-rebalance-lost" },
   "diff-across-gap": { seed: "84229399", waiver: "zookeeper-snapshot-overwritten" },
+  "fenced-again-after-shutdown": { seed: "1", detect: fencedTwice, isIdle: true },
   "compacted-by-unindexed-abort": { seed: "84205301", waiver: "transaction-reopened" },
   "group-at-removed-coordinator": { seed: "1", waiver: "removed-leader-serves" },
   "probe-rejected-for-skew": {

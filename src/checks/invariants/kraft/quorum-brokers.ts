@@ -196,7 +196,11 @@ function watchApprovals({ observers, kafka, facts, check }: CheckContext): void 
       const isPrompt = at - (broker.stoppingSince ?? -NEVER) < facts.patience.session / 2;
       if (record.fenced && isPrompt && broker.shutdown?.epoch === epoch)
         approved(record.brokerId, broker.shutdown.offset, at);
-      if (record.fenced) delete broker.stoppingSince;
+      if (record.fenced) {
+        // A controller fences a stopped broker again when its session expires.
+        delete broker.shutdown;
+        delete broker.stoppingSince;
+      }
       broker.fenced = record.fenced ?? broker.fenced;
       broker.inControlledShutdown ||= record.inControlledShutdown === true;
     }
