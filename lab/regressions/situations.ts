@@ -180,6 +180,10 @@ function fencedTwice({ view, on }: Detector): void {
   on("MetadataCommitted", () => isRepeated);
 }
 
+function failsUnsent({ on }: Detector): void {
+  on("RecordFailed", (o) => o.code === "TIMEOUT" && o.definite);
+}
+
 function stopsTwice({ on }: Detector): void {
   const stopped = new Set<number>();
   on("ShutdownDelayed", ({ broker }) => stopped.has(broker) || stopped.add(broker));
@@ -619,6 +623,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "downgrade-before-release": { seed: "1", waiver: "downgrade-rebalance-lost" },
   "diff-across-gap": { seed: "84229399", waiver: "zookeeper-snapshot-overwritten" },
   "fenced-again-after-shutdown": { seed: "1", detect: fencedTwice, isIdle: true },
+  "buffer-held-by-other-leader": { seed: "1", detect: failsUnsent },
   "compacted-by-unindexed-abort": { seed: "84205301", waiver: "transaction-reopened" },
   "group-at-removed-coordinator": { seed: "1", waiver: "removed-leader-serves" },
   "probe-rejected-for-skew": {

@@ -106,6 +106,7 @@ function ofWriter(now: Instant, stall: Stall, partition: PartitionAt): Blockage 
       : null) ??
     ofClient(now, client, partition) ??
     client.behindEarlierBatch() ??
+    client.behindFullBuffer() ??
     client.lookingUp() ??
     client.unexplained()
   );
