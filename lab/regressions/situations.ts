@@ -184,6 +184,10 @@ function failsUnsent({ on }: Detector): void {
   on("RecordFailed", (o) => o.code === "TIMEOUT" && o.definite);
 }
 
+function shrinksIsr({ on }: Detector): void {
+  on("IsrProposed", (o) => o.proposed.length < o.isr.length);
+}
+
 function stopsTwice({ on }: Detector): void {
   const stopped = new Set<number>();
   on("ShutdownDelayed", ({ broker }) => stopped.has(broker) || stopped.add(broker));
@@ -624,6 +628,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "diff-across-gap": { seed: "84229399", waiver: "zookeeper-snapshot-overwritten" },
   "fenced-again-after-shutdown": { seed: "1", detect: fencedTwice, isIdle: true },
   "buffer-held-by-other-leader": { seed: "1", detect: failsUnsent },
+  "write-behind-held-fetches": { seed: "6", detect: shrinksIsr },
   "compacted-by-unindexed-abort": { seed: "84205301", waiver: "transaction-reopened" },
   "group-at-removed-coordinator": { seed: "1", waiver: "removed-leader-serves" },
   "probe-rejected-for-skew": {
