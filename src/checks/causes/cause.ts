@@ -41,6 +41,7 @@ export * from "../invariants/shadow/partition-shadow.ts";
 export { endOf } from "../invariants/shadow/replica-log.ts";
 export { openBatches } from "../invariants/transactions/hanging-transactions.ts";
 export { commits, nextMarker, transactionOf } from "../invariants/transactions/transactions.ts";
+export { byRecord, bytesOf, quoted } from "../record-text.ts";
 export * from "../waivers/groups-of-checks.ts";
 export * from "../waivers/registry.ts";
 

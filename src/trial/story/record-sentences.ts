@@ -1,5 +1,6 @@
 /** Tells each step of a partition's records. A trial logs these events only if it is followed closely. */
 import { commits } from "../../checks/invariants/transactions/transactions.ts";
+import { textOf } from "../../model/clients/serializers.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { formatOffsets } from "../phrases.ts";
 import { type LogEntry, partitionOf } from "./event-log.ts";
@@ -86,7 +87,8 @@ function describeReplica({ event, node }: LogEntry): string | null {
   }
 }
 
-function quoted(value: string | null): string {
-  if (value === null) return "a record with no value";
+function quoted(bytes: string | null): string {
+  if (bytes === null) return "a record with no value";
+  const value = textOf(bytes);
   return value.length > 24 ? `"${value.slice(0, 21)}..."` : `"${value}"`;
 }

@@ -1,6 +1,14 @@
 /** The cleaner does not wait for consumers. */
 import type { Micros, PartitionShadow, Subject } from "../cause.ts";
-import { defineCause, GONE, MISSED, perIncarnation, topicCreatedAt } from "../cause.ts";
+import {
+  byRecord,
+  defineCause,
+  GONE,
+  MISSED,
+  perIncarnation,
+  quoted,
+  topicCreatedAt,
+} from "../cause.ts";
 import { removalsOf } from "./compacted.ts";
 
 export const COMPACTED_UNREAD = defineCause({
@@ -16,7 +24,7 @@ export const COMPACTED_UNREAD = defineCause({
       /** The offsets that no stream application had processed. */
       const unread = new Map<number, string>();
       const there = ({ offset = 0 }: Subject) => unread.get(offset) ?? "compaction left a gap";
-      const named = ({ record = "" }: Subject) => `"${record}": ${records.get(record)}`;
+      const named = ({ record = "" }: Subject) => `${quoted(record)}: ${byRecord(records, record)}`;
       waive({ at, because: named, partition, records });
       // A stream application's missing output is reported at the offset of its input.
       const extent = { at, because: there, partition, offsets: unread };

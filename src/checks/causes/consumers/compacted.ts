@@ -1,6 +1,6 @@
 /** The cleaner keeps the offsets of the records that remain. */
 import type { Micros, ObservationOf, Subject } from "../cause.ts";
-import { defineCause, identityOf, perIncarnation, SKIPS, time } from "../cause.ts";
+import { defineCause, identityOf, perIncarnation, quoted, SKIPS, time } from "../cause.ts";
 
 export const COMPACTED = defineCause({
   name: "compacted",
@@ -33,7 +33,7 @@ export function* removalsOf(o: ObservationOf<"LogCleaned">, at: Micros): Iterabl
       const { key = null } = batch.records[position] ?? {};
       const value = identityOf(batch.records[position]);
       const offset = batch.baseOffset + position;
-      const cause = `broker ${o.broker} removed offset ${offset} (key "${key}") by compaction at ${time(at)}`;
+      const cause = `broker ${o.broker} removed offset ${offset} (key ${quoted(key)}) by compaction at ${time(at)}`;
       yield { offset, value, cause };
     }
   }

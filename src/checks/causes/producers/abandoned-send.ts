@@ -1,5 +1,5 @@
 /** A request on which its producer has given up may still be on its way. */
-import { defineCause, time } from "../cause.ts";
+import { defineCause, quoted, time } from "../cause.ts";
 import { SentRecords } from "../shared/sent-records.ts";
 
 export const ABANDONED_SEND = defineCause({
@@ -18,7 +18,7 @@ export const ABANDONED_SEND = defineCause({
       // A reordering dates from the sends, so the waivers open now, even if their cause comes later.
       const own = abandoned.of(shadow.partition(o.topic, o.partition), at);
       if (facts.producers.find(({ name }) => name === o.producer)?.idempotent !== false) return;
-      const cause = `${o.producer} gave up on "${o.value}" at ${time(at)}`;
+      const cause = `${o.producer} gave up on ${quoted(o.value)} at ${time(at)}`;
       own.set(o.value, `${cause}, and the broker stored it all the same`);
     });
   },

@@ -1,7 +1,7 @@
 /** With acks=1, a new leader may lack records that only the previous leader had. */
 import { QuietPeriod } from "../../invariants/quiet-period.ts";
 import type { Micros, PartitionShadow, Subject, Watch } from "../cause.ts";
-import { defineCause, GONE, identityOf, lostValue, REWRITTEN, time } from "../cause.ts";
+import { defineCause, GONE, identityOf, lostValue, quoted, REWRITTEN, time } from "../cause.ts";
 import { Replicas } from "../shared/replicas.ts";
 import {
   explanationFor,
@@ -103,7 +103,7 @@ function waiveGone({ use, waive }: Watch, partition: PartitionShadow, own: Sent,
       ?.batches?.some((batch) => identityOf(batch.records[offset - batch.baseOffset]) === value);
     const how =
       (wasLost ? failure : null) ?? `broker ${leader.broker} was elected without it at ${elected}`;
-    const cause = `"${value}" was acknowledged with acks=1 at ${time(acknowledgedAt)} by the leader of ${name} alone`;
+    const cause = `${quoted(value)} was acknowledged with acks=1 at ${time(acknowledgedAt)} by the leader of ${name} alone`;
     records.set(value, `${cause} and was never committed; ${how}`);
   }
   if (records.size === 0) return;

@@ -1,5 +1,5 @@
 /** Without sequence numbers, a leader appends batches in the order in which they arrive. */
-import { defineCause, ORDER, time } from "../cause.ts";
+import { defineCause, ORDER, quoted, time } from "../cause.ts";
 import { onRetry, retriesWithoutIdempotence, SentRecords } from "../shared/sent-records.ts";
 
 export const OVERTAKEN_RETRY = defineCause({
@@ -22,7 +22,7 @@ export const OVERTAKEN_RETRY = defineCause({
       if (producer === undefined) own.set(value, because);
       else if (producer.maxInFlight > 1) {
         const cause = `producer ${producer.name} is not idempotent, has up to ${producer.maxInFlight} requests in`;
-        own.set(value, `${cause} flight, and sent "${value}" again at ${time(at)}`);
+        own.set(value, `${cause} flight, and sent ${quoted(value)} again at ${time(at)}`);
       }
     });
   },

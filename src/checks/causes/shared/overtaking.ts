@@ -1,6 +1,6 @@
 /** Requests to the new leader can overtake those still in flight to the old one. */
 import type { Micros, ProducerFacts, Subject, Watch } from "../cause.ts";
-import { time } from "../cause.ts";
+import { byRecord, time } from "../cause.ts";
 import { METADATA_AGE, SentRecords } from "./sent-records.ts";
 
 export function watchOvertaking(
@@ -32,7 +32,7 @@ export function watchOvertaking(
     if (own === undefined || own.loose.size === 0) return;
     const change = `the leader of ${partition.name} changed at ${time(at)}`;
     const because = ({ record = "" }: Subject) => {
-      const producer = own.loose.get(record) ?? own.loose.values().next().value;
+      const producer = byRecord(own.loose, record) ?? own.loose.values().next().value;
       const cause = `producer ${producer?.name} is not idempotent and has up to ${producer?.maxInFlight}`;
       return `${cause} requests in flight, and ${change}`;
     };

@@ -18,7 +18,7 @@ import type {
   PartitionShadow,
   RecordBatch,
 } from "../cause.ts";
-import { identityOf, mapIn, Signal, time } from "../cause.ts";
+import { identityOf, mapIn, quoted, Signal, time } from "../cause.ts";
 import { limitOn } from "./rejections.ts";
 import { METADATA_AGE } from "./sent-records.ts";
 
@@ -198,7 +198,7 @@ export class Renumberings {
     const partition = this.#shadow.partition(o.topic, o.partition);
     const cause = this.#causeOf(partition, bump.producerId, firstEpoch);
     const because =
-      `producer ${producer} bumped its epoch and sent "${value}" again ` +
+      `producer ${producer} bumped its epoch and sent ${quoted(value)} again ` +
       `with a new sequence number at ${time(at)}`;
     if (cause === undefined || cause.at < bump.at - METADATA_AGE)
       this.resent.emit({ partition, producer, value, firstEpoch, at, because });

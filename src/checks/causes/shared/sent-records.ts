@@ -12,7 +12,16 @@ import type {
   Subject,
   Waive,
 } from "../cause.ts";
-import { beginsTopic, identityOf, perIncarnation, SECOND, Signal, time } from "../cause.ts";
+import {
+  beginsTopic,
+  byRecord,
+  identityOf,
+  perIncarnation,
+  quoted,
+  SECOND,
+  Signal,
+  time,
+} from "../cause.ts";
 
 /** How long a client may keep writing to a stale leader [CLI-4]. */
 export const METADATA_AGE = 60 * SECOND;
@@ -86,7 +95,7 @@ export function explanationFor(
   { record, others = [] }: Subject,
 ): string {
   for (const value of [record ?? "", ...others]) {
-    const cause = records.get(value);
+    const cause = byRecord(records, value);
     if (cause !== undefined) return cause;
   }
   return records.values().next().value ?? "";
@@ -111,7 +120,7 @@ export function onRetry(context: Context, listener: (retry: Retry) => void): voi
     if (o.attempt === 1 || o.value === null || o.partition < 0) return;
     const producer = facts.producers.find(({ name }) => name === o.producer);
     if (producer === undefined || producer.idempotent) return;
-    const because = `producer ${producer.name} is not idempotent, and sent "${o.value}" again at ${time(at)}`;
+    const because = `producer ${producer.name} is not idempotent, and sent ${quoted(o.value)} again at ${time(at)}`;
     const partition = shadow.partition(o.topic, o.partition);
     listener({ at, because, partition, value: o.value, producer });
   });
@@ -119,7 +128,7 @@ export function onRetry(context: Context, listener: (retry: Retry) => void): voi
   observers.on("ApplicationSent", (o, _node, at) => {
     const value = identityOf(o);
     if (o.attempt === 1 || o.idempotent || value === null) return;
-    const cause = `its producer is not idempotent, and sent "${o.value}" again at ${time(at)}`;
+    const cause = `its producer is not idempotent, and sent ${quoted(o.value)} again at ${time(at)}`;
     listener({ at, because: cause, partition: shadow.partition(o.topic, o.partition), value });
   });
 }

@@ -5,7 +5,14 @@
 import { isDecided } from "../../invariants/controller/decisions.ts";
 import { OFFSETS_TOPIC } from "../../invariants/internal-topics.ts";
 import type { Context, Micros, ObservationOf, PartitionShadow, RecordBatch } from "../cause.ts";
-import { isIn, onTransactionChanged, onTransactionsLoaded, Signal, time } from "../cause.ts";
+import {
+  isIn,
+  onTransactionChanged,
+  onTransactionsLoaded,
+  quoted,
+  Signal,
+  time,
+} from "../cause.ts";
 
 /** A transactional producer, across its restarts. */
 interface Writer {
@@ -155,6 +162,6 @@ export class Transactions {
 }
 
 export function describeDelay({ records }: RecordBatch, to: PartitionShadow, at: Micros): string {
-  const what = to.topic === OFFSETS_TOPIC ? "an offset commit" : `"${records[0]?.value ?? null}"`;
+  const what = to.topic === OFFSETS_TOPIC ? "an offset commit" : quoted(records[0]?.value ?? null);
   return `${what} was delayed and reached ${to.name} at ${time(at)}`;
 }

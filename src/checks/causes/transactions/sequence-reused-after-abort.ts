@@ -2,7 +2,7 @@
  * A producer whose batch fails during a commit does not bump its epoch, and gives the batch's sequence numbers
  * to its next records. If the leader has the failed batch, it takes those for duplicates [TXN-61].
  */
-import { defineCause, GONE, time } from "../cause.ts";
+import { defineCause, GONE, quoted, time } from "../cause.ts";
 
 interface Writer {
   isCommitting: boolean;
@@ -53,7 +53,7 @@ export const SEQUENCE_REUSED_AFTER_ABORT = defineCause({
       // If this record is rejected too, the next one gets the same sequence number.
       if (o.attempt > 1 || !writer.abandoned.has(slot)) return;
       const because =
-        `${o.producer} sent "${o.value}" at ${time(at)} with the epoch and sequence number of a ` +
+        `${o.producer} sent ${quoted(o.value)} at ${time(at)} with the epoch and sequence number of a ` +
         "record that had failed during a commit";
       waive({ at, because, records: new Set([o.value]) });
       // The other side of a transfer takes effect alone.

@@ -16,6 +16,7 @@ import type {
 import type { RecordBatch } from "../../../protocol/records.ts";
 import { type Micros, type Observers, SECOND } from "../../../sim/index.ts";
 import { failure } from "../../problem.ts";
+import { quoted } from "../../record-text.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import { UNKNOWN_SETTINGS } from "../lost-metadata.ts";
 import { ALWAYS } from "../premises.ts";
@@ -111,7 +112,7 @@ function watchCompaction(context: CheckContext): void {
         const newer = latest.get(record.key) ?? -1;
         if (newer > offset) continue;
         const observed =
-          `broker ${o.broker} removed "${record.value}" of key "${record.key}" at offset ${offset} ` +
+          `broker ${o.broker} removed ${quoted(record.value)} of key ${quoted(record.key)} at offset ${offset} ` +
           `of ${partition.name}, and no record of that key follows below its high watermark ` +
           `${highWatermark}`;
         check.fail(at, observed, { partition, offset, brokers: [o.broker], record: record.value });

@@ -6,9 +6,11 @@
  * Records are identified by value, and equal values in flight at the same time are skipped. An
  * offset counts only while its record is still there, so a loss is not reported as a reordering.
  */
+
 import type { RecordAcknowledged, RecordFailed } from "../../../model/clients/observations.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { getOrCreate } from "../../../util/maps.ts";
+import { quoted } from "../../record-text.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import type { PartitionShadow } from "../shadow/partition-shadow.ts";
 
@@ -167,7 +169,7 @@ function judge(
     return;
   }
   const observed =
-    `producer ${order.producer} sent "${lastValue}" to ${partition.name} before ` +
-    `"${value}", but they are at offsets ${lastOffset} and ${offset}`;
+    `producer ${order.producer} sent ${quoted(lastValue)} to ${partition.name} before ` +
+    `${quoted(value)}, but they are at offsets ${lastOffset} and ${offset}`;
   check.fail(at, observed, { partition, offset, record: value, others: [lastValue] });
 }

@@ -1,6 +1,8 @@
 /** Finds transactions in the logs, and checks what read_committed consumers may see. */
+
 import type { readMarker as ReadMarker } from "../../../model/protocol/transaction-marker.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
+import { quoted } from "../../record-text.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { NO_DATA_LOSS } from "../premises.ts";
 import type { PartitionShadow } from "../shadow/partition-shadow.ts";
@@ -116,7 +118,7 @@ function watchCommittedReads(context: CheckContext): void {
       const marker = markerAfter(log, batch);
       if (marker === null || commits(marker) || isCommittedIn(partition, batch)) continue;
       const observed =
-        `${o.consumer} uses read_committed but got "${record}" at offset ${offset} of ` +
+        `${o.consumer} uses read_committed but got ${quoted(record)} at offset ${offset} of ` +
         `${partition.name}, whose transaction was aborted at offset ${marker.baseOffset}`;
       unread.fail(at, observed, { partition, offset, record });
     }
