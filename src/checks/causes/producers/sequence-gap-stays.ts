@@ -34,12 +34,6 @@ export const SEQUENCE_GAP_STAYS = defineCause({
       "trial compare sequence-gap-stays --kafka 4.4 && trial run sequence-gap-stays --seed 1 --real",
   },
   watch({ observers, shadow, facts, waive }) {
-    const retries = new Map(
-      facts.producers
-        .filter((producer) => producer.idempotent && producer.retries !== undefined)
-        .map((producer) => [producer.name, producer.retries]),
-    );
-    if (retries.size === 0) return;
     /** When a leader last rejected a batch as out of sequence. */
     const rejections = new Map<PartitionShadow, Micros>();
     /** By producer and value: the records in flight. */
@@ -52,10 +46,10 @@ export const SEQUENCE_GAP_STAYS = defineCause({
         rejections.set(shadow.partition(topic, partition), at);
     });
     observers.on("RecordSent", ({ producer, value, attempt }, _node, at) => {
-      const allowed = retries.get(producer);
-      if (allowed === undefined) return;
+      const { idempotent, retries } = facts.producers.find(({ name }) => name === producer) ?? {};
+      if (!idempotent || retries === undefined) return;
       const own = mapIn(sends, producer);
-      own.set(value, { firstAt: own.get(value)?.firstAt ?? at, isLastAttempt: attempt > allowed });
+      own.set(value, { firstAt: own.get(value)?.firstAt ?? at, isLastAttempt: attempt > retries });
     });
     observers.on("RecordFailed", ({ producer, value, code, ...o }, _node, at) => {
       const send = sends.get(producer)?.get(value);
