@@ -1,6 +1,10 @@
-/** An extra with the kinds of fault that a nemesis uses only on request. */
+/** Extras with faults that a nemesis rarely injects, or only on request. */
+import { scaleOf } from "../cluster/timeouts.ts";
 import type { Fields } from "../fields.ts";
 import type { Extras, Host } from "./extra.ts";
+
+/** With fast timeouts, a rebalance then times out well before a member's session. */
+const SHORT_POLL_INTERVAL = 1_200;
 
 /** Each returns a fault for one broker. */
 const FAULTS: readonly ((trial: Host, target: string) => Fields)[] = [
@@ -46,6 +50,22 @@ export const FAULT_EXTRAS: Extras = {
         const target = trial.pick("any(brokers)", `leader(${trial.topic.name}-0)`);
         trial.fault(trial.sometime(), fault(trial, target));
       }
+    },
+  },
+  "lost-sync": {
+    oneIn: 8,
+    description:
+      "A classic group loses its SyncGroup requests for longer than a short `max.poll.interval.ms`",
+    applies: ({ isOpenEnded, scenario }) =>
+      isOpenEnded &&
+      scenario.consumers.some(
+        ({ group, count, config }) => group && count > 0 && config["group.protocol"] !== "consumer",
+      ),
+    add(trial) {
+      const interval = SHORT_POLL_INTERVAL * scaleOf(trial.scenario.timeouts);
+      trial.setClients("consumers", () => ({ "max.poll.interval.ms": interval }));
+      const lost = { "drop-messages": "brokers", type: "SyncGroup.request" };
+      trial.fault(0, { ...lost, for: trial.span(2_500, 4_000) });
     },
   },
 };
