@@ -106,10 +106,15 @@ function ofWriter(now: Instant, stall: Stall, partition: PartitionAt): Blockage 
       : null) ??
     ofClient(now, client, partition) ??
     client.behindEarlierBatch() ??
-    client.behindFullBuffer() ??
-    client.lookingUp() ??
+    lookingUpOrBuffering(client) ??
     client.unexplained()
   );
+}
+
+/** A producer that knows the leader does not wait for its lookups, which go on while its buffer is full. */
+function lookingUpOrBuffering(client: ClientAt): Blockage | null {
+  const lookup = client.lookingUp();
+  return lookup && (client.behindFullBuffer() ?? lookup);
 }
 
 function ofReader(
