@@ -1,9 +1,9 @@
 /** Records when a leader's high watermark was stuck below its log end, and which followers were behind. */
 import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
-import { BATCH_OVERHEAD } from "../../protocol/records.ts";
-import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
+import type { Micros, Observers } from "../../sim/index.ts";
 import { getOrCreate, listOf } from "../../util/maps.ts";
+import { HeldFetches } from "./held-fetches.ts";
 
 export interface ReplicationStall {
   readonly from: Micros;
@@ -28,7 +28,6 @@ export interface StuckAppend {
 
 /** A record that waits for less than this is just being replicated. */
 const STUCK_FROM: Micros = 100_000;
-const ROUND_TRIP: Micros = 10_000;
 
 /** A leader with uncommitted records. */
 interface Pending {
@@ -51,14 +50,10 @@ export class ReplicationStalls {
   readonly #pending = new Map<PartitionView, Pending>();
   readonly #stalls = new Map<string, ReplicationStall[]>();
   readonly #appends = new Map<string, StuckAppend[]>();
-  /** By follower: how long its fetch may wait although the leader has records. */
-  readonly #fetchWaits = new Map<number, Micros>();
+  readonly #heldFetches: HeldFetches;
 
   constructor(observers: Observers, view: ClusterView) {
-    observers.onStep("BrokerConfigured", ({ broker, config }) => {
-      const wait = config["replica.fetch.wait.max.ms"] * MILLISECOND + ROUND_TRIP;
-      this.#fetchWaits.set(broker, config["replica.fetch.min.bytes"] > BATCH_OVERHEAD ? wait : 0);
-    });
+    this.#heldFetches = new HeldFetches(observers, view);
     observers.on("LogAppended", (o, _node, at) => {
       const partition = view.partition(o.topic, o.partition);
       const pending = this.#of(partition);
@@ -120,7 +115,8 @@ export class ReplicationStalls {
     const stalls = listOf(this.#stalls, partition.name);
     const last = stalls.at(-1);
     const awaitsMinBytes =
-      behind.length > 0 && behind.every((id) => at - since <= (this.#fetchWaits.get(id) ?? 0));
+      behind.length > 0 &&
+      behind.every((id) => this.#heldFetches.explains(id, leader, { from: since, to: at }));
     const isFirstOfTerm = pending.committer !== leader;
     const isAlike =
       last?.behind.join() === behind.join() &&

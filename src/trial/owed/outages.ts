@@ -66,20 +66,12 @@ function emptyResets({ clients, tally }: Evidence, outage: Outage, recovery: Mic
 
 /** With `replica.fetch.min.bytes`, even a healthy leader lets each small write wait for a fetch to time out. */
 function heldFetches({ scenario, tally }: Evidence, outage: Outage): readonly Span[] {
-  const configs = brokerConfigs(scenario);
-  if (configs.every((config) => config["replica.fetch.min.bytes"] <= 1)) return [];
-  // If a follower's maximum is below its minimum, every fetch is held, so it can fall behind for good.
-  const holdsEveryFetch = configs.some(
-    (config) => config["replica.fetch.max.bytes"] < config["replica.fetch.min.bytes"],
-  );
+  if (brokerConfigs(scenario).every((config) => config["replica.fetch.min.bytes"] <= 1)) return [];
   // A send also waits for the buffer or the connection that such a write occupies.
   const isBehindSetting = ({ from, to }: Span): boolean =>
     tally.waitDuring(outage, Math.floor((from + to) / 2)).root?.kind === "setting";
   return (outage.spans ?? []).filter(
-    (span) =>
-      span.state === "setting" ||
-      (span.state === "indirect" && isBehindSetting(span)) ||
-      (span.state === "replication" && holdsEveryFetch),
+    (span) => span.state === "setting" || (span.state === "indirect" && isBehindSetting(span)),
   );
 }
 
