@@ -629,6 +629,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "fenced-again-after-shutdown": { seed: "1", detect: fencedTwice, isIdle: true },
   "buffer-held-by-other-leader": { seed: "1", detect: failsUnsent },
   "write-behind-held-fetches": { seed: "6", detect: shrinksIsr },
+  "late-offset-fetch": { seed: "3" },
   "compacted-by-unindexed-abort": { seed: "84205301", waiver: "transaction-reopened" },
   "group-at-removed-coordinator": { seed: "1", waiver: "removed-leader-serves" },
   "probe-rejected-for-skew": {

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { traced } from "../../../model/protocol/traced.ts";
 import { newBatch, stampBatch } from "../../../protocol/records.ts";
 import type { Observation } from "../../../sim/index.ts";
@@ -66,4 +66,33 @@ it("a consumer that was reset starts at a served offset only in a new assignment
   };
   expect(fails()).toBe(false);
   expect(fails({ kind: "AssignmentChanged", change: "assigned", partitions: [place] })).toBe(true);
+});
+
+describe("a consumer that gets several responses to OffsetFetch", () => {
+  const place = { consumer: "c1", client: "c1", group: "g", topic: "orders", partition: 0 };
+  const served = (offset) => ({ kind: "OffsetsServed", broker: 1, home: 0, offset });
+  const polled = (offset) => ({
+    kind: "RecordsPolled",
+    firstOffset: offset,
+    lastOffset: offset,
+    offsets: [],
+    records: [],
+  });
+  const assigned = { kind: "AssignmentChanged", change: "assigned", partitions: [place] };
+
+  it.each([
+    ["keeps its position", [served(4), polled(4), served(8), polled(5)], false],
+    ["may start at the first one", [served(4), served(8), polled(4)], false],
+    ["keeps a position that it got without one", [polled(0), served(8), polled(1)], false],
+    ["must not start below all of them", [served(4), served(8), polled(3)], true],
+    [
+      "must follow the one of a new assignment",
+      [served(4), polled(4), assigned, served(8), polled(5)],
+      true,
+    ],
+  ])("%s", (_, facts, isViolation) => {
+    const stream = new Stream();
+    for (const fact of facts) stream.observers.emit({ ...place, ...fact }, 11, ++stream.at);
+    expect(stream.caught.includes("CommitsFollowReading")).toBe(isViolation);
+  });
 });

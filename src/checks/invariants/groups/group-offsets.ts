@@ -206,14 +206,34 @@ export const COMMITS_FOLLOW_READING = {
   watch: watchCommitsFollowReading,
 } satisfies Invariants;
 
+interface Reading {
+  readonly consumer: string;
+  readonly topic: string;
+  readonly partition: number;
+}
+
+/** The offset that a consumer started at or last committed, by consumer and partition. */
+class Floors {
+  readonly #offsets = new Map<string, Map<string, number>>();
+
+  of({ consumer, topic, partition }: Reading): number | undefined {
+    return this.#offsets.get(consumer)?.get(`${topic}-${partition}`);
+  }
+
+  set({ consumer, topic, partition }: Reading, offset: number): void {
+    getOrCreate(this.#offsets, consumer, () => new Map()).set(`${topic}-${partition}`, offset);
+  }
+
+  forget({ consumer, topic, partition }: Reading): void {
+    this.#offsets.get(consumer)?.delete(`${topic}-${partition}`);
+  }
+}
+
 /** Checks that a consumer never returns records below an offset that it committed or started at. */
 function watchCommitsFollowReading(context: CheckContext): void {
   const { observers, kafka } = context;
   const check = context.check("CommitsFollowReading");
-  /** The offset that a consumer started at or last committed, by consumer and partition. */
-  const committed = new Map<string, Map<string, number>>();
-  const forget = (o: { consumer: string; topic: string; partition: number }) =>
-    committed.get(o.consumer)?.delete(`${o.topic}-${o.partition}`);
+  const floors = new Floors();
   /**
    * Positions of consumers that were moved back. An earlier commit of a higher offset may still
    * complete.
@@ -228,14 +248,14 @@ function watchCommitsFollowReading(context: CheckContext): void {
   });
   observers.on("AssignmentChanged", ({ consumer, partitions }) => {
     for (const { topic, partition } of partitions) {
-      forget({ consumer, topic, partition });
+      floors.forget({ consumer, topic, partition });
       rewinding.delete(`${consumer} ${topic}-${partition}`);
       if (sentBack.size > 0) reassigned.add(`${consumer} ${topic}-${partition}`);
     }
   });
-  const sendBack = (o: Parameters<typeof forget>[0], offset: number): void => {
+  const sendBack = (o: Reading, offset: number): void => {
     const place = `${o.consumer} ${o.topic}-${o.partition}`;
-    forget(o);
+    floors.forget(o);
     sentBack.set(place, offset);
     reassigned.delete(place);
   };
@@ -245,22 +265,20 @@ function watchCommitsFollowReading(context: CheckContext): void {
     if (isRequested || o.from >= 0) sendBack(o, o.to);
   });
   observers.on("TruncationDetected", (o) => sendBack(o, o.divergentOffset));
-  const reached = (consumer: string, topic: string, partition: number, offset: number) => {
-    const own = getOrCreate(committed, consumer, () => new Map());
-    own.set(`${topic}-${partition}`, offset);
-  };
   observers.on("OffsetsServed", ({ client, topic, partition, offset }) => {
     // A consumer that has a position ignores the response to a late or repeated OffsetFetch request.
     const place = `${client} ${topic}-${partition}`;
     if (!reassigned.has(place) && offset > (sentBack.get(place) ?? offset)) return;
-    reached(client, topic, partition, offset);
+    // Of several responses, any may be the one that gave the consumer its position.
+    const reading = { consumer: client, topic, partition };
+    floors.set(reading, Math.min(floors.of(reading) ?? offset, offset));
   });
   observers.on("OffsetsCommitted", ({ consumer, by, offsets, error }) => {
     // An application may commit any offset manually.
     if (error !== null || by !== "automatic") return;
     for (const { topic, partition, offset } of offsets) {
       const back = sentBack.get(`${consumer} ${topic}-${partition}`) ?? offset;
-      if (offset <= back) reached(consumer, topic, partition, offset);
+      if (offset <= back) floors.set({ consumer, topic, partition }, offset);
     }
   });
   observers.on("RecordsPolled", (o, _node, at) => {
@@ -268,8 +286,12 @@ function watchCommitsFollowReading(context: CheckContext): void {
       const place = `${o.consumer} ${o.topic}-${o.partition}`;
       if (sentBack.has(place)) sentBack.set(place, o.lastOffset + 1);
     }
-    const before = committed.get(o.consumer)?.get(`${o.topic}-${o.partition}`);
-    if (before === undefined) return;
+    const before = floors.of(o);
+    if (before === undefined) {
+      // It has a position now, so no later response applies.
+      floors.set(o, 0);
+      return;
+    }
     if (check.holds(o.firstOffset >= before)) return;
     const partition = kafka.partition(o.topic, o.partition);
     const observed = `${o.consumer} returned offset ${o.firstOffset} of ${partition.name}, below the committed offset ${before}`;
