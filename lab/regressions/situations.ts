@@ -630,6 +630,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "buffer-held-by-other-leader": { seed: "1", detect: failsUnsent },
   "write-behind-held-fetches": { seed: "6", detect: shrinksIsr },
   "late-offset-fetch": { seed: "3" },
+  "slow-follower-in-isr": { seed: "1", waiver: "misconfigured" },
   "compacted-by-unindexed-abort": { seed: "84205301", waiver: "transaction-reopened" },
   "group-at-removed-coordinator": { seed: "1", waiver: "removed-leader-serves" },
   "probe-rejected-for-skew": {

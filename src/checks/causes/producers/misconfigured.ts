@@ -17,7 +17,7 @@ import type {
 import { defineCause, MILLISECOND, SECOND, time } from "../cause.ts";
 import { BLOCKED_MARKER, watchBlockedMarkers } from "../shared/blocked-markers.ts";
 import { sizeOf, type WriteLimit } from "../shared/limits.ts";
-import { waiveSlowFollowers } from "../shared/slow-followers.ts";
+import { outOfSyncOrLast, type WhySlow, waiveSlowFollowers } from "../shared/slow-followers.ts";
 
 export const MISCONFIGURED = defineCause({
   name: "misconfigured",
@@ -149,18 +149,27 @@ const [MIN_BYTES, MAX_BYTES] = ["replica.fetch.min.bytes", "replica.fetch.max.by
 function watchHeldFetches(context: Watch): void {
   const { observers, shadow } = context;
   const appendedAt = new Map<ReplicaShadow, Micros>();
+  const caughtUpAt = new Map<ReplicaShadow, Micros>();
+  const whyHeld: WhySlow = (partition, follower, at) => {
+    const config = shadow.view.settings.propertiesOf(follower);
+    if (config === undefined || config[MAX_BYTES] >= config[MIN_BYTES]) return null;
+    const interval = config["replica.fetch.wait.max.ms"] * MILLISECOND + SECOND;
+    const isRecent = (times: ReadonlyMap<ReplicaShadow, Micros>): boolean =>
+      at - (times.get(partition.replica(follower)) ?? -Infinity) <= interval;
+    // A follower that has stopped copying is stuck for another reason.
+    if (!isRecent(appendedAt)) return null;
+    if (partition.state?.isr.includes(follower) && isRecent(caughtUpAt)) return null;
+    return `broker ${follower} has ${MAX_BYTES}=${config[MAX_BYTES]}, below ${MIN_BYTES}=${config[MIN_BYTES]}, so its leader holds each fetch of ${partition.name}`;
+  };
   const open = (): void => {
     observers.on("LogAppended", ({ topic, partition, broker }, _node, at) => {
-      appendedAt.set(shadow.partition(topic, partition).replica(broker), at);
+      const copied = shadow.partition(topic, partition);
+      const replica = copied.replica(broker);
+      const leaderEnd = copied.view.newestLeader?.logEndOffset ?? 0;
+      appendedAt.set(replica, at);
+      if (copied.view.replica(broker).logEndOffset >= leaderEnd) caughtUpAt.set(replica, at);
     });
-    waiveSlowFollowers(context, (partition, follower, at) => {
-      const config = shadow.view.settings.propertiesOf(follower);
-      if (config === undefined || config[MAX_BYTES] >= config[MIN_BYTES]) return null;
-      // A follower that has stopped copying is stuck for another reason.
-      const interval = config["replica.fetch.wait.max.ms"] * MILLISECOND + SECOND;
-      if (at - (appendedAt.get(partition.replica(follower)) ?? -Infinity) > interval) return null;
-      return `broker ${follower} has ${MAX_BYTES}=${config[MAX_BYTES]}, below ${MIN_BYTES}=${config[MIN_BYTES]}, so its leader holds each fetch of ${partition.name}`;
-    });
+    waiveSlowFollowers(context, whyHeld, outOfSyncOrLast);
   };
   let isOpen = false;
   for (const kind of ["BrokerConfigured", "PropertiesRead"] as const) {

@@ -11,17 +11,36 @@ export const SLOW_FOLLOWERS = [
 ] as const;
 
 /** Names the setting that holds a follower back at this time, or returns null. */
-type WhySlow = (partition: PartitionShadow, follower: number, at: Micros) => string | null;
+export type WhySlow = (partition: PartitionShadow, follower: number, at: Micros) => string | null;
 
-/** Waives a partition's stall for as long as `whySlow` explains every replica that is out of sync. */
-export function waiveSlowFollowers({ shadow, waive }: Watch, whySlow: WhySlow): void {
+/** Returns the followers that a stalled partition waits for. */
+type Awaited = (partition: PartitionShadow) => readonly number[];
+
+const outOfSync: Awaited = ({ state, assigned }) =>
+  (assigned ?? []).filter((broker) => state?.isr.includes(broker) === false);
+
+/** A slow follower rejoins the ISR whenever it has reached the high watermark, and then holds that back. */
+export const outOfSyncOrLast: Awaited = (partition) => {
+  const away = outOfSync(partition);
+  const { state, newestLeader } = partition.view;
+  if (away.length > 0 || state === null || newestLeader === null) return away;
+  const endOf = (broker: number): number => partition.view.replica(broker).logEndOffset;
+  const lowest = Math.min(...state.isr.map(endOf));
+  if (lowest >= newestLeader.logEndOffset) return [];
+  return state.isr.filter((broker) => endOf(broker) === lowest);
+};
+
+/** Waives a partition's stall for as long as `whySlow` explains every follower that it waits for. */
+export function waiveSlowFollowers(
+  { shadow, waive }: Watch,
+  whySlow: WhySlow,
+  awaited: Awaited = outOfSync,
+): void {
   const reasonFor = ({ check, topic, partition, offset, at }: Subject): string | null => {
     if (topic === undefined || partition === undefined) return null;
     const stalled = shadow.partition(topic, partition);
     const whyBehind = (leader: number | undefined): string | null => {
-      const { state, assigned } = stalled;
-      const away = (assigned ?? []).filter((broker) => state?.isr.includes(broker) === false);
-      const reasons = away.map((broker) => {
+      const reasons = awaited(stalled).map((broker) => {
         const replica = stalled.replica(broker);
         const follows = replica.role === "follower" && replica.leader === leader;
         return follows ? whySlow(stalled, broker, at) : null;
