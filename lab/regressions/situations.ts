@@ -437,6 +437,8 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
     seed: "82014750",
     detect: cleansDeleted(({ batch }) => batch.isControl),
   },
+  "added-after-cancellation": { seed: "84248999", waiver: "nobody-left-to-elect" },
+  "added-after-completion": { seed: "1", waiver: "nobody-left-to-elect" },
   "cancellation-cut-short": { seed: "83010027", waiver: "nobody-left-to-elect" },
   "cleaner-before-settings": { seed: "83004253" },
   "commit-after-abort-marker": { seed: "82004413", waiver: "unreplicated-decision" },

@@ -61,6 +61,18 @@ const removedAloneInIsr: Test = (s, t) =>
       ),
   );
 
+const addedAfterRemoval: Test = (s, t) =>
+  t.has("Assigned", { log: s.log, at: s.since }, (e) => {
+    const [first, ...later] = t.statesSince(e);
+    const hasBroker = (ids: readonly number[] = []): boolean => ids.some((id) => id === s.broker);
+    return (
+      hasBroker(t.last("Assigned", { log: e.log }, e)?.replicas) &&
+      !hasBroker(e.replicas) &&
+      later.some(({ isr, leaderEpoch }) => hasBroker(isr) && leaderEpoch === first?.leaderEpoch) &&
+      removedAloneInIsr(s, t)
+    );
+  });
+
 export const CONTROLLER_FACTS = {
   "topic-config-unseen": {
     reason: either(saw("TopicConfigUnseen"), saw("LogLoaded", recreated)),
@@ -262,6 +274,8 @@ export const CONTROLLER_FACTS = {
         canceledWithoutIsr,
       "a reassignment of {log} was canceled or replaced at {since}, but the replicas [{isr}] that this removed stayed in the ISR, which had no others at {at}":
         removedAloneInIsr,
+      "a reassignment removed broker {broker} from {log} at {since}, but the leader was not told and added it to the ISR, which held only the removed replicas [{isr}] at {at}":
+        addedAfterRemoval,
     },
   },
   "leader-reassigned-away": single(

@@ -11,22 +11,29 @@ function replaced(leader: number, isr: number[]): Stream {
   return emit(cluster().isr(leader, 1, isr), "ReassignmentStarted", lists);
 }
 
+function assign(stream: Stream, version: number, replicas: number[], lists: object = {}): Stream {
+  const node = { version: 3, partitions: { 0: replicas }, ...lists, topic_id: stream.topicId };
+  const data = JSON.stringify(node);
+  const fence = { type: "check", path: "/controller_epoch", version: 0 } as const;
+  const change = { type: "setData", path: "/brokers/topics/orders", data, version } as const;
+  return stream.txn({ type: "multi", txns: [fence, change] });
+}
+
 /** Broker 3 leaves the assignment and stays in the ISR. A reassignment was adding these replicas. */
 function canceled(adding: readonly number[]): Stream {
-  const stream = cluster();
-  const write = (
-    replicas: readonly number[],
-    added: readonly number[],
-    version: number,
-  ): Stream => {
-    const lists = { partitions: { 0: replicas }, adding_replicas: { 0: added } };
-    const data = JSON.stringify({ version: 3, ...lists, topic_id: stream.topicId });
-    const fence = { type: "check", path: "/controller_epoch", version: 0 } as const;
-    const change = { type: "setData", path: "/brokers/topics/orders", data, version } as const;
-    return stream.txn({ type: "multi", txns: [fence, change] });
-  };
-  write([1, 2, 3], adding, 1);
-  return write([1, 2], [], 2);
+  return assign(assign(cluster(), 1, [1, 2, 3], { adding_replicas: { 0: adding } }), 2, [1, 2]);
+}
+
+/**
+ * A reassignment removes broker 3 while it is out of sync. It then joins the ISR, and is left alone in it.
+ * The arguments are the leader epochs when the reassignment completes and when broker 3 joins. It starts in epoch 1.
+ */
+function addedLate(completedIn: number, addedIn: number): Stream {
+  const stream = assign(cluster().isr(1, 1, [1, 2]), 1, [1, 2, 3], {
+    removing_replicas: { 0: [3] },
+  });
+  assign(stream.isr(1, completedIn, [1, 2]), 2, [1, 2]);
+  return stream.isr(1, addedIn, [1, 2, 3]).isr(-1, addedIn + 1, [3]);
 }
 
 export const REASSIGNMENT_PREMISES: PremiseCases = {
@@ -41,6 +48,10 @@ export const REASSIGNMENT_PREMISES: PremiseCases = {
       stall(canceled([3]).isr(-1, 1, premise ? [3] : [2, 3])),
     "the reassignment had added that replica": (premise) =>
       stall(canceled(premise ? [3] : []).isr(-1, 1, [3])),
+    "a removed replica joins the ISR before the next leader epoch": (premise) =>
+      stall(addedLate(1, premise ? 1 : 2)),
+    "the completion did not bump the leader epoch": (premise) =>
+      stall(premise ? addedLate(1, 1) : addedLate(2, 2)),
   },
   "leader-reassigned-away": {
     "the new replicas lack the leader": (premise) => stall(replaced(premise ? 3 : 1, [1, 3])),
