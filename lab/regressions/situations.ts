@@ -653,6 +653,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
         (step) => step.epochs.length === 0 && step.logEndOffset > step.logStartOffset,
       ),
   },
+  "new-log-beside-leftover": { seed: "84253429", waiver: "replica-left-behind" },
   "unassigned-fetch-out-of-range": { seed: "84017347", detect: unassignedFetchOutOfRange },
   "held-fetches-outlast-init": { seed: "1" },
   "decision-after-deleted-topic": {

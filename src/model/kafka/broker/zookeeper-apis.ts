@@ -26,6 +26,7 @@ import type {
   StopReplicaArrived,
 } from "../controller/steps.ts";
 import type { LateUpdateMetadata, RoleReceived } from "../duty-steps.ts";
+import type { LogManager } from "../log/log-manager.ts";
 import type { LeaderTakenForDead, TopicConfigUnseen, TopicSetBack } from "../observations.ts";
 import { ZooKeeperFailure } from "../zookeeper/failures.ts";
 import type { AdminApis } from "./admin-apis.ts";
@@ -41,6 +42,7 @@ export interface ZooKeeperApiParts {
   readonly brokerId: number;
   readonly decisions: ControllerDecisions;
   readonly metadata: MetadataCache;
+  readonly logs: LogManager;
   readonly topicConfigs: KnownTopicConfigs;
   readonly configChanges: ConfigChangeListener;
   readonly controller: Controller;
@@ -62,9 +64,12 @@ export class ZooKeeperApis {
    * (known weakness).
    */
   #metadataRegressed = false;
+  /** By topic name: the ID of the topic for whose logs the config was last read. */
+  readonly #configuredIds: Map<string, string>;
 
   constructor(parts: ZooKeeperApiParts) {
     this.#parts = parts;
+    this.#configuredIds = new Map(parts.logs.logs.map((log) => [log.topic, log.identity.topicId]));
   }
 
   get controllerEpoch(): number {
@@ -126,22 +131,32 @@ export class ZooKeeperApis {
   }
 
   #leaderAndIsr(request: LeaderAndIsrRequest, connection: ClientConnection): void {
-    const { topicConfigs, context } = this.#parts;
-    const unread = request.topicStates
-      .map(({ topicName }) => topicName)
-      .filter((topic) => !topicConfigs.known(topic));
+    const { context } = this.#parts;
+    const unread = request.topicStates.filter((topic) => this.#needsConfig(topic));
     if (unread.length === 0) this.#applyLeaderAndIsr(request, connection);
     else context.spawn("topic configuration", this.#readThenApply(unread, request, connection));
   }
 
+  /**
+   * Kafka reads the config for each log that it creates (`LogManager.getOrCreateLog`), so a new log does not
+   * inherit the config of one that a deleted topic has left behind.
+   */
+  #needsConfig({ topicName, topicId, partitionStates }: TopicState): boolean {
+    const { topicConfigs, logs } = this.#parts;
+    if (!topicConfigs.known(topicName)) return true;
+    if (this.#configuredIds.get(topicName) === topicId) return false;
+    return partitionStates.some(({ partitionIndex }) => !logs.get(topicName, partitionIndex));
+  }
+
   /** Fencing happens after the read, because other requests are processed in the meantime. */
   *#readThenApply(
-    topics: readonly string[],
+    topics: readonly TopicState[],
     request: LeaderAndIsrRequest,
     connection: ClientConnection,
   ): Flow<void> {
     try {
-      const unset = yield* this.#parts.configChanges.read(topics);
+      const unset = yield* this.#parts.configChanges.read(topics.map(({ topicName }) => topicName));
+      for (const { topicName, topicId } of topics) this.#configuredIds.set(topicName, topicId);
       for (const topic of unset) this.#observeUnset(topic);
     } catch (error) {
       if (!(error instanceof ZooKeeperFailure)) throw error;
@@ -285,5 +300,6 @@ function* respondWith(flow: Flow<AnyResponse>, connection: ClientConnection): Fl
   connection.reply(yield* flow);
 }
 
+type TopicState = LeaderAndIsrRequest["topicStates"][number];
 type StopStep = StopReplicaArrived | LateStopReplica;
 type AnyResponse = Parameters<ClientConnection["reply"]>[0];

@@ -109,6 +109,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
       brokerId: id,
       decisions,
       metadata,
+      logs: parts.logs,
       topicConfigs,
       configChanges: this.#configChanges,
       controller,
