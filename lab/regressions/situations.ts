@@ -654,6 +654,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
       ),
   },
   "new-log-beside-leftover": { seed: "84253429", waiver: "replica-left-behind" },
+  "assignment-of-other-history": { seed: "3", waiver: "members-forgotten" },
   "unassigned-fetch-out-of-range": { seed: "84017347", detect: unassignedFetchOutOfRange },
   "held-fetches-outlast-init": { seed: "1" },
   "decision-after-deleted-topic": {

@@ -57,7 +57,15 @@ export const WAIVER_FACTS: { readonly [Id in WaiverId]: WaiverFacts } = {
   "two-histories": extended(REPLICATION_FACTS["two-histories"], { "{text}": quotesLoss }),
   "log-replaced": extended(CONSUMER_FACTS["log-replaced"], AFTER_LOSS),
   "members-forgotten": {
-    reason: (s, t) => s.log?.startsWith("__consumer_offsets") !== false && lostRecords(s, t),
+    // An unread partition is in another topic than the loss.
+    reason: (s, t) =>
+      s.log?.startsWith("__consumer_offsets") !== false
+        ? lostRecords(s, t)
+        : t.has(
+            "BecameLeader",
+            {},
+            ({ log }) => log.startsWith("__consumer_offsets") && lostRecords({ log } as Slots, t),
+          ),
     because: AFTER_LOSS,
   },
   "transactions-torn": {

@@ -92,6 +92,7 @@ describe("every printed waiver is true", () => {
     ["a follower fetches in an epoch that has ended", "fetch-of-missed-epoch", "two-histories"],
     ["a removed replica joins the ISR", "added-after-completion", "nobody-left-to-elect"],
     ["a removed replica stays in the ISR", "cancellation-cut-short", "nobody-left-to-elect"],
+    ["a member misses its restored partition", "assignment-of-other-history", "members-forgotten"],
   ])("if %s", (_, name, expected = "misconfigured") => {
     const path = `../regressions/trials/${name}.yaml`;
     const { seed } = SITUATIONS[name];

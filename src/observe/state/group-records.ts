@@ -15,7 +15,10 @@ const ASSIGNMENT = "\x00\x08";
 
 const TARGET_VALUE = array(struct({ topicId: uuid, partitions: array(int32) }));
 
-type Target = readonly { readonly topicId: string; readonly partitions: readonly number[] }[];
+export type Target = readonly {
+  readonly topicId: string;
+  readonly partitions: readonly number[];
+}[];
 
 export type GroupRecord = { readonly group: string } & (
   | { type: "classicGroup"; value: ClassicGroup | null; isDowngrade: boolean }
@@ -70,19 +73,25 @@ function targetOf(value: Bytes | null): Target {
 const readerOf = (bytes: Bytes): Reader => new Reader(textToBytes(bytes));
 const string = (reader: Reader): string => reader.text(Math.max(0, reader.int16()));
 
+export interface StoredAssignment {
+  readonly group: string;
+  readonly memberId: string;
+  /** The member epoch. */
+  readonly epoch: number;
+  readonly assigned: Target;
+}
+
 /** Decodes the partitions that a consumer group has assigned to a member. Returns null for other records. */
-export function assignmentOf({
-  key,
-  value,
-}: Record): { group: string; memberId: string; assigned: Target } | null {
+export function assignmentOf({ key, value }: Record): StoredAssignment | null {
   if (value === null || !key?.startsWith(ASSIGNMENT)) return null;
   const group = groupOf(key);
   const reader = readerOf(value);
   const number = reader.int16();
-  // Skip the member's two epochs and its state.
-  reader.skip(9);
+  const epoch = reader.int32();
+  // Skip the member's previous epoch and its state.
+  reader.skip(5);
   const assigned = TARGET_VALUE.codec.read(reader, { number, flexible: true });
-  return { group, memberId: string(readerOf(key.slice(4 + group.length))), assigned };
+  return { group, memberId: string(readerOf(key.slice(4 + group.length))), epoch, assigned };
 }
 
 /** Decodes a committed offset. `input` is the name of its partition. */

@@ -1,5 +1,5 @@
 /** The assignments that coordinators write for the members of consumer groups. Real brokers show them too. */
-import { assignmentOf } from "../../../observe/state/group-records.ts";
+import { assignmentOf, type Target } from "../../../observe/state/group-records.ts";
 import { wholeUuid } from "../../../protocol/schema.ts";
 import { OFFSETS_TOPIC } from "../../invariants/internal-topics.ts";
 import type { Micros, PartitionShadow, Watch } from "../cause.ts";
@@ -25,12 +25,16 @@ export function watchWrittenAssignments(
       (one) => assignmentOf(one) ?? [],
     )) {
       if (members !== "all" && !members.has(memberId)) continue;
-      const partitions = [...shadow.partitions].filter(({ view, partition }) =>
-        assigned
-          .find(({ topicId }) => topicId === wholeUuid(view.topicId ?? ""))
-          ?.partitions.includes(partition),
-      );
-      listener({ group, memberId, home, partitions }, at);
+      listener({ group, memberId, home, partitions: partitionsOf(shadow, assigned) }, at);
     }
   });
+}
+
+/** The existing partitions in an assignment. */
+export function partitionsOf(shadow: Watch["shadow"], assigned: Target): PartitionShadow[] {
+  return [...shadow.partitions].filter(({ view, partition }) =>
+    assigned
+      .find(({ topicId }) => topicId === wholeUuid(view.topicId ?? ""))
+      ?.partitions.includes(partition),
+  );
 }

@@ -52,9 +52,9 @@ export function internalRecordLost(
   place: object,
   key: string,
   isWaived: boolean,
-): Stream {
   // Zeros decode as an empty group.
-  const value = "\0".repeat(24);
+  value: string | null = "\0".repeat(24),
+): Stream {
   const at = { ...place, broker: 1, leaderEpoch: 0 };
   const batch = stampBatch(
     newBatch({ records: [{ timestamp: 0, key, value, headers: [] }] }),

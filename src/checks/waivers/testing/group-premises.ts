@@ -126,6 +126,30 @@ const OFFSET_KEY = offsetKey("g", "orders", 0);
 const groupLost = (key: string, isWaived: boolean): Stream =>
   internalRecordLost(stored(cluster()), OFFSETS, key, isWaived);
 
+/** Broker 1 loses a member's assignment in epoch 2, and broker 2 has one that gives it orders-0. */
+function otherHistory(
+  { lost = 1, epoch = 2, member = "c1-1", stalled = "g" },
+  then: (stream: Stream) => Stream = (stream) => stream,
+): string | null {
+  const stream = cluster();
+  const record = (name: string, memberEpoch: number, partition: number) => {
+    const topicId = wholeUuid(stream.topicId ?? "");
+    const value = {
+      ...{ memberEpoch, previousMemberEpoch: 1, state: 0, partitionsPendingRevocation: [] },
+      assignedPartitions: [{ topicId, partitions: [partition], assignmentEpochs: [memberEpoch] }],
+    };
+    return { ...encodeRecord("g", { kind: "assignment", name, value }), timestamp: 0, headers: [] };
+  };
+  const batch = stampBatch(newBatch({ records: [record(member, epoch, 0)] }), 0, 1);
+  emit(stream, "LogAppended", { ...OFFSETS, broker: 2, asLeader: false, batch });
+  const { key, value } = record("c1-1", 2, lost);
+  internalRecordLost(stream, OFFSETS, key, true, value);
+  return waiverOf(then(stream).wait(), "Convergence", {
+    excusedAs: "unformed-group",
+    group: stalled,
+  });
+}
+
 /** The new coordinator stores generation 1 again, `times` times. */
 function regroups(stream: Stream, times: number): string | null {
   for (let i = 0; i < times; i++)
@@ -183,6 +207,19 @@ export const GROUP_PREMISES = {
       regroups(groupLost(premise ? GROUP_KEY : OFFSET_KEY, true), 1),
     "the group has not stored a generation since": (premise) =>
       regroups(groupLost(GROUP_KEY, true), premise ? 1 : 2),
+    "the lost assignment lacks the partition": (premise) => otherHistory({ lost: premise ? 1 : 0 }),
+    "both assignments have the same member epoch": (premise) =>
+      otherHistory({ epoch: premise ? 2 : 1 }),
+    "both assignments are of the same member": (premise) =>
+      otherHistory({ member: premise ? "c1-1" : "c2-1" }),
+    "the member's group does not read the partition": (premise) =>
+      otherHistory({ stalled: premise ? "g" : "other" }),
+    "the coordinator has not taken the partition back": (premise) => {
+      const assigned = [{ topic: "orders", partition: premise ? 0 : 1 }];
+      return otherHistory({}, (stream) =>
+        emit(stream, "MemberReconciled", { ...GROUP, member: MEMBER, assigned, revoking: [] }),
+      );
+    },
     "the member has not been stored since": (premise) => {
       const stream = emit(groupLost(GROUP_KEY, true), "GroupAssigned", {
         ...GROUP,
