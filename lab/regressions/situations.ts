@@ -167,6 +167,10 @@ function loadsGap({ on }: Detector): void {
   on("LogLoaded", (o) => o.holes !== undefined);
 }
 
+function restoresUnsyncedRecoveryPoint({ onStep }: Detector): void {
+  onStep("RecoveryPointSet", (step) => step.recoveryPoint > step.syncedEnd);
+}
+
 function fencedTwice({ view, on }: Detector): void {
   const fenced = new Set<number>();
   let isRepeated = false;
@@ -626,6 +630,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "abort-marker-lost": { seed: "84201310", waiver: "transactions-torn" },
   "decision-loaded-after-skipped-marker": { seed: "84201973", waiver: "skipped-marker" },
   "compacted-before-truncation": { seed: "1", detect: loadsGap },
+  "recovery-point-in-gap": { seed: "1", detect: restoresUnsyncedRecoveryPoint },
   "downgrade-before-release": { seed: "1", waiver: "downgrade-rebalance-lost" },
   "diff-across-gap": { seed: "84229399", waiver: "zookeeper-snapshot-overwritten" },
   "fenced-again-after-shutdown": { seed: "1", detect: fencedTwice, isIdle: true },

@@ -4,6 +4,7 @@ import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { DAMAGED_LOG, DiskDamage } from "../restarts/disk-damage.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
+import { COMPACTED_END, CompactedEnds } from "./compacted-ends.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const LOG_RECOVERY = {
@@ -30,12 +31,14 @@ function watchLogRecovery({ observers, kafka, check }: CheckContext): void {
    */
   const formerEnds = new Map<ReplicaShadow, number>();
   const damage = new DiskDamage(observers, () => {});
+  const compactedEnds = new CompactedEnds(observers);
 
-  observers.onStep("LogOpened", (step, node) => {
+  observers.onStep("LogOpened", (step, node, at) => {
     const replica = replicaOf(kafka, step);
     const end = synced.get(replica) ?? 0;
     const directory = `${step.root}${step.topic}-${step.partition}/`;
     if (step.logEndOffset < end && damage.affects(node, directory)) formerEnds.set(replica, end);
+    compactedEnds.opened(replica, { step, node, at, syncedEnd: end });
   });
   observers.onStep("RecoveryPointSet", (step, _node, at) => {
     const { recoveryPoint, syncedEnd } = step;
@@ -43,6 +46,10 @@ function watchLogRecovery({ observers, kafka, check }: CheckContext): void {
     synced.set(replica, Math.max(syncedEnd, synced.get(replica) ?? 0));
     if (recoveryPoint > syncedEnd && recoveryPoint <= (formerEnds.get(replica) ?? 0)) {
       check("RecoveryPointSynced").suspend(DAMAGED_LOG);
+      return;
+    }
+    if (compactedEnds.explains(replica, step)) {
+      check("RecoveryPointSynced").suspend(COMPACTED_END);
       return;
     }
     const problem =
