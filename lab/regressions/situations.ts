@@ -454,6 +454,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "controller-replaced": { seed: "25776", detect: partitionedControllerReplaced },
   "controller-session-expired": { seed: "930256", detect: electionWithoutSession },
   "crash-while-loading": { seed: "3" },
+  "cut-before-isr-expands": { seed: "2", waiver: "cut-to-high-watermark" },
   "cut-in-recreated-topic": { seed: "5", waiver: "cut-to-high-watermark" },
   "deleted-by-partial-replica": { seed: "13500165", waiver: "last-known-leader" },
   "deleted-during-config-read": { seed: "82021197", detect: topicRecreated },

@@ -173,6 +173,40 @@ describe("truncation by high watermark [C-16] [C-17]", () => {
     const stream = checkpointed().recreated().committed("d", "e");
     expect(stream.truncate(3, 1, "highWatermark").clause("HighWatermarkBelowIsr")).toBe("C-16");
   });
+
+  describe("of a record that is committed after the ISR is full again", () => {
+    /** Broker 3 truncates the uncommitted "c" when it follows `leader` in epoch 1. */
+    const truncated = (leader: 1 | 2) => {
+      const stream = new Stream({ features: { truncation: "hw" } }).committed("a", "b");
+      stream.write(1, "c").fetch(2, 1).fetch(3, 1);
+      stream.isr(leader, 1, [leader, 3]).lead(leader, 1, [leader, 3]);
+      stream.follow(3, leader, 1).truncate(3, 2, "highWatermark");
+      return stream.wait().isr(leader, 1, [1, 2, 3]).wait();
+    };
+
+    it("is waived if the leader is unchanged", () => {
+      expect(truncated(1).commit(1, 3).clause("HighWatermarkBelowIsr")).toBe("C-16");
+    });
+
+    it("is waived if the follower is then elected without the record", () => {
+      const stream = truncated(1).commit(1, 3).wait().kill(1).isr(3, 2, [2, 3]).lead(3, 2, [2, 3]);
+      expect(stream.clause(LOST)).toBe("C-16");
+    });
+
+    it("is not waived under a new leader, which has no earlier fetch offset", () => {
+      expect(truncated(2).commit(2, 3).clause("HighWatermarkBelowIsr")).toBe(null);
+    });
+
+    it("does not cover a record that the follower never had", () => {
+      const stream = truncated(1).fetch(3, 1).write(1, "d").fetch(2, 1);
+      expect(stream.commit(1, 4).clause("HighWatermarkBelowIsr")).toBe(null);
+    });
+
+    it("is not waived once the follower has fetched the record again", () => {
+      const stream = truncated(1).fetch(3, 1).commit(1, 3).commit(3, 3, false).wait();
+      expect(stream.truncate(3, 2).clause("HighWatermarkBelowIsr")).toBe(null);
+    });
+  });
 });
 
 describe("ZooKeeper [C-1g]", () => {
