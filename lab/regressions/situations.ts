@@ -621,6 +621,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "fetch-misrouted-to-follower": { seed: "1", waiver: "misrouted-fetch" },
   "rot-on-read-replica": { seed: "1", waiver: "corrupt-read-replica" },
   "rot-cut-before-crash": { seed: "83022178", waiver: "last-replica-lost-records" },
+  "log-start-inside-lost-batch": { seed: "1", waiver: "last-replica-lost-records" },
   "throttle-spent-on-empty-responses": { seed: "1", waiver: "throttled" },
   "throttle-of-deleted-topic": { seed: "1", waiver: "settings-of-deleted-topic" },
   "removed-coordinator-serves": { seed: "1", waiver: "removed-leader-serves" },

@@ -78,7 +78,7 @@ export class Losses {
     for (const batch of eachBatch(loss)) {
       const finding = {
         ...{ check: "NoCommittedRecordLost" as const, at },
-        ...{ topic: partition.topic, partition: partition.partition, offset: batch.from },
+        ...{ topic: partition.topic, partition: partition.partition, offset: batch.retainedFrom },
         writtenIn: batch.batches[0]?.partitionLeaderEpoch ?? -1,
         brokers: [loss.leader],
       };
@@ -160,6 +160,6 @@ export function splitBatch(
 function eachBatch(loss: Loss): Loss[] {
   return loss.batches.map((batch) => {
     const [from, to] = [Math.max(loss.from, batch.baseOffset), Math.min(loss.to, endOf(batch))];
-    return { ...loss, batches: [batch], from, to };
+    return { ...loss, batches: [batch], from, to, retainedFrom: Math.max(from, loss.retainedFrom) };
   });
 }

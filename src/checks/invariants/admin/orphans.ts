@@ -53,6 +53,7 @@ export function orphans(
     deleted: false,
     from: o.baseOffset,
     to: o.lastOffset + 1,
+    retainedFrom: o.baseOffset,
     replaced: true,
     batches,
     committedFrom: null,

@@ -33,3 +33,29 @@ it("reports the reuse of a deleted batch's offsets if the leader's log ends with
   const who = { at: 1, broker: 1, leaderEpoch: 1, deletedBelow: 3, logStartOffset: 2 };
   expect(committed.follow(leader, who)).toMatchObject([{ deleted: true, from: 1, to: 3 }]);
 });
+
+it.each([
+  ["leaves out the deleted records of its first batch", { deletedBelow: 1, start: 1, from: 1 }],
+  ["includes deleted records whose offsets are reused", { deletedBelow: 2, start: 1, from: 1 }],
+  ["includes the whole batch if the leader's log is new", { deletedBelow: 2, start: 0, from: 0 }],
+  ["includes skipped records that were not deleted", { deletedBelow: 0, start: 2, from: 0 }],
+])("the reported range of a loss %s", (_, { deletedBelow, start, from }) => {
+  const committed = new CommittedLog();
+  const log = new ReplicaLog();
+  log.append(batch(0, "a", "b", "c"));
+  committed.extend(log, 3, 3);
+  committed.highWatermark = 3;
+  committed.acknowledge(0, 2);
+  log.truncate(start);
+  const who = { at: 1, broker: 1, leaderEpoch: 1, deletedBelow, logStartOffset: start };
+  expect(committed.follow(log, who)).toMatchObject([
+    {
+      deleted: false,
+      from: 0,
+      to: 3,
+      retainedFrom: from,
+      committedFrom: from,
+      acknowledgedFrom: from,
+    },
+  ]);
+});

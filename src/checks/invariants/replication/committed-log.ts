@@ -28,7 +28,12 @@ export interface Loss {
   /** The lost offsets: [from, to). */
   readonly from: number;
   readonly to: number;
-  /** True if the leader has different records at `from`, false if it has none. */
+  /**
+   * The first offset that `leader` had to have. It is above `from` if DeleteRecords has moved the log
+   * start into the first batch. `from` still includes that whole batch, which a retry writes again.
+   */
+  readonly retainedFrom: number;
+  /** True if the leader has different records at `retainedFrom`, false if it has none. */
   readonly replaced: boolean;
   readonly batches: readonly RecordBatch[];
   /**
@@ -159,7 +164,8 @@ export class CommittedLog {
     const isDeleted = (batch: RecordBatch) => endOf(batch) <= who.deletedBelow;
     const lacks = (batch: RecordBatch) => !isDeleted(batch) && !leader.has(batch);
     // The leader's log may start or end within a batch of another history.
-    const offered = (batch: RecordBatch) => endOf(batch) > Math.min(leader.end, who.logStartOffset);
+    const leaderStart = Math.min(leader.end, who.logStartOffset);
+    const offered = (batch: RecordBatch) => endOf(batch) > leaderStart;
     const freed = (batch: RecordBatch) => isDeleted(batch) && offered(batch) && !leader.has(batch);
     const deleted = lossOf({ batches, copies }, freed, who);
     const lost = lossOf({ batches, copies }, lacks, who);
@@ -175,14 +181,16 @@ export class CommittedLog {
     // Records after a hole are still committed.
     if (leader.has(batches.at(-1) as RecordBatch))
       this.#keep(leader, { batches, copies, acknowledged });
-    const { from } = lost;
+    const start = Math.min(who.deletedBelow, leaderStart);
+    const from = Math.max(lost.from, start);
     const acknowledgedBatch = batches.find((batch, i) => acknowledged[i] && lacks(batch));
     this.highWatermark = Math.min(highWatermark, agreed);
     const loss: Loss = {
       ...lost,
+      retainedFrom: from,
       replaced: leader.batchAt(from) !== null,
       committedFrom: from < highWatermark ? from : null,
-      acknowledgedFrom: acknowledgedBatch?.baseOffset ?? null,
+      acknowledgedFrom: acknowledgedBatch ? Math.max(acknowledgedBatch.baseOffset, start) : null,
     };
     return deleted === null ? [loss] : [{ ...deleted, deleted: true }, loss];
   }
@@ -238,6 +246,7 @@ function lossOf(
     deleted: false,
     from: first.baseOffset,
     to: endOf(batches[batches.length - 1] as RecordBatch),
+    retainedFrom: first.baseOffset,
     replaced: false,
     batches,
     committedFrom: null,

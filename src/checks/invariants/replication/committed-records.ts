@@ -106,8 +106,9 @@ class CommittedRecords {
       this.#acknowledged.fail(loss.at, failure(detail, observed), subject(from));
     }
     if (loss.replaced && loss.committedFrom !== null) {
-      const observed = `offset ${loss.from} was committed with one record; ${who} with another`;
-      this.#immutable.fail(loss.at, failure("replaced", observed), subject(loss.from));
+      const from = loss.committedFrom;
+      const observed = `offset ${from} was committed with one record; ${who} with another`;
+      this.#immutable.fail(loss.at, failure("replaced", observed), subject(from));
     }
   }
 
