@@ -640,6 +640,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "write-behind-held-fetches": { seed: "6", detect: shrinksIsr },
   "late-offset-fetch": { seed: "3" },
   "slow-follower-in-isr": { seed: "1", waiver: "misconfigured" },
+  "aborts-beside-throttle": { seed: "2", waiver: "throttled" },
   "compacted-by-unindexed-abort": { seed: "84205301", waiver: "transaction-reopened" },
   "group-at-removed-coordinator": { seed: "1", waiver: "removed-leader-serves" },
   "probe-rejected-for-skew": {

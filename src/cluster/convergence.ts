@@ -58,12 +58,12 @@ export function convergence(
 ): Finding | null {
   const { now: healed } = world;
   const until = healed + (parseDuration(limit) as Micros);
-  // If replication is slower than the members' commits, one commit is always in flight.
+  // If replication is slower than a client that keeps writing, one write is always in flight.
   const lastQuarter = until - (until - healed) / 4;
   let ends: LogEnds | undefined;
   const done = (): boolean => {
     if (world.now >= lastQuarter) {
-      ends ??= liveness.offsetsTopicEnds();
+      ends ??= liveness.logEnds();
       stalls?.sample(ends);
     }
     return stopped() || liveness.pending() === null;

@@ -46,7 +46,7 @@ test("a transaction that stays open after its timeout does not converge [TXN-30]
   const onlyHeld = {
     held,
     pending,
-    offsetsTopicEnds: () => new Map(),
+    logEnds: () => new Map(),
     blockedFor: 0,
     heldUpUntil: 0,
   } as never;

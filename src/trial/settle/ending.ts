@@ -209,7 +209,7 @@ export class Ending {
       this.#reportOtherStalls(stalls.besides(finding, throttled));
     if (stalled === null || backlog !== null) return false;
     throttled.add(stalled);
-    const ends = liveness.offsetsTopicEnds();
+    const ends = liveness.logEnds();
     const pending = (): Pending | null => pendingMetadata(world.nodes, view, ends, throttled);
     // A commit may happen to be in flight.
     const isDecided = (): boolean => reporter.stopped || pending()?.detail !== "uncommitted";
@@ -259,7 +259,7 @@ export class Ending {
     if (!this.#settles || !this.#hasConverged || hasArrived()) return;
     const until = world.now + longestWait(scenario);
     world.runUntilCondition(every(100, hasArrived), until);
-    const ends = this.#parts.liveness.offsetsTopicEnds();
+    const ends = this.#parts.liveness.logEnds();
     const isReplicated = (): boolean =>
       reporter.stopped || pendingServers(world.nodes, view, ends) === null;
     world.runUntilCondition(every(100, isReplicated), until);
