@@ -64,7 +64,8 @@ export const WAIVER_FACTS: { readonly [Id in WaiverId]: WaiverFacts } = {
         : t.has(
             "BecameLeader",
             {},
-            ({ log }) => log.startsWith("__consumer_offsets") && lostRecords({ log } as Slots, t),
+            ({ log = "" }) =>
+              log.startsWith("__consumer_offsets") && lostRecords({ log } as Slots, t),
           ),
     because: AFTER_LOSS,
   },
