@@ -95,4 +95,15 @@ describe("a consumer that gets several responses to OffsetFetch", () => {
     for (const fact of facts) stream.observers.emit({ ...place, ...fact }, 11, ++stream.at);
     expect(stream.caught.includes("CommitsFollowReading")).toBe(isViolation);
   });
+
+  it.each([
+    ["it was served no offset", [polled(0), polled(1), polled(2)], 0],
+    ["it had a position before the response", [polled(0), served(8), polled(1)], 0],
+    ["it was served the offset 0", [served(0), polled(0), polled(1)], 2],
+  ])("counts only polls that had an offset to follow, if %s", (_, facts, evaluated) => {
+    const stream = new Stream();
+    for (const fact of facts) stream.observers.emit({ ...place, ...fact }, 11, ++stream.at);
+    const stats = stream.invariants.stats.find(({ name }) => name === "CommitsFollowReading");
+    expect(stats.evaluated).toBe(evaluated);
+  });
 });

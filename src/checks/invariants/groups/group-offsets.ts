@@ -212,6 +212,9 @@ interface Reading {
   readonly partition: number;
 }
 
+/** Marks a consumer that got its position without an offset. A later OffsetFetch response does not apply. */
+const NO_FLOOR = -Infinity;
+
 /** The offset that a consumer started at or last committed, by consumer and partition. */
 class Floors {
   readonly #offsets = new Map<string, Map<string, number>>();
@@ -286,10 +289,9 @@ function watchCommitsFollowReading(context: CheckContext): void {
       const place = `${o.consumer} ${o.topic}-${o.partition}`;
       if (sentBack.has(place)) sentBack.set(place, o.lastOffset + 1);
     }
-    const before = floors.of(o);
-    if (before === undefined) {
-      // It has a position now, so no later response applies.
-      floors.set(o, 0);
+    const before = floors.of(o) ?? NO_FLOOR;
+    if (before === NO_FLOOR) {
+      floors.set(o, NO_FLOOR);
       return;
     }
     if (check.holds(o.firstOffset >= before)) return;
