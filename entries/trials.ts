@@ -1,15 +1,15 @@
 /** The core's ways to run a trial, with all extensions passed in. The package exports these. */
 
 import { Trial, type TrialOptions } from "../extensions/services/trial.ts";
-import { type Verification, verifyWith } from "../src/trial/replay/verify.ts";
-import type { TrialResult } from "../src/trial/result.ts";
+import { type Verification, verifyWith } from "../src/analysis/replay/verify.ts";
 import {
   Shrinker as CoreShrinker,
   runToEnd,
   type ShrinkProgress,
   type ShrinkRequest,
   type ShrinkResult,
-} from "../src/trial/shrink/shrink.ts";
+} from "../src/analysis/shrink/shrink.ts";
+import type { TrialResult } from "../src/trial/result.ts";
 import { EXTENSIONS } from "./extensions.ts";
 
 export { Trial, type TrialOptions };

@@ -76,6 +76,6 @@ export const TOO_LONG: readonly string[] = [
   "extensions/services/node/builtins/files.ts makeFiles",
   // src/scenario
   "src/scenario/validation/contradictions.ts contradictions",
-  // src/trial
-  "src/trial/explain/record-trace.ts constructor",
+  // src/analysis
+  "src/analysis/explain/record-trace.ts constructor",
 ];

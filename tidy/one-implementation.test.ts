@@ -29,7 +29,7 @@ it("no two files define the same invariant", () => {
 it("a check's name is compared through isCheck, which rejects a misspelling", () => {
   const direct = SOURCES.filter(
     ({ path, text }) =>
-      /^src\/(checks|cluster|trial)\//.test(path) && /\bcheck [!=]== "/.test(text),
+      /^src\/(checks|cluster|trial|analysis)\//.test(path) && /\bcheck [!=]== "/.test(text),
   );
   expect(direct.map(({ path }) => path)).toEqual([]);
 });

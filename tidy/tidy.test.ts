@@ -73,6 +73,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ["src/scenario"],
   ["src/cluster"],
   ["src/trial"],
+  ["src/analysis"],
   ["src/campaign", "src/stories"],
   ["src/explore/engine"],
   // The subjects of the search, and its threads, know nothing of one another.
@@ -107,8 +108,8 @@ const TRIAL_STAGES: { readonly [stage: string]: readonly string[] } = {
   counting: ["outcome"],
   judging: ["judge", "owed"],
   explaining: ["failure"],
-  wording: ["story", "summary"],
-  repeating: ["trial.ts", "assembly.ts", "explain", "replay", "shrink", "twins"],
+  wording: ["story"],
+  combining: ["trial.ts", "assembly.ts"],
 };
 
 const within = (path: string, folder: string) => path === folder || path.startsWith(`${folder}/`);
@@ -116,7 +117,7 @@ const layerOf = (path: string) =>
   LAYERS.findIndex((layer) => layer.some((folder) => within(path, folder)));
 
 const DETERMINISTIC =
-  /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|trial|api\/simulation|validate\/model-checker)|extensions\/services\/(host|twins))\//;
+  /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|trial|analysis|api\/simulation|validate\/model-checker)|extensions\/services\/(host|twins))\//;
 
 describe("layers", () => {
   it("each folder imports only from lower layers", () => {

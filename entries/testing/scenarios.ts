@@ -1,11 +1,11 @@
 /** The core's ways from a file to a trial, with all extensions passed in, for tests and benchmarks. */
 
 import { recordedClients } from "../../extensions/serve/server/recorded-trial.ts";
+import type { FailureFile } from "../../src/analysis/replay/failure-file.ts";
+import { recordedOptions } from "../../src/analysis/replay/recorded-options.ts";
 import * as library from "../../src/campaign/library.ts";
 import * as requests from "../../src/campaign/trial-request.ts";
 import type { ScenarioFile } from "../../src/scenario/scenario-file.ts";
-import type { FailureFile } from "../../src/trial/replay/failure-file.ts";
-import { recordedOptions } from "../../src/trial/replay/recorded-options.ts";
 import type { TrialOptions } from "../../src/trial/trial.ts";
 import { EXTENSIONS } from "../extensions.ts";
 

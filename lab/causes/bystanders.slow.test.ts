@@ -1,7 +1,7 @@
 /** Tests with twins that a waived finding is not blamed for damage that also occurs without it. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { summarize } from "../../src/trial/summary/summary.ts";
+import { summarize } from "../../src/analysis/summary/summary.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { resolved } from "../recount/scenarios.ts";
 

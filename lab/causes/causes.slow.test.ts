@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { formatSummary, summarize } from "../../src/analysis/summary/summary.ts";
 import { findingsOf } from "../../src/trial/failure/findings.ts";
-import { formatSummary, summarize } from "../../src/trial/summary/summary.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { withFresh } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";

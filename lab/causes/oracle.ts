@@ -5,12 +5,12 @@
  * faults has about as much. Those faults are then neither sufficient nor needed.
  */
 
+import { summarize } from "../../src/analysis/summary/summary.ts";
 import { parseSource } from "../../src/campaign/library.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { formatTime, MILLISECOND, SECOND } from "../../src/sim/index.ts";
-import type { BlamedFault } from "../../src/trial/outcome/root-causes.ts";
+import type { BlamedFault } from "../../src/trial/outcome/outages/root-causes.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
-import { summarize } from "../../src/trial/summary/summary.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { type Case, scenarioText } from "./cases.ts";
 import { disagreements, spansBlaming } from "./span-oracle.ts";

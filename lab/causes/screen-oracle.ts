@@ -1,9 +1,10 @@
 /** Reads a result screen as a user would, and compares it with the outcome and with twins. */
+
+import { summarize } from "../../src/analysis/summary/summary.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../src/sim/index.ts";
 import { unmetDemands } from "../../src/trial/failure/requirements.ts";
 import type { Outage } from "../../src/trial/outcome/outcome.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
-import { summarize } from "../../src/trial/summary/summary.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { runLines } from "../../src/ui/report/terminal/run-screen.ts";
 import { paint } from "../../src/ui/report/terminal/text.ts";

@@ -1,7 +1,7 @@
 /** A sample of `npm run bench -- outages`, and the outages that once had a false or unknown cause. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { damagePhrases } from "../../src/trial/summary/format-outcome.ts";
+import { damagePhrases } from "../../src/analysis/summary/format-outcome.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { seeds, soakOnly } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";

@@ -5,13 +5,14 @@
  * Findings go through the shrinker. For situations that no check reports, faults are removed one at
  * a time as long as the situation is still reached.
  */
+
+import { regressionText } from "../../src/analysis/shrink/regression.ts";
+import { shrink } from "../../src/analysis/shrink/shrink.ts";
 import { parseSource } from "../../src/campaign/library.ts";
 import { planToJson } from "../../src/faults/schema.ts";
 import type { ResolvedScenario, Scenario } from "../../src/scenario/scenario.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../src/scenario/scenario-file.ts";
-import { regressionText } from "../../src/trial/shrink/regression.ts";
-import { shrink } from "../../src/trial/shrink/shrink.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import type { Exhibit } from "../../src/validate/claims/claim.ts";
 import {

@@ -1,7 +1,8 @@
 /** Questions a trial's result, green or not, with oracles that do not ask the waivers. */
+
+import { headlineOf } from "../../src/analysis/summary/headline.ts";
 import { SECOND } from "../../src/sim/index.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
-import { headlineOf } from "../../src/trial/summary/headline.ts";
 import { runTrial, Trial, type TrialOptions } from "../../src/trial/trial.ts";
 import { watchWaiverFacts } from "../waiver-facts/index.ts";
 import { countOnDisks, unpolled } from "./disks.ts";

@@ -1,9 +1,9 @@
 /** What the two shrinkers make of a loss. Both steer toward the smallest trial that seems to have one. */
 import fc from "fast-check";
 import { clusters, faultPlans, trialProperty, workloads } from "../../entries/fast-check.ts";
+import { shrink } from "../../src/analysis/shrink/shrink.ts";
 import { isLoss } from "../../src/trial/judge/losses.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
-import { shrink } from "../../src/trial/shrink/shrink.ts";
 import { runTrial, type TrialOptions } from "../../src/trial/trial.ts";
 import { type Generated, resolved } from "../recount/scenarios.ts";
 

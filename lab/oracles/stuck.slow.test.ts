@@ -3,7 +3,7 @@
  * which clients those are, and the short run must name them in its first line.
  */
 import { expect, test } from "vitest";
-import { headlineOf } from "../../src/trial/summary/headline.ts";
+import { headlineOf } from "../../src/analysis/summary/headline.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { subset } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";

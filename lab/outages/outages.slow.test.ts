@@ -1,9 +1,9 @@
 /** The spans of outages are true, and a second failure or harm never hides the first from a condition. */
 import { expect, test } from "vitest";
+import { formatAvailability } from "../../src/analysis/summary/format-outcome.ts";
 import { SECOND } from "../../src/sim/index.ts";
 import { unmetDemands } from "../../src/trial/failure/requirements.ts";
 import { formatShrink } from "../../src/trial/story/partition-sentences.ts";
-import { formatAvailability } from "../../src/trial/summary/format-outcome.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { seeds } from "../../src/util/testing/samples.ts";
 import { screenOf } from "../causes/screen-oracle.ts";

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { runTrial } from "../../entries/trials.ts";
 import { resolved } from "../../lab/recount/scenarios.ts";
-import { formatStreamAccount } from "../../src/trial/summary/format-streams.ts";
+import { formatStreamAccount } from "../../src/analysis/summary/format-streams.ts";
 import type { TrialResult } from "../../src/trial/trial.ts";
 import { soakOnly } from "../../src/util/testing/samples.ts";
 

@@ -1,7 +1,7 @@
 /** `npm run bench -- recount` runs thousands of the generated trials. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { headlineOf } from "../../src/trial/summary/headline.ts";
+import { headlineOf } from "../../src/analysis/summary/headline.ts";
 import { sized } from "../../src/util/testing/samples.ts";
 import { compareWithRecount } from "./compare.ts";
 import { resolved, SCENARIOS } from "./scenarios.ts";

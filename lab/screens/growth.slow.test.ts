@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
-import { STATE_NAMES } from "../../src/trial/summary/outage-sums.ts";
+import { STATE_NAMES } from "../../src/analysis/summary/outage-sums.ts";
 import { sized } from "../../src/util/testing/samples.ts";
 
 const folder = new TestFolder();

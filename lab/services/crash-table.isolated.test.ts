@@ -7,9 +7,9 @@ import { temporaryFolder } from "../../extensions/runtime/temporary-folder.ts";
 import { isMissing, runScenario } from "../../extensions/services/databases/testing/scenarios.ts";
 import { SMALL_CLUSTER } from "../../extensions/services/testing/small-cluster.ts";
 import { CrashResults } from "../../extensions/services/twins/crash-results.ts";
+import { failureFile, formatFailureFile } from "../../src/analysis/replay/failure-file.ts";
 import { packageRoot } from "../../src/campaign/library.ts";
 import { crashesOf } from "../../src/scenario/applications/crashes.ts";
-import { failureFile, formatFailureFile } from "../../src/trial/replay/failure-file.ts";
 import { soakOnly } from "../../src/util/testing/samples.ts";
 import { Shop } from "../bench/services/matrix.ts";
 

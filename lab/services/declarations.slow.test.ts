@@ -7,7 +7,7 @@ import { installation } from "../../extensions/runtime/jvm/installation.ts";
 import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
 import { temporaryFolder } from "../../extensions/runtime/temporary-folder.ts";
 import { runScenario } from "../../extensions/services/databases/testing/scenarios.ts";
-import { failureFile, formatFailureFile } from "../../src/trial/replay/failure-file.ts";
+import { failureFile, formatFailureFile } from "../../src/analysis/replay/failure-file.ts";
 
 const folder = temporaryFolder("declarations");
 afterAll(folder.remove);

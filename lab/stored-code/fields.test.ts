@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import * as z from "zod";
-import { failureFileSchema } from "../../src/trial/replay/failure-file.ts";
+import { failureFileSchema } from "../../src/analysis/replay/failure-file.ts";
 import { PLANTS } from "./plants.ts";
 
 /** Lists and maps add nothing to a path. */

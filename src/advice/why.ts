@@ -1,4 +1,6 @@
 /** The three experiments of `trial explain --why`, and their combined result. */
+
+import { type Disturbance, withDisturbances } from "../analysis/twins/disturbances.ts";
 import { type Arm, type Count, countHarm } from "../campaign/twins/counts.ts";
 import { type Curve, traceCurve } from "../campaign/twins/inevitability.ts";
 import {
@@ -11,7 +13,6 @@ import type { TwinRunner } from "../campaign/twins/twin-runner.ts";
 import { recordedStartDate } from "../trial/assemble/recorded-date.ts";
 import type { Sought } from "../trial/failure/sought.ts";
 import type { TimelineEvent, TrialResult } from "../trial/result.ts";
-import { type Disturbance, withDisturbances } from "../trial/twins/disturbances.ts";
 import { findRemedies, type Remedies, type Target } from "./remedies/prevention.ts";
 
 export interface Question extends Omit<Target, "whyBoundToRelease" | "resizedFaults"> {

@@ -3,6 +3,24 @@ import type { VariantEntry } from "../model/variants/entry.ts";
 import { VARIANTS as ENTRIES, type VariantId } from "../model/variants/registry.ts";
 import { type WithFormerNames, withFormerNames } from "../util/former-names.ts";
 
+export {
+  type FailureFile,
+  failureFile,
+  formatFailureFile,
+  parseFailureFile,
+  type ToolVersion,
+} from "../analysis/replay/failure-file.ts";
+export { type Difference, type Verification, verifyTrial } from "../analysis/replay/verify.ts";
+export {
+  NotReproduced,
+  type ShrinkDifference,
+  Shrinker,
+  type ShrinkProgress,
+  type ShrinkRequest,
+  type ShrinkResult,
+  type ShrinkTarget,
+  shrink,
+} from "../analysis/shrink/shrink.ts";
 export type { KnownBug } from "../checks/bugs/catalog.ts";
 export { CATALOGUE, type CatalogueEntry, catalogueEntry } from "../checks/catalogue.ts";
 export { checkHistory } from "../checks/checkers/index.ts";
@@ -160,7 +178,7 @@ export type {
   ActionWait,
   MoveCounts,
 } from "../trial/outcome/actions/action-result.ts";
-export type { Load, SaturatedNetwork } from "../trial/outcome/load.ts";
+export type { Load, SaturatedNetwork } from "../trial/outcome/health/load.ts";
 export type {
   BlockingState,
   Cause,
@@ -180,14 +198,6 @@ export type {
   OwnWorkload,
   WorkloadClient,
 } from "../trial/own-parts.ts";
-export {
-  type FailureFile,
-  failureFile,
-  formatFailureFile,
-  parseFailureFile,
-  type ToolVersion,
-} from "../trial/replay/failure-file.ts";
-export { type Difference, type Verification, verifyTrial } from "../trial/replay/verify.ts";
 export type {
   OutsideFinding,
   ReportedFinding as Finding,
@@ -195,16 +205,6 @@ export type {
   TrialResult,
   Verdict,
 } from "../trial/result.ts";
-export {
-  NotReproduced,
-  type ShrinkDifference,
-  Shrinker,
-  type ShrinkProgress,
-  type ShrinkRequest,
-  type ShrinkResult,
-  type ShrinkTarget,
-  shrink,
-} from "../trial/shrink/shrink.ts";
 export { STATUSES, type Status } from "../trial/status.ts";
 export { runTrial, Trial, type TrialOptions } from "../trial/trial.ts";
 export type { VariantReport } from "../trial/variant/report.ts";

@@ -1,12 +1,12 @@
 /** What an extension can add on the way from a file to a trial. The entry files pass in a list of these. */
 
+import type { FailureFile } from "../analysis/replay/failure-file.ts";
 import type { RealKafka } from "../cluster/backend.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import type { SettingNote } from "../scenario/settings/read-settings.ts";
 import type { TrialExtension } from "../trial/options.ts";
-import type { FailureFile } from "../trial/replay/failure-file.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { UsageError } from "../util/usage-error.ts";
 import type { CodeOwner, NamedCode } from "./code/named-code.ts";

@@ -2,7 +2,7 @@
  * The version and commit of kafka-trial. The build fills them in; running from source uses
  * placeholders.
  */
-import type { ToolVersion } from "../trial/replay/failure-file.ts";
+import type { ToolVersion } from "../analysis/replay/failure-file.ts";
 
 declare const __TRIAL_VERSION__: string | undefined;
 declare const __TRIAL_BUILD__: string | undefined;

@@ -7,7 +7,7 @@ import { prepare } from "../campaign/trial-request.ts";
 import { Exploration } from "../explore/exploration.ts";
 import type { Answer } from "../explore/partition/partition-answer.ts";
 import { headlineOf, mainCounterexample } from "../explore/partition/partition-text.ts";
-import { watchReach } from "../trial/outcome/reach.ts";
+import { watchReach } from "../trial/outcome/health/reach.ts";
 import { stepTable } from "../trial/steps/step-table.ts";
 import { Trial } from "../trial/trial.ts";
 import type { TrialName } from "../ui/report/terminal/commands.ts";

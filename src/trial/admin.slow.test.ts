@@ -1,10 +1,10 @@
 /** Tests operator actions in scenarios: parsing, generated maintenance, and checking. */
 import { describe, expect, test } from "vitest";
+import { failureFile, parseFailureFile } from "../analysis/replay/failure-file.ts";
 import { clusterFacts } from "../scenario/facts.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { parseDuration } from "../sim/index.ts";
-import { failureFile, parseFailureFile } from "./replay/failure-file.ts";
 import { runTrial } from "./trial.ts";
 
 const BASE = `

@@ -1,6 +1,6 @@
 /** The events that a result tells. Types only. */
 import type { Micros } from "../sim/index.ts";
-import type { BlamedFault } from "./outcome/root-causes.ts";
+import type { BlamedFault } from "./outcome/outages/root-causes.ts";
 
 /** A fault, an operator action or an election. */
 export interface TimelineEvent {

@@ -1,9 +1,9 @@
 /** Tests crashes that fall between a server's operations on its files. */
 import { expect, test } from "vitest";
+import { failureFile, parseFailureFile } from "../analysis/replay/failure-file.ts";
+import { recordedOptions } from "../analysis/replay/recorded-options.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
-import { failureFile, parseFailureFile } from "./replay/failure-file.ts";
-import { recordedOptions } from "./replay/recorded-options.ts";
 import { runTrial } from "./trial.ts";
 
 function run(setup, options = {}) {

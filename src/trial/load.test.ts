@@ -1,10 +1,10 @@
 /** A producer sends its whole load, and the result says what became of it. */
 import { describe, expect, it } from "vitest";
+import { summarize } from "../analysis/summary/summary.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { exceededLatency } from "./failure/latency.ts";
 import { isVacuous, parseFailOn, unmetDemands, whyUnmeasured } from "./failure/requirements.ts";
-import { summarize } from "./summary/summary.ts";
 import { runTrial } from "./trial.ts";
 
 const CLUSTER = `cluster: { zookeeper: 1, brokers: 2 }

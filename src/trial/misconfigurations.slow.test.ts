@@ -1,8 +1,8 @@
 /** A cluster that cannot work as configured is expected or rejected, and the setting is named. */
 import { describe, expect, test } from "vitest";
+import { headlineOf } from "../analysis/summary/headline.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
-import { headlineOf } from "./summary/headline.ts";
 import { runTrial, Trial } from "./trial.ts";
 
 function resolved(fields: object) {

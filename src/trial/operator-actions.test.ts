@@ -1,9 +1,9 @@
 /** Whole trials in which an operator's action is held up, and plans of several moves. */
 import { describe, expect, it } from "vitest";
+import { summarize } from "../analysis/summary/summary.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { SECOND } from "../sim/index.ts";
-import { summarize } from "./summary/summary.ts";
 import { Trial } from "./trial.ts";
 
 const topic = (name: string, partitions = 1, replicas = [1, 2, 3]) => ({

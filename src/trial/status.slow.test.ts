@@ -1,5 +1,7 @@
 /** Statuses, coverage, warnings and summaries of whole trials. */
 import { describe, expect, test } from "vitest";
+import { groupedOutages } from "../analysis/summary/format-outages.ts";
+import { formatSummary, summarize } from "../analysis/summary/summary.ts";
 import { findScenario, parseSource } from "../campaign/library.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
@@ -7,8 +9,6 @@ import { CHECK_NAMES } from "./judge/coverage.ts";
 import { lossesOf } from "./judge/losses.ts";
 import { modeNeededBy, OBSERVATION_KINDS } from "./observation-kinds.ts";
 import { briefly } from "./phrases.ts";
-import { groupedOutages } from "./summary/format-outages.ts";
-import { formatSummary, summarize } from "./summary/summary.ts";
 import { runTrial } from "./trial.ts";
 
 function run(name, { set = {}, seed = "1", ...options } = {}) {

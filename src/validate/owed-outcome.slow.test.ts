@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { scenarioText } from "../analysis/shrink/regression.ts";
 import { detailOf } from "../checks/finding.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import type { TrialResult } from "../trial/result.ts";
-import { scenarioText } from "../trial/shrink/regression.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { runTrial } from "../trial/trial.ts";
 

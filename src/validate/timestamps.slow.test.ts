@@ -1,12 +1,16 @@
 /** Record timestamps in whole trials: clocks that are set back, and topics with LogAppendTime. */
 import { describe, expect, test } from "vitest";
+import {
+  failureFile,
+  formatFailureFile,
+  parseFailureFile,
+} from "../analysis/replay/failure-file.ts";
 import { recordedTrial } from "../campaign/files/recorded-trial.ts";
 import { TOOL } from "../campaign/version.ts";
 import { faultFileSchema } from "../faults/schema.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { modelSession } from "../stories/commands/cluster.ts";
-import { failureFile, formatFailureFile, parseFailureFile } from "../trial/replay/failure-file.ts";
 import { runTrial } from "../trial/trial.ts";
 
 const DAY = 86_400_000_000;

@@ -4,6 +4,7 @@
  */
 
 import { MIN_ISR } from "../../../src/advice/settings.ts";
+import { formatControlPlane } from "../../../src/analysis/summary/format-cluster.ts";
 import { formatClients } from "../../../src/scenario/clients/format-clients.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { resolveScenario, type Scenario } from "../../../src/scenario/scenario.ts";
@@ -11,7 +12,6 @@ import { type Problem, ScenarioError } from "../../../src/scenario/scenario-erro
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { settingOf } from "../../../src/scenario/settings/names/spelling.ts";
 import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
-import { formatControlPlane } from "../../../src/trial/summary/format-cluster.ts";
 import { distinctBy, groupBy } from "../../../src/util/group-by.ts";
 import type { LibraryName } from "../../settings-files/clients/client-libraries.ts";
 import {

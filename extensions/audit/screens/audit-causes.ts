@@ -1,12 +1,12 @@
 /** Explains the worst trial of an incident. Each line names the harm that it is about. */
 
 import type { Measure } from "../../../src/advice/measures.ts";
+import { formatBug } from "../../../src/analysis/summary/finding-rows.ts";
+import { shortened } from "../../../src/analysis/summary/format-outcome.ts";
 import type { TrialSummary } from "../../../src/campaign/workers/task.ts";
 import { covered } from "../../../src/observe/spans.ts";
 import { knownBugsOf } from "../../../src/trial/judge/status-rules.ts";
-import { spansOf } from "../../../src/trial/outcome/outages.ts";
-import { formatBug } from "../../../src/trial/summary/finding-rows.ts";
-import { shortened } from "../../../src/trial/summary/format-outcome.ts";
+import { spansOf } from "../../../src/trial/outcome/outages/outages.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import { hidesOutage, impactOf, type Run } from "../impact.ts";
 import { LABELS } from "./audit-amounts.ts";

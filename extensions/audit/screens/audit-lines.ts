@@ -1,6 +1,6 @@
 /** Formats an audit in full: the headline, one table row per incident, the recommendation, and the causes. */
 
-import type { SummaryRow } from "../../../src/trial/summary/summary.ts";
+import type { SummaryRow } from "../../../src/analysis/summary/summary.ts";
 import { commandLines } from "../../../src/ui/report/terminal/commands.ts";
 import { INDENT, items } from "../../../src/ui/report/terminal/fields.ts";
 import { colored, headlineLine, rowLines } from "../../../src/ui/report/terminal/summary-lines.ts";

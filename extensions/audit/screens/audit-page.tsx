@@ -1,12 +1,12 @@
 /** The report for `trial audit`: one table of incidents, the recommendation, and each incident's cause. */
-import type { SummaryRow } from "../../../src/trial/summary/summary.ts";
+import type { SummaryRow } from "../../../src/analysis/summary/summary.ts";
 import { Badge, ThemeButton } from "../../../src/ui/report/page/header.tsx";
 import { capitalized, SummaryRows } from "../../../src/ui/report/page/summary.tsx";
 import type { Advice } from "./audit-advice.ts";
 import type { AuditReport, IncidentReport } from "./audit-report.ts";
 import type { Result } from "./audit-result.ts";
 import "../../../src/ui/report/page/sweep.css";
-import { warningRow } from "../../../src/trial/summary/row.ts";
+import { warningRow } from "../../../src/analysis/summary/row.ts";
 import { Command } from "../../../src/ui/report/page/verdict.tsx";
 
 export function AuditPage({ report }: { readonly report: AuditReport }) {

@@ -1,12 +1,12 @@
 /** An audit's result as plain data, for the terminal, the HTML page and `--json`. */
 
 import { isDuration, MEASURE_NAMES, type Measure } from "../../../src/advice/measures.ts";
+import type { ToolVersion } from "../../../src/analysis/replay/failure-file.ts";
+import { formatCoverage } from "../../../src/analysis/summary/format-coverage.ts";
+import { joined } from "../../../src/analysis/summary/format-outcome.ts";
 import { CoverageSum } from "../../../src/campaign/results/coverage-sum.ts";
 import { briefly } from "../../../src/trial/phrases.ts";
-import type { ToolVersion } from "../../../src/trial/replay/failure-file.ts";
 import { STATUSES, type Status } from "../../../src/trial/status.ts";
-import { formatCoverage } from "../../../src/trial/summary/format-coverage.ts";
-import { joined } from "../../../src/trial/summary/format-outcome.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import { plural } from "../../../src/util/numbers.ts";
 import type { Audit, Tested } from "../audit.ts";

@@ -1,6 +1,6 @@
 /** The default screen of an audit: the whole recommendation, and what else fits into 60 lines. */
 
-import type { SummaryRow } from "../../../src/trial/summary/summary.ts";
+import type { SummaryRow } from "../../../src/analysis/summary/summary.ts";
 import { field, items } from "../../../src/ui/report/terminal/fields.ts";
 import { headlineLine, rowLines } from "../../../src/ui/report/terminal/summary-lines.ts";
 import { type Paint, screenWidth, wrap } from "../../../src/ui/report/terminal/text.ts";

@@ -1,10 +1,10 @@
 /** Describes the system that an audit read from the files. */
 
+import { formatBackend } from "../../../src/analysis/summary/format-cluster.ts";
+import type { SummaryRow } from "../../../src/analysis/summary/summary.ts";
 import { PRODUCER_DEFAULTS } from "../../../src/model/clients/config.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
-import { formatBackend } from "../../../src/trial/summary/format-cluster.ts";
-import type { SummaryRow } from "../../../src/trial/summary/summary.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import { grouped, plural } from "../../../src/util/numbers.ts";
 import type { AccountedPart } from "../../settings-files/contents.ts";

@@ -2,6 +2,10 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import type { FailureFile } from "../../../src/analysis/replay/failure-file.ts";
+import { type AttemptOptions, attemptInput } from "../../../src/analysis/shrink/attempt.ts";
+import type { Case } from "../../../src/analysis/shrink/case.ts";
+import { scenarioText } from "../../../src/analysis/shrink/regression.ts";
 import { codeOfScenarios } from "../../../src/campaign/code/scenario-code.ts";
 import { relativePath } from "../../../src/campaign/files/paths.ts";
 import { readFailureFile } from "../../../src/campaign/files/read-failure.ts";
@@ -21,11 +25,7 @@ import { readRequest } from "../../../src/cli/request/request-options.ts";
 import { CannotRunKafka } from "../../../src/cluster/errors.ts";
 import { publicFieldsOf } from "../../../src/trial/failure/trial-finding.ts";
 import type { OwnParts } from "../../../src/trial/own-parts.ts";
-import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
-import { type AttemptOptions, attemptInput } from "../../../src/trial/shrink/attempt.ts";
-import type { Case } from "../../../src/trial/shrink/case.ts";
-import { scenarioText } from "../../../src/trial/shrink/regression.ts";
 import { runTrial } from "../../../src/trial/trial.ts";
 import { runCommand } from "../../../src/ui/report/terminal/commands.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";

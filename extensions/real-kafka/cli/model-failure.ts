@@ -1,13 +1,13 @@
 /** Finds what a failure of the model claims, so that `--confirm` can test it on real Kafka. */
 
+import type { FailureFile } from "../../../src/analysis/replay/failure-file.ts";
+import { type ShrinkTarget, targetOf } from "../../../src/analysis/shrink/target.ts";
 import { loadProperty, propertyPathOf } from "../../../src/campaign/files/property-file.ts";
 import { recordedTrial } from "../../../src/campaign/files/recorded-trial.ts";
 import type { Io } from "../../../src/cli/io.ts";
 import { readFailure } from "../../../src/cli/request/named-failure.ts";
 import { failsRun, type TrialFinding } from "../../../src/trial/failure/trial-finding.ts";
 import type { OwnParts } from "../../../src/trial/own-parts.ts";
-import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
-import { type ShrinkTarget, targetOf } from "../../../src/trial/shrink/target.ts";
 import { describeVariant } from "../../../src/trial/variant/names.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import {

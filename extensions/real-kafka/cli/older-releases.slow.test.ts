@@ -5,12 +5,12 @@ import { describe, expect, test } from "vitest";
 import { COMMAND_EXTENSIONS } from "../../../entries/command-extensions.ts";
 import { findScenario, prepare } from "../../../entries/testing/scenarios.ts";
 import { runTrial } from "../../../entries/trials.ts";
+import { newerReleaseFor, newerZooKeeperFor } from "../../../src/analysis/replay/newer-release.ts";
 import { STANDALONE_BUGS } from "../../../src/checks/bugs/standalone.ts";
 import { bugsThatViolate } from "../../../src/checks/bugs/unwaived.ts";
 import { onRelease, onZooKeeper } from "../../../src/cli/replay/other-release.ts";
 import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
 import { formatStep } from "../../../src/scenario/rollout/steps.ts";
-import { newerReleaseFor, newerZooKeeperFor } from "../../../src/trial/replay/newer-release.ts";
 import { requireSupported } from "../limits.ts";
 
 const io = { cwd: ".", extensions: COMMAND_EXTENSIONS };

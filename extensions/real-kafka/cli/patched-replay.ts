@@ -1,9 +1,10 @@
 /** Shows what the `--patch` of `trial replay` changes. */
+
+import type { FailureFile } from "../../../src/analysis/replay/failure-file.ts";
 import type { Output } from "../../../src/cli/output.ts";
 import type { ReplayPart } from "../../../src/cli/replay/replay-parts.ts";
 import { trialOfFile } from "../../../src/cli/request/named-trial.ts";
 import { fixable } from "../../../src/cli/request/real-option.ts";
-import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
 import { compareWithUnpatched, withoutPatch } from "../first-difference/patch-difference.ts";
 import { Trace } from "../first-difference/trace.ts";
 import { comparisonLines } from "../screens/first-difference-lines.ts";

@@ -3,10 +3,10 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestFolder } from "../../../entries/testing/captured.ts";
+import { parseFailureFile } from "../../../src/analysis/replay/failure-file.ts";
 import { Store } from "../../../src/campaign/files/store.ts";
 import { knownFailures } from "../../../src/campaign/planning/known-failures.ts";
 import { realKafkaOf } from "../../../src/cluster/backend.ts";
-import { parseFailureFile } from "../../../src/trial/replay/failure-file.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

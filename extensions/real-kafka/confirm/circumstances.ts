@@ -1,10 +1,11 @@
 /** Watches a trial, and notes which roles each fault's target had and which triggers came before it. */
+
+import { splitPartition } from "../../../src/analysis/shrink/case.ts";
 import type { Fault } from "../../../src/faults/plan.ts";
 import { watchTrigger } from "../../../src/faults/triggers/index.ts";
 import type { Roles } from "../../../src/observe/state/roles.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 import { type Micros, SECOND, type SimNode } from "../../../src/sim/index.ts";
-import { splitPartition } from "../../../src/trial/shrink/case.ts";
 import type { Trial } from "../../../src/trial/trial.ts";
 
 /** A trigger that fired shortly before a fault. */

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { runTrial } from "../../../entries/trials.ts";
+import { attemptInput } from "../../../src/analysis/shrink/attempt.ts";
+import { scenarioText } from "../../../src/analysis/shrink/regression.ts";
 import { toPublic } from "../../../src/checks/finding.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { ofCheck } from "../../../src/trial/failure/findings.ts";
-import { attemptInput } from "../../../src/trial/shrink/attempt.ts";
-import { scenarioText } from "../../../src/trial/shrink/regression.ts";
 import { watchCircumstances } from "./circumstances.ts";
 import { claimOf } from "./claim.ts";
 import { matchOf } from "./match.ts";

@@ -5,22 +5,23 @@
  * each fault is tried with roles in place of names, and with a trigger in place of its time. Other seeds of
  * the model stand in for real Kafka: a rewrite is kept unless the failure then occurs under fewer of them.
  */
-import type { Fault } from "../../../src/faults/plan.ts";
-import { type Micros, SECOND } from "../../../src/sim/index.ts";
+
 import {
   type AttemptOptions,
   attemptCase,
   type Outcome,
-} from "../../../src/trial/shrink/attempt.ts";
+} from "../../../src/analysis/shrink/attempt.ts";
 import {
   type Case,
   durationOf,
   withDuration,
   withFaults,
   withSeed,
-} from "../../../src/trial/shrink/case.ts";
-import { caseOf, withExplicitReplicas } from "../../../src/trial/shrink/explicit.ts";
-import { OTHER_SEEDS } from "../../../src/trial/shrink/search.ts";
+} from "../../../src/analysis/shrink/case.ts";
+import { caseOf, withExplicitReplicas } from "../../../src/analysis/shrink/explicit.ts";
+import { OTHER_SEEDS } from "../../../src/analysis/shrink/search.ts";
+import type { Fault } from "../../../src/faults/plan.ts";
+import { type Micros, SECOND } from "../../../src/sim/index.ts";
 import { type Circumstances, withRoles } from "./circumstances.ts";
 
 export interface Portable {

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { World } from "../../../src/sim/index.ts";
 import {
   serverErrorLines,
   unexpectedErrorWarnings,
-} from "../../../src/trial/summary/format-real.ts";
+} from "../../../src/analysis/summary/format-real.ts";
+import { World } from "../../../src/sim/index.ts";
 import { Evidence } from "./evidence.ts";
 
 const KAFKA = { release: "4.4.0", version: "4.4.0", jars: "", formatted: "", logging: [] };

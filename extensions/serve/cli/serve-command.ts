@@ -4,6 +4,7 @@
  */
 
 import { isIP } from "node:net";
+import { failureFile, failureFileParts } from "../../../src/analysis/replay/failure-file.ts";
 import { Store } from "../../../src/campaign/files/store.ts";
 import { findScenario } from "../../../src/campaign/library.ts";
 import { prepare } from "../../../src/campaign/trial-request.ts";
@@ -18,7 +19,6 @@ import {
 } from "../../../src/cli/request/settings-option.ts";
 import { toWritten } from "../../../src/faults/written.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
-import { failureFile, failureFileParts } from "../../../src/trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
 import { commandLines, replayCommand } from "../../../src/ui/report/terminal/commands.ts";
 import { field } from "../../../src/ui/report/terminal/fields.ts";

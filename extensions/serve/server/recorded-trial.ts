@@ -1,8 +1,8 @@
 /** Supplies a trial's external clients, either live or recorded in a failure file. */
 
+import type { FailureFile } from "../../../src/analysis/replay/failure-file.ts";
 import { wireCluster } from "../../../src/cluster/wire/wire-cluster.ts";
 import type { OutsideInput } from "../../../src/trial/outside-clients.ts";
-import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
 import type { Trial, TrialOptions } from "../../../src/trial/trial.ts";
 import { decompress } from "../../runtime/compression.ts";
 import { Outside, type OutsideListener } from "./outside.ts";

@@ -3,13 +3,13 @@ import { type Consumer, Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseSource, recordedTrial } from "../../../entries/testing/scenarios.ts";
 import { runTrial } from "../../../entries/trials.ts";
-import { MODES } from "../../../src/scenario/cluster/mode.ts";
-import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import {
   failureFile,
   formatFailureFile,
   parseFailureFile,
-} from "../../../src/trial/replay/failure-file.ts";
+} from "../../../src/analysis/replay/failure-file.ts";
+import { MODES } from "../../../src/scenario/cluster/mode.ts";
+import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { serveControl } from "./control.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";

@@ -1,11 +1,11 @@
 /** Names what differs between the host that recorded a failure and the one that replays it. */
 
 import { basename } from "node:path";
+import type { FailureFile } from "../../../src/analysis/replay/failure-file.ts";
 import type { Output } from "../../../src/cli/output.ts";
 import type { ReplayPart } from "../../../src/cli/replay/replay-parts.ts";
 import { referencesIn } from "../../../src/scenario/applications/secret-references.ts";
 import { commandFolder } from "../../../src/scenario/facts.ts";
-import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
 import { field } from "../../../src/ui/report/terminal/fields.ts";
 import { isHostPart } from "../../runtime/host-parts.ts";
 import { changedDependencies } from "../native/dependencies.ts";

@@ -6,14 +6,14 @@ import { afterAll, describe, expect, it } from "vitest";
 import { EXTENSIONS } from "../../../entries/extensions.ts";
 import { parseSource } from "../../../entries/testing/scenarios.ts";
 import { runTrial } from "../../../entries/trials.ts";
-import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import {
   failureFile,
   formatFailureFile,
   parseFailureFile,
-} from "../../../src/trial/replay/failure-file.ts";
-import { checkRepetition } from "../../../src/trial/replay/repetition.ts";
-import { shortened } from "../../../src/trial/summary/format-outcome.ts";
+} from "../../../src/analysis/replay/failure-file.ts";
+import { checkRepetition } from "../../../src/analysis/replay/repetition.ts";
+import { shortened } from "../../../src/analysis/summary/format-outcome.ts";
+import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import type { Trial } from "../../../src/trial/trial.ts";
 import { canCompile, compile } from "../../runtime/native/testing/run-program.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";

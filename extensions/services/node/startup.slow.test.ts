@@ -3,13 +3,13 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { parseSource } from "../../../entries/testing/scenarios.ts";
 import { runTrial } from "../../../entries/trials.ts";
-import { TOOL } from "../../../src/campaign/version.ts";
-import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import {
   failureFile,
   formatFailureFile,
   parseFailureFile,
-} from "../../../src/trial/replay/failure-file.ts";
+} from "../../../src/analysis/replay/failure-file.ts";
+import { TOOL } from "../../../src/campaign/version.ts";
+import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import type { Trial } from "../../../src/trial/trial.ts";
 
 const file = fileURLToPath(new URL("testing/startup.yaml", import.meta.url));

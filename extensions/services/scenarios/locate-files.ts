@@ -2,12 +2,12 @@
 
 import { existsSync, realpathSync } from "node:fs";
 import { isAbsolute, relative, resolve } from "node:path";
+import { type FailureFile, mapScenarioPaths } from "../../../src/analysis/replay/failure-file.ts";
 import { foldersAbove } from "../../../src/campaign/files/paths.ts";
 import { packageRoot } from "../../../src/campaign/library.ts";
 import { mapSecretFiles } from "../../../src/scenario/applications/secret-references.ts";
 import { commandFolder } from "../../../src/scenario/facts.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
-import { type FailureFile, mapScenarioPaths } from "../../../src/trial/replay/failure-file.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { isModule } from "../node/source.ts";
 import { lackOfSecrets } from "../secrets/read-secrets.ts";

@@ -1,10 +1,10 @@
 /** The twins that a trial of services runs by itself, and what it reads from them. */
 
+import { type Twin, type TwinOptions, twinOptions } from "../../../src/analysis/twins/twin.ts";
 import { worldSeed } from "../../../src/scenario/applications/crashes.ts";
 import type { Micros } from "../../../src/sim/index.ts";
 import type { OptionsOf } from "../../../src/trial/options.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
-import { type Twin, type TwinOptions, twinOptions } from "../../../src/trial/twins/twin.ts";
 import type { Applications } from "../host/applications.ts";
 
 /** A trial that has ended. */

@@ -1,7 +1,7 @@
 /** Runs the searches and the replays of the benchmark. Each result is kept, and is not computed again. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
+import type { FailureFile } from "../../../src/analysis/replay/failure-file.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
 import { timedCommand } from "../real/timed-command.ts";
 

@@ -6,11 +6,11 @@
  */
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { type ShrinkResult, shrink } from "../../../src/analysis/shrink/shrink.ts";
 import { formatFault } from "../../../src/faults/schema.ts";
 import { VARIANTS } from "../../../src/model/variants/registry.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
-import { type ShrinkResult, shrink } from "../../../src/trial/shrink/shrink.ts";
 import { runTrial } from "../../../src/trial/trial.ts";
 
 const { values } = parseArgs({

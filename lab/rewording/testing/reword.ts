@@ -5,7 +5,7 @@ import { SOURCE_FOLDERS } from "../../../scripts/subjects.ts";
 
 /** The code between a check and the screen. Elsewhere, words are also syntax or bytes on the wire. */
 const REWORDED =
-  /^(src\/(checks|trial|observe|cluster|workloads(?!\/probes)|campaign|advice|ui|cli|api)|extensions\/(audit|\w[\w-]*\/(cli|screens)|services\/(host|twins|scenarios)|real-kafka\/(confirm|first-difference)))\//;
+  /^(src\/(checks|trial|analysis|observe|cluster|workloads(?!\/probes)|campaign|advice|ui|cli|api)|extensions\/(audit|\w[\w-]*\/(cli|screens)|services\/(host|twins|scenarios)|real-kafka\/(confirm|first-difference)))\//;
 
 /** Words that are data. */
 const NOT_SENTENCES = [

@@ -1,9 +1,9 @@
 /** A client knows which of its requests are retries. The result must count their damage or leave it open. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { headlineOf } from "../../../src/analysis/summary/headline.ts";
+import { summarize } from "../../../src/analysis/summary/summary.ts";
 import { ErrorCode } from "../../../src/protocol/errors.ts";
-import { headlineOf } from "../../../src/trial/summary/headline.ts";
-import { summarize } from "../../../src/trial/summary/summary.ts";
 import { sized } from "../../../src/util/testing/samples.ts";
 import { VirtualClient } from "./testing/virtual-client.ts";
 import { scenarioWith } from "./testing/ways.ts";

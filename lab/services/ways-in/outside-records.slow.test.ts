@@ -1,7 +1,7 @@
 /** What outside clients can do, and the built-in ones never do, causes no false loss and hides no real one. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { headlineOf } from "../../../src/trial/summary/headline.ts";
+import { headlineOf } from "../../../src/analysis/summary/headline.ts";
 import { soakOnly } from "../../../src/util/testing/samples.ts";
 import { miscountsOf, TRAFFIC } from "./testing/random-traffic.ts";
 import { VirtualClient } from "./testing/virtual-client.ts";

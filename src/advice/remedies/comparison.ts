@@ -1,4 +1,6 @@
 /** Compares a trial with and without a change: the harm, the work that clients got done, and the price. */
+
+import { withDisturbances } from "../../analysis/twins/disturbances.ts";
 import {
   type Arm,
   type Count,
@@ -12,7 +14,6 @@ import { formatLatencyAmount } from "../../trial/failure/latency.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
-import { withDisturbances } from "../../trial/twins/disturbances.ts";
 import { isDuration, MEASURES, type Measure } from "../measures.ts";
 import { type Escape, escapesOf } from "./escape.ts";
 

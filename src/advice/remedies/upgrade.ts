@@ -1,4 +1,7 @@
 /** The change to a newer release of Kafka. */
+
+import { applyOverrides } from "../../analysis/replay/changed-scenario.ts";
+import { withoutReleaseDefaults } from "../../analysis/shrink/settings.ts";
 import { historicalRelease } from "../../scenario/cluster/historical.ts";
 import {
   isBefore,
@@ -9,8 +12,6 @@ import {
 } from "../../scenario/cluster/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
-import { applyOverrides } from "../../trial/replay/changed-scenario.ts";
-import { withoutReleaseDefaults } from "../../trial/shrink/settings.ts";
 import { type ChangedScenario, listed, OWNERS, type ScenarioChange } from "./change.ts";
 
 /** The newest release with the same control plane, and the newest of all for a cluster with ZooKeeper. */

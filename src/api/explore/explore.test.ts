@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { parseFailureFile } from "../../analysis/replay/failure-file.ts";
+import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
 import { VARIANT_FILES } from "../../campaign/variants/variant-files.ts";
-import { parseFailureFile } from "../../trial/replay/failure-file.ts";
-import { recordedOptions } from "../../trial/replay/recorded-options.ts";
 import { Trial } from "../../trial/trial.ts";
 import { exploreWith } from "./explore.ts";
 

@@ -1,10 +1,10 @@
 /** Every rerun on Kafka ends as the variant's trial did, so that no command excuses what `run` blames. */
 import { expect, test } from "vitest";
+import { twinOptions } from "../../analysis/twins/twin.ts";
 import { leaveOutVariant } from "../../campaign/twins/needed-faults.ts";
 import { compareWithKafka } from "../../campaign/variants/comparison.ts";
 import { FileRunner } from "../../explore/sample/file-runner.ts";
 import { runTrial } from "../../trial/trial.ts";
-import { twinOptions } from "../../trial/twins/twin.ts";
 import { ELECTS_LAST, HIDDEN_GAP } from "../../trial/variant/testing/hidden-gap.ts";
 import { SampleRunner } from "./sample-runner.ts";
 import { finish } from "./testing/sampled-variants.ts";

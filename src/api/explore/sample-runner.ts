@@ -1,10 +1,11 @@
 /** Runs the trials of a variant's sample, and adds up their cost. */
+
+import { applyTiming, type Timing } from "../../analysis/twins/twin.ts";
 import type { Host } from "../../explore/engine/subject.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { ReviewOption } from "../../trial/options.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
-import { applyTiming, type Timing } from "../../trial/twins/twin.ts";
 import { onKafkaInsteadOf, type RerunEnding } from "../../trial/variant/report.ts";
 
 /** Yields the share of the sample that is done, after each trial. */

@@ -1,12 +1,12 @@
 /** Builds the scenarios of a variant's sample: one partition with the user's settings, and generated clients. */
 
+import type { Send } from "../../analysis/shrink/case.ts";
 import type { Question } from "../../explore/partition/question.ts";
 import { timeoutsOf } from "../../explore/sample/timeouts.ts";
 import { retargetFault } from "../../scenario/cluster/mode.ts";
 import { resolveScenario, type Scenario } from "../../scenario/scenario.ts";
 import type { Dice } from "../../scenario/situations/schedule.ts";
 import { formatDuration, MILLISECOND, type Micros } from "../../sim/index.ts";
-import type { Send } from "../../trial/shrink/case.ts";
 import type { FaultFields } from "../fast-check/fault-fields.ts";
 
 /** Records that are sent at once, and so share a batch whatever `linger.ms` is. */

@@ -1,8 +1,8 @@
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { describe, expect, it } from "vitest";
-import { failureFile } from "../../trial/replay/failure-file.ts";
-import { recordedOptions } from "../../trial/replay/recorded-options.ts";
+import { failureFile } from "../../analysis/replay/failure-file.ts";
+import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { SAFE, sampleOf, UNSAFE } from "./testing/sampled-variants.ts";
 

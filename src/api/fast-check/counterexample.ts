@@ -1,23 +1,23 @@
 /** Stores the counterexamples of properties. */
 import { createHash } from "node:crypto";
 import { dirname } from "node:path";
-import { joinPath } from "../../campaign/files/paths.ts";
-import { propertyPathOf, propertyText } from "../../campaign/files/property-file.ts";
-import { Store } from "../../campaign/files/store.ts";
-import { shellWord } from "../../campaign/shell-word.ts";
-import { TOOL } from "../../campaign/version.ts";
-import type { PropertyFailure } from "../../trial/failure/property.ts";
-import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
-import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
-import type { TrialResult } from "../../trial/result.ts";
-import { inBriefForm } from "../../trial/summary/row.ts";
+import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
+import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
+import { inBriefForm } from "../../analysis/summary/row.ts";
 import {
   BRIEF_STORY_EVENTS,
   formatSummary,
   type Summary,
   storyRow,
   summarize,
-} from "../../trial/summary/summary.ts";
+} from "../../analysis/summary/summary.ts";
+import { joinPath } from "../../campaign/files/paths.ts";
+import { propertyPathOf, propertyText } from "../../campaign/files/property-file.ts";
+import { Store } from "../../campaign/files/store.ts";
+import { shellWord } from "../../campaign/shell-word.ts";
+import { TOOL } from "../../campaign/version.ts";
+import type { PropertyFailure } from "../../trial/failure/property.ts";
+import type { TrialResult } from "../../trial/result.ts";
 import { inlineVariantLines } from "../test-options.ts";
 import { type GeneratedTrial, SCENARIO_NAME } from "./generated-scenario.ts";
 import { blameBugs } from "./known-bugs.ts";

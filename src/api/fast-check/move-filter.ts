@@ -1,8 +1,8 @@
 /** Decides which moves are worth a run, from the last failure and from the attempts that passed. */
 
+import { type Leads, MARGINS } from "../../analysis/shrink/leads.ts";
 import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../sim/index.ts";
-import { type Leads, MARGINS } from "../../trial/shrink/leads.ts";
 import { TIME_STEP } from "./fault-fields.ts";
 import { type GeneratedTrial, loadOf, timeoutsOf } from "./generated-scenario.ts";
 import { cutsOf, EARLY_START, type FaultRun, type Move, startOf } from "./shrink-moves.ts";

@@ -1,7 +1,8 @@
 /** Summarizes what the runs of a property that passed have reached, and what they never did. */
+
+import { formatSummary } from "../../analysis/summary/summary.ts";
 import { type FaultKind, KINDS, MODEL_FAULT_KINDS } from "../../faults/plan.ts";
-import { REACHED_EVENTS } from "../../trial/outcome/reach.ts";
-import { formatSummary } from "../../trial/summary/summary.ts";
+import { REACHED_EVENTS } from "../../trial/outcome/health/reach.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import { plural } from "../../util/numbers.ts";

@@ -3,9 +3,9 @@
  * fast-check, because `trial explore` uses them where it is not installed.
  */
 import fc from "fast-check";
+import { READABLE_PLAN } from "../../analysis/shrink/timings.ts";
 import type { FaultKind } from "../../faults/plan.ts";
 import type { Dice } from "../../scenario/situations/schedule.ts";
-import { READABLE_PLAN } from "../../trial/shrink/timings.ts";
 import { type DenseLimits, DensePlans } from "./dense-plans.ts";
 import type { FaultFields } from "./fault-fields.ts";
 import { MixedPlans } from "./mixed-plans.ts";

@@ -1,9 +1,9 @@
 /** Decides which runs of a property count, and which one it fails on. */
 
 import fc from "fast-check";
+import { formatSummary } from "../../analysis/summary/summary.ts";
 import { OWN_WORKLOAD } from "../../trial/own-parts.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { formatSummary } from "../../trial/summary/summary.ts";
 import { variantName } from "../../trial/variant/names.ts";
 import { BUG_IN_DOUBT, hasDiffered, NEVER_DIFFERED } from "../../trial/variant/report.ts";
 import { firstLineOf } from "../../util/first-line.ts";

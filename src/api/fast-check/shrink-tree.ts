@@ -1,9 +1,9 @@
 /** Lists the moves from a generated trial, and applies them to the values of its parts. */
 
 import fc from "fast-check";
+import { READABLE_PLAN } from "../../analysis/shrink/timings.ts";
 import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import { type Micros, RandomStream, SECOND } from "../../sim/index.ts";
-import { READABLE_PLAN } from "../../trial/shrink/timings.ts";
 import type { FaultFields } from "./fault-fields.ts";
 import { type GeneratedTrial, loadOf, timeoutsOf } from "./generated-scenario.ts";
 import { originOf } from "./origins.ts";

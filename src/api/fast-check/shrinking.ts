@@ -6,10 +6,10 @@
  * returns to one that does, and then puts every step to the test that was not met.
  */
 
+import { leadsOf } from "../../analysis/shrink/leads.ts";
+import { FIRST_TIMING, READABLE_PLAN } from "../../analysis/shrink/timings.ts";
+import type { Timing } from "../../analysis/twins/twin.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
-import { leadsOf } from "../../trial/shrink/leads.ts";
-import { FIRST_TIMING, READABLE_PLAN } from "../../trial/shrink/timings.ts";
-import type { Timing } from "../../trial/twins/twin.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import { disablesFault } from "./effectiveness.ts";
 import type { Failure, FailureFinder } from "./failure-finder.ts";

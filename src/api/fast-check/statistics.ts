@@ -1,6 +1,7 @@
 /** Counts what the runs of a property exercised. */
+
+import { REACHED_EVENTS } from "../../trial/outcome/health/reach.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
-import { REACHED_EVENTS } from "../../trial/outcome/reach.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { plural } from "../../util/numbers.ts";
 import type { Attempt } from "./effectiveness.ts";

@@ -3,12 +3,12 @@
 import { readdirSync } from "node:fs";
 import { basename } from "node:path";
 import fc from "fast-check";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { CodeGate } from "../../campaign/code/code-gate.ts";
 import type { Extension } from "../../campaign/extension.ts";
 import { isFolder, isJsonFile, joinPath } from "../../campaign/files/paths.ts";
 import { readFailureFile } from "../../campaign/files/read-failure.ts";
 import { NEEDS_FILE } from "../../campaign/planning/known-failures.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 
 export interface StoredExample {

@@ -1,14 +1,14 @@
 /** Runs the trials of one property. */
 
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
+import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
+import { applyTiming, type Timing } from "../../analysis/twins/twin.ts";
 import { ZOOKEEPER_ALONE } from "../../cluster/backend.ts";
 import type { ReviewOption } from "../../trial/options.ts";
-import { watchReach } from "../../trial/outcome/reach.ts";
+import { watchReach } from "../../trial/outcome/health/reach.ts";
 import type { OwnCheck, OwnParts } from "../../trial/own-parts.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
-import { recordedOptions } from "../../trial/replay/recorded-options.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { Trial, type TrialOptions } from "../../trial/trial.ts";
-import { applyTiming, type Timing } from "../../trial/twins/twin.ts";
 import { variantName } from "../../trial/variant/names.ts";
 import { endingOf, onKafkaInsteadOf } from "../../trial/variant/report.ts";
 import { firstLineOf } from "../../util/first-line.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
-import { parseFailureFile } from "../../trial/replay/failure-file.ts";
+import { parseFailureFile } from "../../analysis/replay/failure-file.ts";
 import { sized, subset } from "../../util/testing/samples.ts";
 import { defineVariant } from "../index.ts";
 import {

@@ -1,4 +1,7 @@
 /** Runs trials as tests. A failed expectation throws, so this works with any test runner. */
+
+import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
+import { formatSummary, type SummaryRow, summarize } from "../../analysis/summary/summary.ts";
 import type { Extension } from "../../campaign/extension.ts";
 import { Store } from "../../campaign/files/store.ts";
 import type { ScenarioSource } from "../../campaign/library.ts";
@@ -12,9 +15,7 @@ import { parseDuration } from "../../sim/index.ts";
 import { brokenBy, type FailOn } from "../../trial/failure/requirements.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";
-import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { formatSummary, type SummaryRow, summarize } from "../../trial/summary/summary.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { variantName } from "../../trial/variant/names.ts";
 import { hasDiffered, NEVER_DIFFERED } from "../../trial/variant/report.ts";

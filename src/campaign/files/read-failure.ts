@@ -1,7 +1,7 @@
 /** Reads a failure file from disk, and takes the code that it names through the gate. */
 
 import { resolve } from "node:path";
-import { type FailureFile, parseFailureFile } from "../../trial/replay/failure-file.ts";
+import { type FailureFile, parseFailureFile } from "../../analysis/replay/failure-file.ts";
 import { plural } from "../../util/numbers.ts";
 import { type CodeGate, whyMissing } from "../code/code-gate.ts";
 import { type CodeSource, codeIn, onOneLine } from "../code/named-code.ts";

@@ -1,6 +1,6 @@
 /** Turns a failure file back into its trial. */
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
-import { recordedOptions } from "../../trial/replay/recorded-options.ts";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
+import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { type Extension, missingExtension } from "../extension.ts";
 

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 
 import { inPresentNames } from "../../util/former-names.ts";
 import { packageRoot, parseText, type ScenarioSource } from "../library.ts";

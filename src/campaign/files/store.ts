@@ -16,8 +16,8 @@ import {
   utimesSync,
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { orElse } from "../../util/or-else.ts";
 import { noteQuiet } from "../planning/known-failures.ts";
 import { TOOL } from "../version.ts";

@@ -5,10 +5,10 @@
  */
 import { appendFileSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { changesOf, type RealKafka } from "../../cluster/backend.ts";
 import { areEquivalent, type Override } from "../../scenario/overrides.ts";
 import { conditionsIn, hasDemands } from "../../trial/failure/requirements.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { jsonOf, orElse } from "../../util/or-else.ts";
 import { joinPath, legalName } from "../files/paths.ts";
 

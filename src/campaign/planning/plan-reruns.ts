@@ -1,13 +1,13 @@
 /** Loads the stored failures that a campaign reruns, and says why it leaves any of them out. */
 
 import { resolve } from "node:path";
-import { planToJson } from "../../faults/schema.ts";
-import { ScenarioError } from "../../scenario/scenario-error.ts";
 import {
   type FailureFile,
   formatFailureFile,
   parseFailureFile,
-} from "../../trial/replay/failure-file.ts";
+} from "../../analysis/replay/failure-file.ts";
+import { planToJson } from "../../faults/schema.ts";
+import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { CodeGate } from "../code/code-gate.ts";
 import { readFailureFile } from "../files/read-failure.ts";

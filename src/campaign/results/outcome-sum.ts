@@ -4,8 +4,8 @@ import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import { healthOf } from "../../trial/failure/health.ts";
 import { latencyAmount, type Percentile } from "../../trial/failure/latency.ts";
-import { Latencies } from "../../trial/outcome/latencies.ts";
-import type { Load } from "../../trial/outcome/load.ts";
+import { Latencies } from "../../trial/outcome/health/latencies.ts";
+import type { Load } from "../../trial/outcome/health/load.ts";
 import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
 
 const COUNTS = [

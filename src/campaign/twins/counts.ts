@@ -1,6 +1,7 @@
 /** Runs a twin under several timings, and decides whether two such counts differ by more than luck. */
+
+import type { Twin } from "../../analysis/twins/twin.ts";
 import type { Micros } from "../../sim/index.ts";
-import type { Twin } from "../../trial/twins/twin.ts";
 import { chanceOfDifference } from "../results/odds.ts";
 import type { TwinResult } from "./twin-job.ts";
 import type { TwinRunner } from "./twin-runner.ts";

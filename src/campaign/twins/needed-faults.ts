@@ -1,6 +1,6 @@
 /** Finds out which faults, operations and variant a harm needs, by leaving them out. */
-import { type Disturbance, withDisturbances } from "../../trial/twins/disturbances.ts";
-import type { Twin } from "../../trial/twins/twin.ts";
+import { type Disturbance, withDisturbances } from "../../analysis/twins/disturbances.ts";
+import type { Twin } from "../../analysis/twins/twin.ts";
 import { endingOf, onKafkaInsteadOf, type VariantReport } from "../../trial/variant/report.ts";
 import {
   type Arm,

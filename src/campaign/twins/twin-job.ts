@@ -1,5 +1,9 @@
 /** Runs one twin in a worker, and reduces its result to what the experiments read. */
 
+import { type FailureFile, failureFile } from "../../analysis/replay/failure-file.ts";
+import { whyDecisionUnreached } from "../../analysis/replay/recorded-situation.ts";
+import { headlineOf } from "../../analysis/summary/headline.ts";
+import { type Twin, twinOptions } from "../../analysis/twins/twin.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import { namesIn, parseTarget } from "../../faults/targets.ts";
 import { amountOf, type Work, workOf } from "../../trial/failure/amounts.ts";
@@ -7,13 +11,9 @@ import { type Demands, unmetDemands } from "../../trial/failure/requirements.ts"
 import { findSought, type Sought } from "../../trial/failure/sought.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
-import { type FailureFile, failureFile } from "../../trial/replay/failure-file.ts";
-import { whyDecisionUnreached } from "../../trial/replay/recorded-situation.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { headlineOf } from "../../trial/summary/headline.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
-import { type Twin, twinOptions } from "../../trial/twins/twin.ts";
 import { loadProperty, type PropertyFile } from "../files/property-file.ts";
 import { TOOL } from "../version.ts";
 import { type RecordedProperty, recheckProperty } from "./property-recheck.ts";

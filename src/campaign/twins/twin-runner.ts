@@ -1,7 +1,7 @@
 /** Runs twins on all workers within a budget. A twin that is requested again is not run again. */
 import { setImmediate } from "node:timers/promises";
 import type { Piscina } from "piscina";
-import type { Twin } from "../../trial/twins/twin.ts";
+import type { Twin } from "../../analysis/twins/twin.ts";
 import { workerPool } from "../workers/runners.ts";
 import type { TwinResult, TwinTask } from "./twin-job.ts";
 

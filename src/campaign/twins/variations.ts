@@ -2,6 +2,10 @@
  * The variations of a stored failure: its faults under other timings, and its steps on other followers. One
  * that fails is an ordinary failure file.
  */
+
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
+import { type Anchor, RecordTimes } from "../../analysis/replay/record-times.ts";
+import type { Twin } from "../../analysis/twins/twin.ts";
 import type { Fault } from "../../faults/plan.ts";
 import { APPLICATION_STEPS } from "../../faults/triggers/applications.ts";
 import { watchTrigger } from "../../faults/triggers/index.ts";
@@ -9,11 +13,8 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { formatStep, parseStep } from "../../scenario/steps/steps.ts";
 import { MILLISECOND, type Micros, parseDuration, RandomStream, SECOND } from "../../sim/index.ts";
 import { recordedStartDate } from "../../trial/assemble/recorded-date.ts";
-import { topicOfKey } from "../../trial/outcome/topic-incarnations.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
-import { type Anchor, RecordTimes } from "../../trial/replay/record-times.ts";
+import { topicOfKey } from "../../trial/outcome/records/topic-incarnations.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
-import type { Twin } from "../../trial/twins/twin.ts";
 
 /** The triggers that each instance of an application fired. */
 export type Steps = ReadonlyMap<string, readonly string[]>;

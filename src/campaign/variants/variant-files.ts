@@ -2,7 +2,7 @@
 import { realpathSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import {
   DEFINED_AT,

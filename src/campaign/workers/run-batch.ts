@@ -6,6 +6,21 @@
  */
 
 import { performance } from "node:perf_hooks";
+import {
+  failureFile,
+  formatFailureFile,
+  parseFailureFile,
+} from "../../analysis/replay/failure-file.ts";
+import { newerReleaseFor, newerZooKeeperFor } from "../../analysis/replay/newer-release.ts";
+import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
+import { checkRepetition } from "../../analysis/replay/repetition.ts";
+import {
+  formatUnexpectedError,
+  otherTrialLines,
+  unexpectedErrorWarnings,
+} from "../../analysis/summary/format-real.ts";
+import { notRehearsedLines, requiredEditLines } from "../../analysis/summary/format-runbook.ts";
+import { applicationFlaws } from "../../analysis/summary/headline.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { nameFromFile } from "../../scenario/scenario-name.ts";
@@ -17,22 +32,7 @@ import { lossesOf, releasedCause } from "../../trial/judge/losses.ts";
 import { possibleBugsOf } from "../../trial/judge/possible-bugs.ts";
 import { RECORD_FIGURES } from "../../trial/outcome/harm-names.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
-import {
-  failureFile,
-  formatFailureFile,
-  parseFailureFile,
-} from "../../trial/replay/failure-file.ts";
-import { newerReleaseFor, newerZooKeeperFor } from "../../trial/replay/newer-release.ts";
-import { recordedOptions } from "../../trial/replay/recorded-options.ts";
-import { checkRepetition } from "../../trial/replay/repetition.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import {
-  formatUnexpectedError,
-  otherTrialLines,
-  unexpectedErrorWarnings,
-} from "../../trial/summary/format-real.ts";
-import { notRehearsedLines, requiredEditLines } from "../../trial/summary/format-runbook.ts";
-import { applicationFlaws } from "../../trial/summary/headline.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
 import type { Extension } from "../extension.ts";

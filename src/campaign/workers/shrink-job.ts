@@ -1,9 +1,9 @@
 /** Shrinks a failure in a worker while a campaign runs, to find out which faults it needs. */
 
-import { parseFailureFile } from "../../trial/replay/failure-file.ts";
-import { formatDifferences } from "../../trial/shrink/differences.ts";
-import { scenarioText } from "../../trial/shrink/regression.ts";
-import { NotReproduced, Shrinker } from "../../trial/shrink/shrink.ts";
+import { parseFailureFile } from "../../analysis/replay/failure-file.ts";
+import { formatDifferences } from "../../analysis/shrink/differences.ts";
+import { scenarioText } from "../../analysis/shrink/regression.ts";
+import { NotReproduced, Shrinker } from "../../analysis/shrink/shrink.ts";
 import type { Extension } from "../extension.ts";
 import type { Needs } from "../planning/known-failures.ts";
 

@@ -18,7 +18,7 @@ import {
   unenforcedWarnings,
   unmetDemands,
 } from "../../trial/failure/requirements.ts";
-import { unsentByUser } from "../../trial/outcome/load.ts";
+import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import type { Verdict } from "../../trial/result.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { formatTrials } from "../../ui/report/campaign-outcome.ts";

@@ -4,6 +4,7 @@
  */
 
 import { availableParallelism } from "node:os";
+import { formatCoverage, formatExemptions } from "../../analysis/summary/format-coverage.ts";
 import { Campaign } from "../../campaign/campaign.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { parseOnce } from "../../campaign/library.ts";
@@ -20,7 +21,6 @@ import type { Override } from "../../scenario/overrides.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { isWarning } from "../../scenario/settings/names/relevance.ts";
-import { formatCoverage, formatExemptions } from "../../trial/summary/format-coverage.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
 import { campaignJson } from "../../ui/report/files/json.ts";
 import { sweepTables } from "../../ui/report/sweep-table.ts";

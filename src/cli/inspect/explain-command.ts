@@ -1,16 +1,16 @@
 /** `trial explain`: defines a name, or describes a record, a group or a point in time in a trial. */
 
-import { withoutPredicate } from "../../campaign/code/named-code.ts";
-import { TOOL } from "../../campaign/version.ts";
-import type { Scenario } from "../../scenario/scenario.ts";
-import { formatTime, type Micros, parseDuration } from "../../sim/index.ts";
-import { type GroupTimeline, groupTimelineOf } from "../../trial/explain/group-timeline.ts";
+import { type GroupTimeline, groupTimelineOf } from "../../analysis/explain/group-timeline.ts";
 import {
   type RecordName,
   type RecordTrace,
   traceRecord,
-} from "../../trial/explain/record-trace.ts";
-import { type Moment, momentOf } from "../../trial/explain/snapshot.ts";
+} from "../../analysis/explain/record-trace.ts";
+import { type Moment, momentOf } from "../../analysis/explain/snapshot.ts";
+import { withoutPredicate } from "../../campaign/code/named-code.ts";
+import { TOOL } from "../../campaign/version.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { formatTime, type Micros, parseDuration } from "../../sim/index.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { variantName } from "../../trial/variant/names.ts";
 import { biographyLines, momentLines } from "../../ui/report/terminal/explain-lines.ts";

@@ -1,6 +1,11 @@
 /** `trial view`: writes a trial's report as a self-contained HTML page. */
 
 import { resolve } from "node:path";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
+import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
+import { repetitionOf } from "../../analysis/replay/recorded-property.ts";
+import { withFailures } from "../../analysis/summary/failed-summary.ts";
+import { type Summary, summarize } from "../../analysis/summary/summary.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { CodeWithheld, whyMissing } from "../../campaign/code/code-gate.ts";
 import { onOneLine } from "../../campaign/code/named-code.ts";
@@ -15,12 +20,7 @@ import type { Override } from "../../scenario/overrides.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { findingsOf, type TrialFinding } from "../../trial/failure/findings.ts";
 import { type Demands, unmetDemands } from "../../trial/failure/requirements.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
-import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
-import { repetitionOf } from "../../trial/replay/recorded-property.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { withFailures } from "../../trial/summary/failed-summary.ts";
-import { type Summary, summarize } from "../../trial/summary/summary.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { variantName } from "../../trial/variant/names.ts";
 import { reportHtml, writeReport } from "../../ui/report/files/html-report.ts";

@@ -1,8 +1,9 @@
 /** Applies the `--kafka` and `--zookeeper` of `trial replay` to a failure file. */
+
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
+import { withoutReleaseDefaults } from "../../analysis/shrink/settings.ts";
 import { releaseNamed as versionNamed, zooKeeperNamed } from "../../cluster/real-releases.ts";
 import { releaseNamed, withOwnRelease } from "../../scenario/cluster/kafka-release.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
-import { withoutReleaseDefaults } from "../../trial/shrink/settings.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { fixable } from "../request/real-option.ts";
 

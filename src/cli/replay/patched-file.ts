@@ -1,5 +1,5 @@
 /** Applies the `--patch` of `trial replay` to a failure file. */
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { readChanges } from "../request/real-option.ts";

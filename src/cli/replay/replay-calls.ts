@@ -1,8 +1,8 @@
 /** `trial replay` and `trial view` for the failure file of a test that operated a `SimulatedCluster`. */
 import { resolve } from "node:path";
+import type { Summary } from "../../analysis/summary/summary.ts";
 import { type Call, type CallFile, callLines } from "../../api/fast-check/call-file.ts";
 import { SimulatedCluster } from "../../api/fast-check/simulated-cluster.ts";
-import type { Summary } from "../../trial/summary/summary.ts";
 import { callReportHtml } from "../../ui/report/files/call-report.ts";
 import { writeReport } from "../../ui/report/files/html-report.ts";
 import { headlineLine, rowLines } from "../../ui/report/terminal/summary-lines.ts";

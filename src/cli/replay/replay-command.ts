@@ -1,11 +1,11 @@
 /** `trial replay`: repeats the trial in a failure file, and reports whether it still runs the same way. */
 
+import { formatChange } from "../../analysis/replay/changed-scenario.ts";
+import { Exposure } from "../../analysis/replay/exposure.ts";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { CodeWithheld } from "../../campaign/code/code-gate.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { formatChange } from "../../trial/replay/changed-scenario.ts";
-import { Exposure } from "../../trial/replay/exposure.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runJson } from "../../ui/report/files/json.ts";

@@ -1,5 +1,5 @@
 /** What an extension can add to `trial replay`. */
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import type { ReplayChanges } from "../../ui/report/terminal/commands.ts";

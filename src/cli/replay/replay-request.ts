@@ -1,6 +1,8 @@
 /** Reads a failure file, and applies the flags with which `trial replay` changes its trial. */
 
 import { resolve } from "node:path";
+import { type Change, changeScenario } from "../../analysis/replay/changed-scenario.ts";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { propertyCopy } from "../../campaign/code/named-code.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
 import { type OpenedFailure, readFailureFile } from "../../campaign/files/read-failure.ts";
@@ -11,8 +13,6 @@ import { withKind } from "../../checks/waivers/outside.ts";
 import { LOSS } from "../../explore/partition/harms/record-harms.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { conditionsIn, type FailOn, hasDemands } from "../../trial/failure/requirements.ts";
-import { type Change, changeScenario } from "../../trial/replay/changed-scenario.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { NEVER_DIFFERED } from "../../trial/variant/report.ts";
 import type { ReplayChanges } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";

@@ -1,6 +1,8 @@
 /** If a stored failure passes with another fingerprint, its bug may only have moved. This looks for it. */
 
 import { readFileSync } from "node:fs";
+import { formatFailureFile } from "../../analysis/replay/failure-file.ts";
+import type { RecordTimes } from "../../analysis/replay/record-times.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { rateOf } from "../../campaign/results/odds.ts";
@@ -8,8 +10,6 @@ import type { TwinResult } from "../../campaign/twins/twin-job.ts";
 import { anchorsOf, stepsOf, variationsOf } from "../../campaign/twins/variations.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { hasDemands } from "../../trial/failure/requirements.ts";
-import { formatFailureFile } from "../../trial/replay/failure-file.ts";
-import type { RecordTimes } from "../../trial/replay/record-times.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { commandLines, replayCommand } from "../../ui/report/terminal/commands.ts";

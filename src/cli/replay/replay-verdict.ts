@@ -1,22 +1,22 @@
 /** Decides whether a replayed failure remains, is fixed, or was not tested. */
 
-import { assertChecksHeld } from "../../api/assert-checks.ts";
-import { assertedChecks, recheckProperty } from "../../campaign/twins/property-recheck.ts";
-import { failureUnder, unmetConditions } from "../../campaign/twins/twin-job.ts";
-import { locateVariant } from "../../campaign/variants/variant-files.ts";
-import { isVacuous } from "../../trial/failure/requirements.ts";
-import { Exposure } from "../../trial/replay/exposure.ts";
-import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
-import { RecordTimes } from "../../trial/replay/record-times.ts";
-import { repetitionOf } from "../../trial/replay/recorded-property.ts";
+import { Exposure } from "../../analysis/replay/exposure.ts";
+import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
+import { RecordTimes } from "../../analysis/replay/record-times.ts";
+import { repetitionOf } from "../../analysis/replay/recorded-property.ts";
 import {
   isOfStoredRecords,
   whyDecisionUnreached,
   whyHiddenBySettings,
   whyStillAllowed,
-} from "../../trial/replay/recorded-situation.ts";
+} from "../../analysis/replay/recorded-situation.ts";
+import { type Summary, summarize } from "../../analysis/summary/summary.ts";
+import { assertChecksHeld } from "../../api/assert-checks.ts";
+import { assertedChecks, recheckProperty } from "../../campaign/twins/property-recheck.ts";
+import { failureUnder, unmetConditions } from "../../campaign/twins/twin-job.ts";
+import { locateVariant } from "../../campaign/variants/variant-files.ts";
+import { isVacuous } from "../../trial/failure/requirements.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { type Summary, summarize } from "../../trial/summary/summary.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
 import type { Variant } from "../../trial/variant/variant.ts";

@@ -1,6 +1,27 @@
 /** `trial shrink`: minimizes a failing trial, then prints the required faults and a narrative. */
 
 import { dirname, join, resolve } from "node:path";
+import {
+  type FailureFile,
+  failureFile,
+  formatFailureFile,
+} from "../../analysis/replay/failure-file.ts";
+import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
+import { regressionText } from "../../analysis/shrink/regression.ts";
+import {
+  NotReproduced,
+  Shrinker,
+  type ShrinkRequest,
+  type ShrinkResult,
+} from "../../analysis/shrink/shrink.ts";
+import { findTarget } from "../../analysis/shrink/target.ts";
+import { withFailures } from "../../analysis/summary/failed-summary.ts";
+import {
+  BRIEF_STORY_EVENTS,
+  type Summary,
+  storyRow,
+  summarize,
+} from "../../analysis/summary/summary.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { joinPath, legalName, relativePath } from "../../campaign/files/paths.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
@@ -12,28 +33,7 @@ import { CannotRunKafka } from "../../cluster/errors.ts";
 import type { NarratedEvent } from "../../trial/events.ts";
 import type { Requirements } from "../../trial/failure/findings.ts";
 import { unmetDemands } from "../../trial/failure/requirements.ts";
-import {
-  type FailureFile,
-  failureFile,
-  formatFailureFile,
-} from "../../trial/replay/failure-file.ts";
-import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { regressionText } from "../../trial/shrink/regression.ts";
-import {
-  NotReproduced,
-  Shrinker,
-  type ShrinkRequest,
-  type ShrinkResult,
-} from "../../trial/shrink/shrink.ts";
-import { findTarget } from "../../trial/shrink/target.ts";
-import { withFailures } from "../../trial/summary/failed-summary.ts";
-import {
-  BRIEF_STORY_EVENTS,
-  type Summary,
-  storyRow,
-  summarize,
-} from "../../trial/summary/summary.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";

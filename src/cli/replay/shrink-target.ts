@@ -1,5 +1,7 @@
 /** Chooses the finding that `trial shrink` preserves. */
 import { readFileSync } from "node:fs";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
+import { needsWholeTrial, type ShrinkTarget, targetOf } from "../../analysis/shrink/target.ts";
 import { loadProperty } from "../../campaign/files/property-file.ts";
 import { CATALOGUE } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
@@ -20,9 +22,7 @@ import {
 import { failsRun } from "../../trial/failure/trial-finding.ts";
 import { HARM_NAMES, type HarmName } from "../../trial/outcome/harm-names.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { needsWholeTrial, type ShrinkTarget, targetOf } from "../../trial/shrink/target.ts";
 import { NOT_COMPARED } from "../../trial/variant/report.ts";
 import { nearest } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";

@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { propertyCopy } from "../../campaign/code/named-code.ts";
 import {
   loadProperty,
@@ -21,7 +22,6 @@ import {
 } from "../../trial/failure/property.ts";
 import { predicateFailure, predicateSignature } from "../../trial/failure/property-code.ts";
 import type { Demands } from "../../trial/failure/requirements.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";

@@ -2,6 +2,8 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import type { FailureFile } from "../../analysis/replay/failure-file.ts";
+import { scenarioText } from "../../analysis/shrink/regression.ts";
 import { withheldChecks } from "../../campaign/code/code-gate.ts";
 import { codeOfScenarios } from "../../campaign/code/scenario-code.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
@@ -20,9 +22,7 @@ import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { whyFaultsNeedReal } from "../../trial/assemble/real-only.ts";
-import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { scenarioText } from "../../trial/shrink/regression.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
 import type { TrialName } from "../../ui/report/terminal/commands.ts";

@@ -1,12 +1,12 @@
 /** Runs a single trial for `run` and `replay`, with its log or progress, and prints its result. */
 
+import { checkRepetition } from "../../analysis/replay/repetition.ts";
+import type { Difference } from "../../analysis/replay/verify.ts";
+import { verifyWith } from "../../analysis/replay/verify.ts";
+import type { Summary } from "../../analysis/summary/summary.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { NemesisDraw } from "../../faults/nemesis.ts";
-import { checkRepetition } from "../../trial/replay/repetition.ts";
-import type { Difference } from "../../trial/replay/verify.ts";
-import { verifyWith } from "../../trial/replay/verify.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import type { Summary } from "../../trial/summary/summary.ts";
 import type { Trial, TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { variantName } from "../../trial/variant/names.ts";

@@ -1,6 +1,9 @@
 /** `trial run`: runs one scenario with one seed, in three steps: parse, run, print. */
 
 import { resolve } from "node:path";
+import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
+import { headlineOf } from "../../analysis/summary/headline.ts";
+import { summarize } from "../../analysis/summary/summary.ts";
 import { writeHistoryFile } from "../../campaign/files/history-file.ts";
 import { writeOutput } from "../../campaign/files/output-file.ts";
 import { originOf } from "../../campaign/files/scenario-digest.ts";
@@ -15,10 +18,7 @@ import {
   isVacuous,
   unmetDemands,
 } from "../../trial/failure/requirements.ts";
-import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { headlineOf } from "../../trial/summary/headline.ts";
-import { summarize } from "../../trial/summary/summary.ts";
 import { runJson } from "../../ui/report/files/json.ts";
 import {
   commandLines,

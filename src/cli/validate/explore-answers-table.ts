@@ -1,4 +1,8 @@
 /** The table of a search with several answers: for each, its topics, settings, verdict and fewest faults. */
+
+import type { SummaryRow } from "../../analysis/summary/row.ts";
+import { formatNames } from "../../analysis/summary/summary.ts";
+import { tableLines, tableRow } from "../../analysis/summary/table.ts";
 import { type Counterexample, isKnownBug } from "../../explore/engine/answer.ts";
 import type { Answer } from "../../explore/partition/partition-answer.ts";
 import {
@@ -7,9 +11,6 @@ import {
   withinPremise,
 } from "../../explore/partition/partition-text.ts";
 import { lowestBound } from "../../explore/partition/pass-scope.ts";
-import type { SummaryRow } from "../../trial/summary/row.ts";
-import { formatNames } from "../../trial/summary/summary.ts";
-import { tableLines, tableRow } from "../../trial/summary/table.ts";
 import { screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { groupBy } from "../../util/group-by.ts";
 

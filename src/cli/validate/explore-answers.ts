@@ -1,4 +1,7 @@
 /** Sums the answers of `trial explore` into one screen, if there are several. */
+
+import { shapeOf } from "../../analysis/summary/alike.ts";
+import { type SummaryRow, warningRow } from "../../analysis/summary/row.ts";
 import { isKnownBug } from "../../explore/engine/answer.ts";
 import { listPhrase, variantSentence } from "../../explore/engine/answer-text.ts";
 import { VERDICT_ORDER } from "../../explore/exploration.ts";
@@ -7,8 +10,6 @@ import { clusterPhrase, headlineOf } from "../../explore/partition/partition-tex
 import { faultScope, lowestBound, partitionScope } from "../../explore/partition/pass-scope.ts";
 import { assumptionsOutsideSearch, healingPhrase } from "../../explore/partition/premise-text.ts";
 import type { AnyAnswer } from "../../explore/plan.ts";
-import { shapeOf } from "../../trial/summary/alike.ts";
-import { type SummaryRow, warningRow } from "../../trial/summary/row.ts";
 import type { Paint } from "../../ui/report/terminal/text.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";

@@ -1,9 +1,10 @@
 /** The part of `trial explore --real` that follows the search: it takes paths, and lays out their result. */
+
+import { changeLines } from "../../analysis/summary/format-real.ts";
 import type { RealAnswer, RealFinding } from "../../explore/partition/real/real-answer.ts";
 import type { RealPaths } from "../../explore/partition/real/real-paths.ts";
 import { PART_SEPARATOR } from "../../trial/steps/state-text.ts";
 import { alignedRows, stepTable } from "../../trial/steps/step-table.ts";
-import { changeLines } from "../../trial/summary/format-real.ts";
 import { commandLines, replayCommand } from "../../ui/report/terminal/commands.ts";
 import { items } from "../../ui/report/terminal/fields.ts";
 import { headlineLine } from "../../ui/report/terminal/summary-lines.ts";

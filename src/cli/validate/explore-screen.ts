@@ -1,4 +1,7 @@
 /** Summarizes the answer of `trial explore` for a partition, and lays out the answers of any subject. */
+
+import { warningRow } from "../../analysis/summary/row.ts";
+import type { Summary, SummaryRow } from "../../analysis/summary/summary.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
 import {
@@ -29,8 +32,6 @@ import {
 } from "../../explore/partition/partition-text.ts";
 import { assumptionsOf } from "../../explore/partition/premise-text.ts";
 import { stepTable } from "../../trial/steps/step-table.ts";
-import { warningRow } from "../../trial/summary/row.ts";
-import type { Summary, SummaryRow } from "../../trial/summary/summary.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { type Commands, commandLines, replayCommand } from "../../ui/report/terminal/commands.ts";
 import { headlineLine, paragraphs, rowLines } from "../../ui/report/terminal/summary-lines.ts";

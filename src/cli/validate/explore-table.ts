@@ -1,4 +1,7 @@
 /** The table of an answer: for each harm to records, the fewest faults that do it, and its causes. */
+
+import type { SummaryRow } from "../../analysis/summary/row.ts";
+import { tableRow } from "../../analysis/summary/table.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
 import { type Counterexample, isKnownBug, isOutage } from "../../explore/engine/answer.ts";
 import type { Answer } from "../../explore/partition/partition-answer.ts";
@@ -14,8 +17,6 @@ import {
   exhaustedIn,
   overallBound,
 } from "../../explore/partition/premise-text.ts";
-import type { SummaryRow } from "../../trial/summary/row.ts";
-import { tableRow } from "../../trial/summary/table.ts";
 import { screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
 

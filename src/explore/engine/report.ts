@@ -1,6 +1,7 @@
 /** What one search has found so far. It is plain data, so that it can pass between threads. */
+
+import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { DecisionCount } from "../../trial/variant/report.ts";
 import type { AnswerRow, Counterexample } from "./answer.ts";

@@ -1,9 +1,9 @@
 /** Formats the parts of an answer as sentences and tables. */
 
+import { listed } from "../../analysis/summary/format-outcome.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
 import { isFault, type StepKind } from "../../scenario/steps/steps.ts";
-import { listed } from "../../trial/summary/format-outcome.ts";
 import { plural } from "../../util/numbers.ts";
 import {
   type AnswerRow,

@@ -1,4 +1,6 @@
 /** Runs the ordinary trials of a user's scenario, and adds up their cost. */
+
+import { applyTiming } from "../../analysis/twins/twin.ts";
 import type { Fault } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { sizeOf } from "../../trial/assemble/size.ts";
@@ -6,7 +8,6 @@ import type { ReviewOption, TrialExtension } from "../../trial/options.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { evaluate, type NamedProperty } from "../../trial/steps/checks/snapshot.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
-import { applyTiming } from "../../trial/twins/twin.ts";
 import { onKafkaInsteadOf, type RerunEnding } from "../../trial/variant/report.ts";
 import { VariantError } from "../../trial/variant/variant.ts";
 import type { Host } from "../engine/subject.ts";

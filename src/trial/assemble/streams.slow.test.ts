@@ -3,9 +3,9 @@
  * scenarios.
  */
 import { expect, it } from "vitest";
+import { traceRecord } from "../../analysis/explain/record-trace.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { traceRecord } from "../explain/record-trace.ts";
 import { runTrial, type TrialOptions } from "../trial.ts";
 
 function trial(streams: string, more = "faults: [{ kill: s1, at: 4s, for: 5s }]"): TrialOptions {

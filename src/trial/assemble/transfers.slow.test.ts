@@ -1,8 +1,8 @@
 /** Tests transfers in a complete trial, which resolves the results that clients could not know. */
 import { expect, it } from "vitest";
+import { traceRecord } from "../../analysis/explain/record-trace.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { traceRecord } from "../explain/record-trace.ts";
 import { runTrial, type TrialOptions } from "../trial.ts";
 
 /** Clients spend most of their time inside a transfer, so kills and pauses hit them there. */

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { shrink } from "../../analysis/shrink/shrink.ts";
 import { assertChecksHeld } from "../../api/assert-checks.ts";
 import { faultPlans } from "../../api/fast-check/fault-plans.ts";
 import { scenarioTextOf } from "../../api/fast-check/generated-scenario.ts";
@@ -13,7 +14,6 @@ import { VARIANT_IDS, VARIANTS } from "../../model/variants/registry.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { brokenBy } from "../failure/requirements.ts";
-import { shrink } from "../shrink/shrink.ts";
 import { runTrial } from "../trial.ts";
 
 const SEARCH = readFileSync("scenarios/zookeeper-search.yaml", "utf8");

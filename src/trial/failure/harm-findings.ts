@@ -10,9 +10,9 @@ import {
   RECORD_FIGURES,
   type RecordFigure,
 } from "../outcome/harm-names.ts";
-import { mainState, spansOf, ZOOKEEPER } from "../outcome/outages.ts";
+import { mainState, spansOf, ZOOKEEPER } from "../outcome/outages/outages.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
-import { partitionOfKey, topicOfKey } from "../outcome/topic-incarnations.ts";
+import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import { formatStuckState } from "../phrases.ts";
 import { REPORTERS } from "../reporters.ts";
 import { formatRecords, HARMS, kindOf } from "./harms.ts";

@@ -1,7 +1,7 @@
 /** The percentiles of the producers' latency, each with its condition for `--fail-on` and its words. */
 import { formatDuration, type Micros } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
-import type { Load } from "../outcome/load.ts";
+import type { Load } from "../outcome/health/load.ts";
 import { briefly } from "../phrases.ts";
 
 export const PERCENTILES = { p50: "median", p99: "p99" } as const;

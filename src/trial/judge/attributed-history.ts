@@ -4,7 +4,7 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
-import { TopicIncarnations } from "../outcome/topic-incarnations.ts";
+import { TopicIncarnations } from "../outcome/records/topic-incarnations.ts";
 import { withDistinctValues } from "./repeated-values.ts";
 
 interface RecordedTrial {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { changeLines } from "../../analysis/summary/format-real.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
-import { changeLines } from "../summary/format-real.ts";
 import { changeCoverage } from "./change-coverage.ts";
 
 const method = {

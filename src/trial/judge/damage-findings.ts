@@ -6,7 +6,7 @@
 import { ANOMALIES } from "../../checks/checkers/anomaly.ts";
 import { type Finding, toPublic } from "../../checks/finding.ts";
 import { causeName, type Outside } from "../../checks/waivers/outside.ts";
-import { incarnationOfKey } from "../outcome/topic-incarnations.ts";
+import { incarnationOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { Found } from "./findings.ts";
 import { type FinishedTrial, findingOf, isDurable } from "./guarantee-findings.ts";
 import type { Damage, RecordAccount } from "./record-account.ts";

@@ -25,7 +25,7 @@ import {
   partitionOfKey,
   type TopicIncarnations,
   topicOfKey,
-} from "../outcome/topic-incarnations.ts";
+} from "../outcome/records/topic-incarnations.ts";
 import type { TrialPhase } from "../result.ts";
 
 type FindingScope = Pick<Finding, "topic" | "partition" | "life">;

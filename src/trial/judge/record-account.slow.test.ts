@@ -1,9 +1,9 @@
 /** Each lost, skipped or duplicated record is blamed on what harmed it, and screens say so. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { formatSummary, summarize } from "../../analysis/summary/summary.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { formatSummary, summarize } from "../summary/summary.ts";
 import { runTrial } from "../trial.ts";
 import { lossesOf } from "./losses.ts";
 import { knownBugsOf } from "./status-rules.ts";

@@ -6,12 +6,12 @@ import type { PublicFinding } from "../../checks/finding.ts";
 import type { DamagedRecord, Outside, Waivers } from "../../checks/waivers/waivers.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
-import { type RecordOutcomes, State } from "../outcome/records.ts";
+import { type RecordOutcomes, State } from "../outcome/records/records.ts";
 import {
   partitionOfKey,
   type TopicIncarnations,
   topicOfKey,
-} from "../outcome/topic-incarnations.ts";
+} from "../outcome/records/topic-incarnations.ts";
 import { isLoss } from "./losses.ts";
 
 export interface AccountSources {

@@ -5,12 +5,12 @@
 import type { Finding } from "../../checks/finding.ts";
 import { openBatches } from "../../checks/invariants/transactions/hanging-transactions.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
-import { partitionOfKey, topicOfKey } from "../../trial/outcome/topic-incarnations.ts";
 import { listOf } from "../../util/maps.ts";
 import { partitionName } from "../../workloads/history-recorder.ts";
+import { formatChain, isUnknown } from "../outcome/outages/wait-for.ts";
 import type { StuckClient } from "../outcome/outcome.ts";
+import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { Tally } from "../outcome/tally.ts";
-import { formatChain, isUnknown } from "../outcome/wait-for.ts";
 import { formatStuckState } from "../phrases.ts";
 import { stallOf } from "../settle/blocking-transactions.ts";
 import { type BlockingTransaction, CLUSTER_DOWN, type Unrecovered } from "../settle/stuck.ts";

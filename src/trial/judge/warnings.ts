@@ -9,8 +9,8 @@ import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { PROPERTY_DESCRIPTION } from "../../scenario/unapplied/index.ts";
 import { planWarnings } from "../outcome/actions/plan-warnings.ts";
-import type { ClusterWatch } from "../outcome/cluster-watch.ts";
-import type { OperatorLog } from "../outcome/operator-log.ts";
+import type { ClusterWatch } from "../outcome/health/cluster-watch.ts";
+import type { OperatorLog } from "../outcome/health/operator-log.ts";
 import type { TrialResult } from "../result.ts";
 import { expiringSessions } from "../settle/blocking-settings.ts";
 

@@ -3,13 +3,13 @@ import type { Micros } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import type { LoadMeter } from "../../workloads/load-meter.ts";
-import { percentilesOf } from "./load.ts";
-import { ZOOKEEPER } from "./outages.ts";
+import { percentilesOf } from "./health/load.ts";
+import { ZOOKEEPER } from "./outages/outages.ts";
+import type { Stall } from "./outages/stall.ts";
 import type { ReaderOutcome, TopicOutcome } from "./outcome.ts";
-import type { Processed } from "./processed.ts";
-import type { RecordOutcomes } from "./records.ts";
-import type { Stall } from "./stall.ts";
-import { topicOfKey } from "./topic-incarnations.ts";
+import type { Processed } from "./records/processed.ts";
+import type { RecordOutcomes } from "./records/records.ts";
+import { topicOfKey } from "./records/topic-incarnations.ts";
 
 interface Sources {
   readonly records: RecordOutcomes;

@@ -1,12 +1,12 @@
 /** Tests the outcomes of short trials whose correct result is known in advance. */
 import { describe, expect, test } from "vitest";
+import { groupedOutages, groupLines } from "../../analysis/summary/format-outages.ts";
+import { formatCause } from "../../analysis/summary/format-outcome.ts";
+import { headlineOf } from "../../analysis/summary/headline.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { lossesOf } from "../judge/losses.ts";
 import type { TrialResult } from "../result.ts";
-import { groupedOutages, groupLines } from "../summary/format-outages.ts";
-import { formatCause } from "../summary/format-outcome.ts";
-import { headlineOf } from "../summary/headline.ts";
 import { runTrial } from "../trial.ts";
 
 function trial(text: string, seed = "1"): TrialResult {

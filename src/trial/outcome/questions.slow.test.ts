@@ -1,10 +1,10 @@
 /** Tests that a trial's summary answers the questions that engineers typically ask about Kafka. */
 import { expect, test } from "vitest";
+import { formatSummary, summarize } from "../../analysis/summary/summary.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { brokenBy } from "../failure/requirements.ts";
 import type { TrialResult } from "../result.ts";
-import { formatSummary, summarize } from "../summary/summary.ts";
 import { runTrial } from "../trial.ts";
 
 /** `brief` is the default summary, and `answer` is the one for `--verbose`. */

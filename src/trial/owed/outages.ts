@@ -5,7 +5,7 @@ import { brokerConfigs } from "../../scenario/facts.ts";
 import { partitionOf } from "../../scenario/validation/admin-operations.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
-import { ZOOKEEPER } from "../outcome/outages.ts";
+import { ZOOKEEPER } from "../outcome/outages/outages.ts";
 import type { Outage } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
 import { expiringSessions } from "../settle/blocking-settings.ts";

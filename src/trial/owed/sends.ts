@@ -4,7 +4,11 @@ import { effectsOf } from "../../faults/plan.ts";
 import { FunctionCode, Type } from "../../observe/history/table.ts";
 import { formatTime, MILLISECOND, type Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
-import { partitionNameOf, partitionOfKey, topicOfKey } from "../outcome/topic-incarnations.ts";
+import {
+  partitionNameOf,
+  partitionOfKey,
+  topicOfKey,
+} from "../outcome/records/topic-incarnations.ts";
 import { briefly } from "../phrases.ts";
 import { CAUSED_BY_SETTINGS } from "../settle/stuck.ts";
 import { producersOf } from "./allowances.ts";

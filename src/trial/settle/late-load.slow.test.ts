@@ -1,9 +1,9 @@
 /** Whichever listed fault blocks a kind of client for the whole load, the trial is judged on one of its writes. */
 import { describe, expect, test } from "vitest";
+import { failureFile, parseFailureFile } from "../../analysis/replay/failure-file.ts";
+import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { failureFile, parseFailureFile } from "../replay/failure-file.ts";
-import { recordedOptions } from "../replay/recorded-options.ts";
 import { runTrial } from "../trial.ts";
 
 function trialOf(fields, seed = "1") {

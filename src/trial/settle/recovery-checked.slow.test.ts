@@ -1,9 +1,9 @@
 /** A client that never recovers is reported wherever faults are generated, and stays so in a shrunk trial. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { shrink } from "../../analysis/shrink/shrink.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { shrink } from "../shrink/shrink.ts";
 import { runTrial } from "../trial.ts";
 
 const variant = "former-transaction-coordinator-asked";

@@ -1,8 +1,8 @@
 /** A trial ends when it has settled, and never passes a client that has not recovered. */
 import { describe, expect, test } from "vitest";
+import { headlineOf } from "../../analysis/summary/headline.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { headlineOf } from "../summary/headline.ts";
 import { runTrial } from "../trial.ts";
 
 function run(fields, options = {}) {

@@ -9,7 +9,7 @@ import { formatTime, type Micros } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import { HELD_UP_FROM } from "../outcome/actions/action-results.ts";
-import { blame, isSlight } from "../outcome/blame.ts";
+import { blame, isSlight } from "../outcome/outages/blame.ts";
 import type { TrialResult } from "../result.ts";
 import { describeFault, formatFaultDuration } from "./format-fault.ts";
 import { distinct, fewNames, PRIORITY, type Sentence } from "./sentence.ts";

@@ -2,9 +2,9 @@
 import { brokerName } from "../../observe/state/roles.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { plural } from "../../util/numbers.ts";
-import type { AcceptedWrites, LogEvent } from "../outcome/log-events.ts";
-import { joinRoots, rankOf } from "../outcome/root-causes.ts";
-import { partitionOfKey, topicOfKey } from "../outcome/topic-incarnations.ts";
+import { joinRoots, rankOf } from "../outcome/outages/root-causes.ts";
+import type { AcceptedWrites, LogEvent } from "../outcome/records/log-events.ts";
+import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import { formatOffsets } from "../phrases.ts";
 import type { PartitionPast, Step } from "./partition-past.ts";
 

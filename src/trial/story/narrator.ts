@@ -6,7 +6,7 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { plural } from "../../util/numbers.ts";
 import type { TrialFinding } from "../failure/trial-finding.ts";
-import { topicOfKey } from "../outcome/topic-incarnations.ts";
+import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { NarratedEvent, Narration, StoryLine, TrialResult } from "../result.ts";
 import { mostImportant } from "./budget.ts";
 import { clusterSentences } from "./cluster-sentences.ts";

@@ -7,7 +7,7 @@ import {
   formatError,
   MOVES_LISTED,
   type OperatorLog,
-} from "../outcome/operator-log.ts";
+} from "../outcome/health/operator-log.ts";
 import { PRIORITY, type Sentence } from "./sentence.ts";
 
 const priority = PRIORITY.input;

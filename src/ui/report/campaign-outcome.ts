@@ -1,5 +1,16 @@
 /** A campaign's result as a headline and rows, most severe first, for the terminal, the page and JSON. */
 
+import { formatCoverage, formatExemptions } from "../../analysis/summary/format-coverage.ts";
+import {
+  damagePhrases,
+  formatAvailability,
+  formatFailedSends,
+  formatLatency,
+  formatUnsent,
+  joined,
+  shortened,
+} from "../../analysis/summary/format-outcome.ts";
+import { formatNames, type Summary, type SummaryRow } from "../../analysis/summary/summary.ts";
 import { BREAKDOWN_KINDS, type Breakdown } from "../../campaign/results/breakdowns.ts";
 import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import type { CampaignSummary, LossTotal, Occurrences } from "../../campaign/results/summary.ts";
@@ -14,21 +25,10 @@ import { formatHealth } from "../../trial/failure/health.ts";
 import { latencyAmount, NEVER } from "../../trial/failure/latency.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
-import { unsentByUser } from "../../trial/outcome/load.ts";
-import { mainWaitOf } from "../../trial/outcome/outages.ts";
+import { unsentByUser } from "../../trial/outcome/health/load.ts";
+import { mainWaitOf } from "../../trial/outcome/outages/outages.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
-import { formatCoverage, formatExemptions } from "../../trial/summary/format-coverage.ts";
-import {
-  damagePhrases,
-  formatAvailability,
-  formatFailedSends,
-  formatLatency,
-  formatUnsent,
-  joined,
-  shortened,
-} from "../../trial/summary/format-outcome.ts";
-import { formatNames, type Summary, type SummaryRow } from "../../trial/summary/summary.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { variantRows } from "./variant-rows.ts";
 

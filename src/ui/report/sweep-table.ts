@@ -1,5 +1,8 @@
 /** Builds the table that compares settings (`--with`), for the terminal and the HTML page. */
 
+import type { ToolVersion } from "../../analysis/replay/failure-file.ts";
+import { joined } from "../../analysis/summary/format-outcome.ts";
+import type { SummaryRow } from "../../analysis/summary/summary.ts";
 import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import type { Alternative, AlternativeSum, SweepSums } from "../../campaign/sweep.ts";
 import { formatFault } from "../../faults/written.ts";
@@ -7,13 +10,10 @@ import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, parseDuration } from "../../sim/index.ts";
 import { HEALTH_MEASURES, healthOf, isOfPartitions } from "../../trial/failure/health.ts";
 import { formatLatencyAmount, latencyAmount } from "../../trial/failure/latency.ts";
-import { unsentByUser } from "../../trial/outcome/load.ts";
+import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import type { Latency, Outage } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
-import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import { STATUSES, type Status, type StatusCounts } from "../../trial/status.ts";
-import { joined } from "../../trial/summary/format-outcome.ts";
-import type { SummaryRow } from "../../trial/summary/summary.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { runCommand } from "./terminal/commands.ts";
 import { formatCluster } from "./terminal/setup-lines.ts";

@@ -1,5 +1,7 @@
 /** The rows of a campaign's result that compare a user's variant with Kafka. */
 
+import type { SummaryRow } from "../../analysis/summary/summary.ts";
+import { tableRow } from "../../analysis/summary/table.ts";
 import type {
   ComparedMeasure,
   Comparison,
@@ -8,8 +10,6 @@ import type {
 } from "../../campaign/variants/comparison.ts";
 import { isOfPartitions } from "../../trial/failure/health.ts";
 import { briefly } from "../../trial/phrases.ts";
-import type { SummaryRow } from "../../trial/summary/summary.ts";
-import { tableRow } from "../../trial/summary/table.ts";
 import { decisionLines } from "../../trial/variant/report.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 

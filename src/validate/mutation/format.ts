@@ -1,8 +1,8 @@
 /** Formats the kill table as terminal lines, JSON and Markdown. */
 
+import type { ToolVersion } from "../../analysis/replay/failure-file.ts";
 import { SEARCHES, type SearchName } from "../../campaign/variants/searches.ts";
 import { VARIANTS, type VariantEntry } from "../../model/variants/registry.ts";
-import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import {
   caughtBy,
   faultsBefore,

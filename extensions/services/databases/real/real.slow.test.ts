@@ -1,14 +1,14 @@
 /** Tests real database servers. The tests of a server that is not installed are skipped. */
 import { describe, expect, it } from "vitest";
 import {
-  SERVICE_KINDS,
-  type ServiceKind,
-} from "../../../../src/scenario/applications/services-schema.ts";
-import {
   failureFile,
   formatFailureFile,
   parseFailureFile,
-} from "../../../../src/trial/replay/failure-file.ts";
+} from "../../../../src/analysis/replay/failure-file.ts";
+import {
+  SERVICE_KINDS,
+  type ServiceKind,
+} from "../../../../src/scenario/applications/services-schema.ts";
 import { isMissing, runScenario, writersOf } from "../testing/scenarios.ts";
 
 const LOGIN = { user: "app", password: "secret" };

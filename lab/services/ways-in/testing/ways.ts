@@ -9,16 +9,16 @@ import {
 import { parseSource, recordedTrial } from "../../../../entries/testing/scenarios.ts";
 import { runTrial } from "../../../../entries/trials.ts";
 import { STARTS_IN } from "../../../../extensions/services/node/application.ts";
+import {
+  failureFile,
+  formatFailureFile,
+  parseFailureFile,
+} from "../../../../src/analysis/replay/failure-file.ts";
 import type { RecordCounts } from "../../../../src/api/fast-check/cluster-records.ts";
 import type { WrittenFault } from "../../../../src/faults/written.ts";
 import { encodeUtf8 } from "../../../../src/model/clients/serializers.ts";
 import { type ResolvedScenario, resolveScenario } from "../../../../src/scenario/scenario.ts";
 import { MILLISECOND } from "../../../../src/sim/index.ts";
-import {
-  failureFile,
-  formatFailureFile,
-  parseFailureFile,
-} from "../../../../src/trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../../src/trial/result.ts";
 import type { Case, CaseFault } from "./cases.ts";
 import { VirtualClient } from "./virtual-client.ts";

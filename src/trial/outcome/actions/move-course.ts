@@ -4,7 +4,7 @@ import {
   targetReplicas,
 } from "../../../model/kafka/controller/reassignment-lists.ts";
 import type { Micros } from "../../../sim/index.ts";
-import { isIndefinite } from "../operator-log.ts";
+import { isIndefinite } from "../health/operator-log.ts";
 import type { Assigned, MoveOperation, Request } from "./action-log.ts";
 import type { MoveCounts } from "./action-result.ts";
 

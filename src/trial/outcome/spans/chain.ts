@@ -1,7 +1,8 @@
 /** Takes the blocking state from the wait-for chain, where the client and its partition show none. */
+
+import type { Stall } from "../outages/stall.ts";
+import { NO_ROOT } from "../outages/wait-for.ts";
 import type { Cause } from "../outcome.ts";
-import type { Stall } from "../stall.ts";
-import { NO_ROOT } from "../wait-for.ts";
 import { machineTroubleOf } from "./conditions.ts";
 import { type Blockage, firstOf, type Instant } from "./instant.ts";
 import { PartitionAt } from "./partition.ts";

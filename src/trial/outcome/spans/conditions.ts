@@ -4,7 +4,7 @@ import type { AppliedFault } from "../../../faults/injector.ts";
 import { effectsOf, KINDS } from "../../../faults/plan.ts";
 import { slowsSyncs } from "../../../observe/declared-effects.ts";
 import type { Hindrance } from "../../../sim/index.ts";
-import { isSlight } from "../blame.ts";
+import { isSlight } from "../outages/blame.ts";
 import { LATE_FROM } from "../traffic/connection-log.ts";
 import { cutsAmong, targetsBehind } from "../traffic/fault-effects.ts";
 import { firstOf, type Instant } from "./instant.ts";

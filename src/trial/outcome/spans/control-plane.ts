@@ -3,10 +3,10 @@
 import { effectsOf } from "../../../faults/plan.ts";
 import { pauses } from "../../../observe/declared-effects.ts";
 import { OUTAGE_FROM } from "../../../observe/spans.ts";
-import { ZOOKEEPER } from "../outages.ts";
+import { ZOOKEEPER } from "../outages/outages.ts";
+import { NO_ROOT } from "../outages/wait-for.ts";
 import { LATE_FROM } from "../traffic/connection-log.ts";
 import { cutsFromQuorum } from "../traffic/fault-effects.ts";
-import { NO_ROOT } from "../wait-for.ts";
 import {
   absenceOf,
   cutOf,

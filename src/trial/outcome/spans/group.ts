@@ -1,7 +1,7 @@
 /** The blocking states of a consumer group in which no running member reads the partition. */
 import { OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
-import type { Claim } from "../group-readers.ts";
+import type { Claim } from "../outages/group-readers.ts";
 import { coordinatorKeyOf } from "../traffic/frames.ts";
 import { boundsOfGroup, type GroupPlace, isUnnoticed } from "../waits/groups.ts";
 import { ClientAt } from "./client.ts";

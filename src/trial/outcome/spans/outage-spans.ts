@@ -5,12 +5,12 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { OUTAGE_FROM, type Span } from "../../../observe/spans.ts";
 import { CAUSED_BY_SETTINGS } from "../../settle/stuck.ts";
-import { ZOOKEEPER } from "../outages.ts";
+import { ZOOKEEPER } from "../outages/outages.ts";
+import type { Stall } from "../outages/stall.ts";
+import { NO_ROOT } from "../outages/wait-for.ts";
 import type { Cause, OutageSpan } from "../outcome.ts";
-import type { Stall } from "../stall.ts";
 import { LATE_FROM } from "../traffic/connection-log.ts";
 import { coordinatorKeyOf } from "../traffic/frames.ts";
-import { NO_ROOT } from "../wait-for.ts";
 import { errorsOf, placeOf } from "../waits/explain-wait.ts";
 import { ASKS_AGAIN } from "../waits/groups.ts";
 import { fromChain } from "./chain.ts";

@@ -2,11 +2,11 @@
 import { isInternal, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { OUTAGE_FROM } from "../../../observe/spans.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
-import type { RecordedState } from "../cluster-watch.ts";
+import type { RecordedState } from "../health/cluster-watch.ts";
+import { effectiveMinIsr } from "../outages/past-state.ts";
+import type { ReplicationStall } from "../outages/replication-stalls.ts";
 import type { BlockingState } from "../outcome.ts";
-import { effectiveMinIsr } from "../past-state.ts";
-import type { ReplicationStall } from "../replication-stalls.ts";
-import { topicOfKey } from "../topic-incarnations.ts";
+import { topicOfKey } from "../records/topic-incarnations.ts";
 import {
   absenceOf,
   cutOf,

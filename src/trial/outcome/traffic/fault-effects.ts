@@ -4,8 +4,8 @@ import type { AppliedFault } from "../../../faults/injector.ts";
 import { effectsOf } from "../../../faults/plan.ts";
 import { slowsSyncs } from "../../../observe/declared-effects.ts";
 import type { Hindrance, Micros, SimNode } from "../../../sim/index.ts";
-import { blame, isActive } from "../blame.ts";
-import type { BlamedFault } from "../root-causes.ts";
+import { blame, isActive } from "../outages/blame.ts";
+import type { BlamedFault } from "../outages/root-causes.ts";
 import type { Holdup } from "./connection-log.ts";
 import type { Traffic } from "./traffic.ts";
 

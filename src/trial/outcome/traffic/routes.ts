@@ -4,7 +4,7 @@ import { brokerName } from "../../../observe/state/roles.ts";
 import type { FetchResponse } from "../../../protocol/messages/data.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { listOf } from "../../../util/maps.ts";
-import { partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
+import { partitionOfKey, topicOfKey } from "../records/topic-incarnations.ts";
 
 export interface Route {
   readonly at: Micros;

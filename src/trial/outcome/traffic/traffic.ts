@@ -11,7 +11,7 @@ import {
 import type { Span } from "../../../observe/spans.ts";
 import type { Micros, SimNode, World } from "../../../sim/index.ts";
 import { getOrCreate } from "../../../util/maps.ts";
-import { type SaturatedNetwork, saturatedNetworks } from "../load.ts";
+import { type SaturatedNetwork, saturatedNetworks } from "../health/load.ts";
 import { ConnectionLog, type Exchange, type Holdup, type NodeTraffic } from "./connection-log.ts";
 import { type Route, Routes } from "./routes.ts";
 import { SpanLog } from "./span-log.ts";

@@ -1,13 +1,13 @@
 /** Finds the requests that a client was waiting for, and follows them. */
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import type { Micros } from "../../../sim/index.ts";
-import type { OpenTransaction } from "../open-transactions.ts";
-import type { PastState } from "../past-state.ts";
-import { faultsOf, inForce, joinRoots } from "../root-causes.ts";
+import type { OpenTransaction } from "../outages/open-transactions.ts";
+import type { PastState } from "../outages/past-state.ts";
+import { faultsOf, inForce, joinRoots } from "../outages/root-causes.ts";
+import { firstExplained, rootOnly, through, type WaitChain, wait } from "../outages/wait-for.ts";
 import type { Exchange } from "../traffic/connection-log.ts";
 import { coordinatorKeyOf, errorsIn, partitionsIn } from "../traffic/frames.ts";
 import type { Route } from "../traffic/routes.ts";
-import { firstExplained, rootOnly, through, type WaitChain, wait } from "../wait-for.ts";
 import { outOfTouch } from "./control-plane.ts";
 import { deposedAt, deposition, missingLeader, waitForBroker } from "./leadership.ts";
 import { uncommitted } from "./replication.ts";

@@ -1,7 +1,7 @@
 /** Follows a broker's wait to the controller, and from there to ZooKeeper or the KRaft quorum. */
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
-import type { PastState } from "../past-state.ts";
+import type { PastState } from "../outages/past-state.ts";
 import {
   allRoots,
   faultsOf,
@@ -12,8 +12,8 @@ import {
   latestRoot,
   type RootCause,
   rankOf,
-} from "../root-causes.ts";
-import { firstExplained, rootOnly, type WaitChain, wait } from "../wait-for.ts";
+} from "../outages/root-causes.ts";
+import { firstExplained, rootOnly, type WaitChain, wait } from "../outages/wait-for.ts";
 
 /** A healthy controller replaces a leader well within this time after its session has ended. */
 const REPLACED_WITHIN: Micros = 500_000;

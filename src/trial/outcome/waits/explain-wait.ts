@@ -6,15 +6,13 @@ import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { HistoryRecorder } from "../../../workloads/history-recorder.ts";
 import { CAUSED_BY_SETTINGS } from "../../settle/stuck.ts";
-import { wrongClock } from "../blame.ts";
-import type { ClientErrors } from "../client-errors.ts";
-import type { ErrorRun } from "../cluster-watch.ts";
-import { ZOOKEEPER } from "../outages.ts";
-import type { StuckClient } from "../outcome.ts";
-import { NOTICED_WITHIN, PastState, type Recorded } from "../past-state.ts";
-import { allRoots, faultsOf, inForce, joinRoots } from "../root-causes.ts";
-import type { Stall } from "../stall.ts";
-import { topicOfKey } from "../topic-incarnations.ts";
+import type { ErrorRun } from "../health/cluster-watch.ts";
+import { wrongClock } from "../outages/blame.ts";
+import type { ClientErrors } from "../outages/client-errors.ts";
+import { ZOOKEEPER } from "../outages/outages.ts";
+import { NOTICED_WITHIN, PastState, type Recorded } from "../outages/past-state.ts";
+import { allRoots, faultsOf, inForce, joinRoots } from "../outages/root-causes.ts";
+import type { Stall } from "../outages/stall.ts";
 import {
   firstExplained,
   isExplained,
@@ -23,8 +21,10 @@ import {
   through,
   type WaitChain,
   wait,
-} from "../wait-for.ts";
-import { initializationEnd } from "../write-stalls.ts";
+} from "../outages/wait-for.ts";
+import { initializationEnd } from "../outages/write-stalls.ts";
+import type { StuckClient } from "../outcome.ts";
+import { topicOfKey } from "../records/topic-incarnations.ts";
 import { behindTransaction, WaitingClient } from "./clients.ts";
 import { unserved } from "./control-plane.ts";
 import { ASKS_AGAIN, type GroupPlace, unassignedChain } from "./groups.ts";

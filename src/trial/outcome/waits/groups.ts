@@ -1,12 +1,18 @@
 /** The wait-for chain of a consumer group that is not reading a partition. */
 import { OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { type Micros, SECOND } from "../../../sim/index.ts";
-import type { ClusterWatch } from "../cluster-watch.ts";
-import type { Claim, Removal } from "../group-readers.ts";
-import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
-import { allRoots, joinRoots, type RootCause, rankOf } from "../root-causes.ts";
-import { topicOfKey } from "../topic-incarnations.ts";
-import { firstExplained, isExplained, rootOnly, type WaitChain, wait } from "../wait-for.ts";
+import type { ClusterWatch } from "../health/cluster-watch.ts";
+import type { Claim, Removal } from "../outages/group-readers.ts";
+import { NOTICED_WITHIN, type PastState } from "../outages/past-state.ts";
+import { allRoots, joinRoots, type RootCause, rankOf } from "../outages/root-causes.ts";
+import {
+  firstExplained,
+  isExplained,
+  rootOnly,
+  type WaitChain,
+  wait,
+} from "../outages/wait-for.ts";
+import { topicOfKey } from "../records/topic-incarnations.ts";
 import { WaitingClient } from "./clients.ts";
 
 export interface GroupPlace {

@@ -2,11 +2,18 @@
 import { isInternal } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
-import type { RecordedState } from "../cluster-watch.ts";
-import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
-import { allRoots, faultsOf, inForce, latestRoot } from "../root-causes.ts";
-import { topicOfKey } from "../topic-incarnations.ts";
-import { firstExplained, rootOnly, through, type Wait, type WaitChain, wait } from "../wait-for.ts";
+import type { RecordedState } from "../health/cluster-watch.ts";
+import { NOTICED_WITHIN, type PastState } from "../outages/past-state.ts";
+import { allRoots, faultsOf, inForce, latestRoot } from "../outages/root-causes.ts";
+import {
+  firstExplained,
+  rootOnly,
+  through,
+  type Wait,
+  type WaitChain,
+  wait,
+} from "../outages/wait-for.ts";
+import { topicOfKey } from "../records/topic-incarnations.ts";
 import { outOfTouch, unreplaced } from "./control-plane.ts";
 
 function roleIn(partition: string): string {

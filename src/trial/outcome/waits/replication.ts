@@ -3,10 +3,17 @@ import { isInternal, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { plural } from "../../../util/numbers.ts";
-import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
-import { allRoots, inForce, isWeak, joinRoots, keptGoing, type RootCause } from "../root-causes.ts";
-import { topicOfKey } from "../topic-incarnations.ts";
-import { firstExplained, rootOnly, through, type WaitChain, wait } from "../wait-for.ts";
+import { NOTICED_WITHIN, type PastState } from "../outages/past-state.ts";
+import {
+  allRoots,
+  inForce,
+  isWeak,
+  joinRoots,
+  keptGoing,
+  type RootCause,
+} from "../outages/root-causes.ts";
+import { firstExplained, rootOnly, through, type WaitChain, wait } from "../outages/wait-for.ts";
+import { topicOfKey } from "../records/topic-incarnations.ts";
 import {
   controlFault,
   isWaitedOut,

@@ -3,11 +3,8 @@ import { TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../../protocol/errors.ts";
 import type { Micros } from "../../../sim/index.ts";
-import type { PastState } from "../past-state.ts";
-import { joinRoots } from "../root-causes.ts";
-import { partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
-import type { Exchange } from "../traffic/connection-log.ts";
-import { coordinatorKeyOf, errorsIn, partitionsIn } from "../traffic/frames.ts";
+import type { PastState } from "../outages/past-state.ts";
+import { joinRoots } from "../outages/root-causes.ts";
 import {
   firstExplained,
   isExplained,
@@ -15,7 +12,10 @@ import {
   through,
   type WaitChain,
   wait,
-} from "../wait-for.ts";
+} from "../outages/wait-for.ts";
+import { partitionOfKey, topicOfKey } from "../records/topic-incarnations.ts";
+import type { Exchange } from "../traffic/connection-log.ts";
+import { coordinatorKeyOf, errorsIn, partitionsIn } from "../traffic/frames.ts";
 import { controlFault, isolatedLeader, outOfTouch } from "./control-plane.ts";
 import {
   deposition,

@@ -1,9 +1,9 @@
 /** One response covers all partitions of a Produce request, so any of them can hold up the others. */
 import { getOrCreate } from "../../../util/maps.ts";
-import type { PastState } from "../past-state.ts";
+import type { PastState } from "../outages/past-state.ts";
+import { firstExplained, through, type WaitChain, wait } from "../outages/wait-for.ts";
 import type { Exchange } from "../traffic/connection-log.ts";
 import { partitionsIn } from "../traffic/frames.ts";
-import { firstExplained, through, type WaitChain, wait } from "../wait-for.ts";
 import { deposition } from "./leadership.ts";
 import { uncommitted } from "./replication.ts";
 

@@ -1,4 +1,6 @@
 /** The HTML report of a test that operated a `SimulatedCluster`: its failure, and a table of its calls. */
+
+import type { Summary } from "../../../analysis/summary/summary.ts";
 import {
   type Call,
   formatCall,
@@ -7,7 +9,6 @@ import {
 } from "../../../api/fast-check/call-file.ts";
 import { formatTime } from "../../../sim/index.ts";
 import { STATUS_LABELS } from "../../../trial/status.ts";
-import type { Summary } from "../../../trial/summary/summary.ts";
 import { escaped } from "./html-report.ts";
 
 const STYLE = `

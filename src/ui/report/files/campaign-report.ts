@@ -1,12 +1,12 @@
 /** The data for a campaign's HTML report. */
 
+import type { ToolVersion } from "../../../analysis/replay/failure-file.ts";
 import type {
   CampaignSummary,
   FailureEntry,
   FailureNeeds,
 } from "../../../campaign/results/summary.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
-import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { StatusCounts } from "../../../trial/status.ts";
 import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
 import type { CampaignTrial, ListedTrial } from "./campaign-trial.ts";

@@ -1,16 +1,16 @@
 /** Builds the objects that `--json` prints. Fields named `at` are in virtual microseconds. */
 
+import type { ToolVersion } from "../../../analysis/replay/failure-file.ts";
+import type { Difference } from "../../../analysis/replay/verify.ts";
+import { headlineOf } from "../../../analysis/summary/headline.ts";
 import type { CampaignSummary } from "../../../campaign/results/summary.ts";
 import { realKafkaOf } from "../../../cluster/backend.ts";
 import { planToJson } from "../../../faults/schema.ts";
 import { changeCoverageOf, otherTrialOf } from "../../../trial/judge/change-coverage.ts";
 import { possibleBugsOf } from "../../../trial/judge/possible-bugs.ts";
 import { knownBugsOf } from "../../../trial/judge/status-rules.ts";
-import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
-import type { Difference } from "../../../trial/replay/verify.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { worstStatus } from "../../../trial/status.ts";
-import { headlineOf } from "../../../trial/summary/headline.ts";
 import { campaignOutcome } from "../campaign-outcome.ts";
 
 export interface RunExtras {

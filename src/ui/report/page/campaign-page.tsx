@@ -1,8 +1,8 @@
 /** A campaign's report: the summary, known bugs, losses, scenarios, failures and goals. */
 
+import { warningRow } from "../../../analysis/summary/row.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { STATUSES, type StatusCounts, worstStatus } from "../../../trial/status.ts";
-import { warningRow } from "../../../trial/summary/row.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import { grouped, plural } from "./format.ts";
 import { Badge, ThemeButton } from "./header.tsx";

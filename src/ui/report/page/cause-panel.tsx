@@ -1,14 +1,14 @@
 /** Lists the state changes that led to the finding, and the spans of each outage. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import type { PublicFinding } from "../../../checks/finding.ts";
-import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
-import { briefly } from "../../../trial/phrases.ts";
 import {
   groupedOutages,
   type OutageGroup,
   shownSpans,
-} from "../../../trial/summary/format-outages.ts";
+} from "../../../analysis/summary/format-outages.ts";
+import type { PublicFinding } from "../../../checks/finding.ts";
+import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
+import { briefly } from "../../../trial/phrases.ts";
 import { causalPast, causes, nodesOfFinding } from "./causality.ts";
 import { EventList, type JumpProps, type ListedEvent } from "./event-list.tsx";
 import { plural } from "./format.ts";

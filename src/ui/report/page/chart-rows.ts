@@ -1,6 +1,7 @@
 /** Lays out the charts of throughput, latency and lag, and describes each at a given time. */
+
+import { formatPercentiles, formatRate } from "../../../analysis/summary/format-load.ts";
 import { SECOND } from "../../../sim/index.ts";
-import { formatPercentiles, formatRate } from "../../../trial/summary/format-load.ts";
 import type {
   IntervalLatency,
   RecordedCharts,

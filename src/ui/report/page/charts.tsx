@@ -1,7 +1,7 @@
 /** The charts of throughput, latency and lag, which share their range and cursor with the timeline. */
 import { useMemo } from "preact/hooks";
+import { formatLoad } from "../../../analysis/summary/format-load.ts";
 import { briefly } from "../../../trial/phrases.ts";
-import { formatLoad } from "../../../trial/summary/format-load.ts";
 import type { RecordedCharts } from "../recording/format.ts";
 import { chartRows, formatChart, MOST_READERS } from "./chart-rows.ts";
 import { drawChart } from "./draw-charts.ts";

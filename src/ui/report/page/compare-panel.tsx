@@ -1,6 +1,6 @@
 /** Compares two runs: their results, timelines and state changes. */
 import { useMemo, useState } from "preact/hooks";
-import type { Difference } from "../../../trial/replay/verify.ts";
+import type { Difference } from "../../../analysis/replay/verify.ts";
 import type { Recording } from "../recording/format.ts";
 import { align } from "./align.ts";
 import { inputOf, noChanges } from "./changes.ts";

@@ -1,8 +1,8 @@
 /** Draws throughput, latency and lag over time, each as a step per interval. */
 import { type ScaleLinear, scaleLinear, scaleLog } from "d3-scale";
+import { formatRate } from "../../../analysis/summary/format-load.ts";
 import { SECOND } from "../../../sim/index.ts";
 import { briefly } from "../../../trial/phrases.ts";
-import { formatRate } from "../../../trial/summary/format-load.ts";
 import type { RecordedCharts, RecordedLag, RecordedLoad } from "../recording/format.ts";
 import type { Canvas } from "./canvas.ts";
 import { type ChartRow, totalAt } from "./chart-rows.ts";

@@ -1,9 +1,9 @@
 /** The page header: status, scenario and seed. */
 
+import { formatBackend } from "../../../analysis/summary/format-cluster.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { colorStatus, type LabeledStatus, statusLabel } from "../../../trial/status.ts";
-import { formatBackend } from "../../../trial/summary/format-cluster.ts";
 import { describeVariant } from "../../../trial/variant/names.ts";
 import type { Recording } from "../recording/format.ts";
 

@@ -1,8 +1,8 @@
 /** Shows outages as summary bars, and as bands in the rows of partitions and clients. */
 
-import { spansOf } from "../../../trial/outcome/outages.ts";
+import { groupedOutages, shownSpans } from "../../../analysis/summary/format-outages.ts";
+import { spansOf } from "../../../trial/outcome/outages/outages.ts";
 import type { Outage } from "../../../trial/outcome/outcome.ts";
-import { groupedOutages, shownSpans } from "../../../trial/summary/format-outages.ts";
 import type { Canvas } from "./canvas.ts";
 import type { FaultBar, Timeline } from "./timeline.ts";
 

@@ -1,6 +1,6 @@
 /** The page's interface to its embedded simulator. */
 
-import type { Difference } from "../../../trial/replay/verify.ts";
+import type { Difference } from "../../../analysis/replay/verify.ts";
 import { connectWorker, type Port } from "../../shared/worker-port.ts";
 import type { RecordedWindow, Recording } from "../recording/format.ts";
 import { DEFAULT_WINDOW } from "../recording/window-limits.ts";

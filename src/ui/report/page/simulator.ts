@@ -2,11 +2,12 @@
  * Runs trials in a web worker and returns their recordings. It uses the same core as the command
  * line, so fingerprints match.
  */
+
+import type { ToolVersion } from "../../../analysis/replay/failure-file.ts";
+import { type Difference, verifyRuns } from "../../../analysis/replay/verify.ts";
 import type { FaultPlan } from "../../../faults/plan.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import { type ResolvedScenario, resolveScenario } from "../../../scenario/scenario.ts";
-import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
-import { type Difference, verifyRuns } from "../../../trial/replay/verify.ts";
 import type { TrialOptions } from "../../../trial/trial.ts";
 import { runTrial } from "../../../trial/trial.ts";
 import type { Moment, Recording, ScenarioSource } from "../recording/format.ts";

@@ -1,5 +1,5 @@
 /** Chooses the partition and the record that a report opens on. */
-import { groupedOutages } from "../../../trial/summary/format-outages.ts";
+import { groupedOutages } from "../../../analysis/summary/format-outages.ts";
 import type { Recording } from "../recording/format.ts";
 import type { Timeline } from "./timeline.ts";
 

@@ -1,8 +1,8 @@
 /** Renders the summary of a trial or campaign: its headline and its rows. */
 
 import { Fragment } from "preact";
-import type { SummaryRow } from "../../../trial/summary/summary.ts";
-import type { Table } from "../../../trial/summary/table.ts";
+import type { SummaryRow } from "../../../analysis/summary/summary.ts";
+import type { Table } from "../../../analysis/summary/table.ts";
 
 export function capitalized(text: string): string {
   return `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;

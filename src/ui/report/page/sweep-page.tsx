@@ -5,7 +5,7 @@ import { Badge, ThemeButton } from "./header.tsx";
 import { LatencyPlot } from "./latency-plot.tsx";
 import { capitalized, SummaryRows } from "./summary.tsx";
 import "./sweep.css";
-import { warningRow } from "../../../trial/summary/row.ts";
+import { warningRow } from "../../../analysis/summary/row.ts";
 import { Command } from "./verdict.tsx";
 
 export function SweepPage({ report }: { readonly report: SweepReport }) {

@@ -1,5 +1,5 @@
 /** Folds the lanes of many partitions into one for each topic. */
-import { topicOfKey } from "../../../trial/outcome/topic-incarnations.ts";
+import { topicOfKey } from "../../../trial/outcome/records/topic-incarnations.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { grouped, plural } from "./format.ts";
 import type { PartitionLane, Segment, Timeline } from "./timeline.ts";

@@ -1,10 +1,10 @@
 /** The top of a trial's report: the headline, the story, the summary, the findings and the commands to paste. */
 import { useState } from "preact/hooks";
+import { formatControlPlane } from "../../../analysis/summary/format-cluster.ts";
 import type { PublicFinding } from "../../../checks/finding.ts";
 import { historicalRelease } from "../../../scenario/cluster/historical.ts";
 import { failsRun, type TrialFinding } from "../../../trial/failure/trial-finding.ts";
 import { colorStatus } from "../../../trial/status.ts";
-import { formatControlPlane } from "../../../trial/summary/format-cluster.ts";
 import type { Recording } from "../recording/format.ts";
 import type { JumpProps } from "./event-list.tsx";
 import { grouped, plural, seconds } from "./format.ts";

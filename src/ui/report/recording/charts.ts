@@ -1,8 +1,8 @@
 /** Sums a trial's throughput, latency and lag by interval, from the data behind the screen's figures. */
 import { MILLISECOND, type Micros } from "../../../sim/index.ts";
-import type { LagChange } from "../../../trial/outcome/lags.ts";
-import { percentilesOf } from "../../../trial/outcome/load.ts";
-import { partitionOfKey, topicOfKey } from "../../../trial/outcome/topic-incarnations.ts";
+import type { LagChange } from "../../../trial/outcome/health/lags.ts";
+import { percentilesOf } from "../../../trial/outcome/health/load.ts";
+import { partitionOfKey, topicOfKey } from "../../../trial/outcome/records/topic-incarnations.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { plural } from "../../../util/numbers.ts";
 import type { LoadMeter, SendResult } from "../../../workloads/load-meter.ts";

@@ -10,15 +10,15 @@
  * Times are virtual microseconds. In columns, they are delta-encoded.
  */
 
+import type { ToolVersion } from "../../../analysis/replay/failure-file.ts";
+import type { Summary } from "../../../analysis/summary/summary.ts";
 import type { Fault } from "../../../faults/plan.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
-import type { Load } from "../../../trial/outcome/load.ts";
-import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
+import type { Load } from "../../../trial/outcome/health/load.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import type { StepRow, StepTable } from "../../../trial/steps/step-table.ts";
-import type { Summary } from "../../../trial/summary/summary.ts";
 
 export interface Recording {
   readonly tool: ToolVersion;

@@ -6,6 +6,8 @@
  * runs in the browser.
  */
 
+import type { ToolVersion } from "../../../analysis/replay/failure-file.ts";
+import { summarize } from "../../../analysis/summary/summary.ts";
 import { isCustomCheck } from "../../../checks/catalogue.ts";
 import type { FaultObservation } from "../../../faults/observations.ts";
 import type { Frame } from "../../../model/protocol/frame.ts";
@@ -15,10 +17,8 @@ import type { Override } from "../../../scenario/overrides.ts";
 import type { MessageTap, Service } from "../../../sim/index.ts";
 import { findingsOf, type TrialFinding } from "../../../trial/failure/findings.ts";
 import { lagChangesIn, lostWritesIn } from "../../../trial/judge/judge.ts";
-import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { describeFault } from "../../../trial/story/format-fault.ts";
-import { summarize } from "../../../trial/summary/summary.ts";
 import { runTrial, type Trial, type TrialOptions } from "../../../trial/trial.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import { Board } from "../log/board.ts";

@@ -1,5 +1,9 @@
 /** What a campaign found, summed by cause: its failures and the known bugs. */
 
+import { shapeOf } from "../../../analysis/summary/alike.ts";
+import { formatBug, formatPossibleBug } from "../../../analysis/summary/finding-rows.ts";
+import { shortened } from "../../../analysis/summary/format-outcome.ts";
+import type { SummaryRow } from "../../../analysis/summary/summary.ts";
 import type {
   CampaignSummary,
   FailureEntry,
@@ -7,10 +11,6 @@ import type {
   Occurrences,
 } from "../../../campaign/results/summary.ts";
 import { waiversOf } from "../../../checks/waivers/table.ts";
-import { shapeOf } from "../../../trial/summary/alike.ts";
-import { formatBug, formatPossibleBug } from "../../../trial/summary/finding-rows.ts";
-import { shortened } from "../../../trial/summary/format-outcome.ts";
-import type { SummaryRow } from "../../../trial/summary/summary.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import type { CampaignOutcome } from "../campaign-outcome.ts";
 import { plural } from "./text.ts";

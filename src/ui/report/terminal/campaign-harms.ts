@@ -1,12 +1,12 @@
 /** The harm that a campaign's trials did to records: a row for each kind, with its amount and its causes. */
 
+import type { SummaryRow } from "../../../analysis/summary/summary.ts";
 import { BREAKDOWN_KINDS } from "../../../campaign/results/breakdowns.ts";
 import type { CampaignSummary } from "../../../campaign/results/summary.ts";
 import type { HarmShare } from "../../../campaign/workers/task.ts";
 import { waiversOf } from "../../../checks/waivers/table.ts";
 import { FATES } from "../../../trial/failure/harms.ts";
 import type { RecordFigure } from "../../../trial/outcome/harm-names.ts";
-import type { SummaryRow } from "../../../trial/summary/summary.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import type { CampaignOutcome } from "../campaign-outcome.ts";
 import { describedBugs, formatOccurrences } from "./campaign-findings.ts";

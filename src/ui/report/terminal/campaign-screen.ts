@@ -1,5 +1,12 @@
 /** The final screen of a campaign: the status, then failures, known bugs and losses, then totals. */
 
+import { shapeOf } from "../../../analysis/summary/alike.ts";
+import { withFailures } from "../../../analysis/summary/failed-summary.ts";
+import { formatSkipped } from "../../../analysis/summary/format-coverage.ts";
+import { changeLines } from "../../../analysis/summary/format-real.ts";
+import { inBriefForm, warningRow } from "../../../analysis/summary/row.ts";
+import { formatNames, type SummaryRow } from "../../../analysis/summary/summary.ts";
+import { tableRow } from "../../../analysis/summary/table.ts";
 import type { CampaignSummary, Occurrences } from "../../../campaign/results/summary.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { Override } from "../../../scenario/overrides.ts";
@@ -8,13 +15,6 @@ import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
 import { RECORD_FIGURES } from "../../../trial/outcome/harm-names.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { STATUSES, type Status, worstStatus } from "../../../trial/status.ts";
-import { shapeOf } from "../../../trial/summary/alike.ts";
-import { withFailures } from "../../../trial/summary/failed-summary.ts";
-import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
-import { changeLines } from "../../../trial/summary/format-real.ts";
-import { inBriefForm, warningRow } from "../../../trial/summary/row.ts";
-import { formatNames, type SummaryRow } from "../../../trial/summary/summary.ts";
-import { tableRow } from "../../../trial/summary/table.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { type CampaignOutcome, campaignOutcome, headlineBesideRows } from "../campaign-outcome.ts";
 import {

@@ -1,11 +1,11 @@
 /** Builds the commands that rerun, replay or shrink a trial, ready to paste. */
 
+import { newerReleaseFor, newerZooKeeperFor } from "../../../analysis/replay/newer-release.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import { isOfNemesis, type Override } from "../../../scenario/overrides.ts";
 import { isFitReal } from "../../../scenario/real/fit.ts";
 import { findingsOf } from "../../../trial/failure/findings.ts";
 import { tierOf } from "../../../trial/failure/ranking.ts";
-import { newerReleaseFor, newerZooKeeperFor } from "../../../trial/replay/newer-release.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { isOlder } from "../../../util/versions.ts";

@@ -1,15 +1,15 @@
 /** The sections that `--verbose` adds to the result screen. */
 
+import type { ToolVersion } from "../../../analysis/replay/failure-file.ts";
+import { formatBug } from "../../../analysis/summary/finding-rows.ts";
+import { formatSkipped } from "../../../analysis/summary/format-coverage.ts";
+import { formatAvailability, formatLatency } from "../../../analysis/summary/format-outcome.ts";
 import type { PublicFinding } from "../../../checks/finding.ts";
 import { causeName } from "../../../checks/waivers/outside.ts";
 import type { NemesisDraw } from "../../../faults/nemesis.ts";
 import { formatTime } from "../../../sim/index.ts";
 import { briefly } from "../../../trial/phrases.ts";
-import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
-import { formatBug } from "../../../trial/summary/finding-rows.ts";
-import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
-import { formatAvailability, formatLatency } from "../../../trial/summary/format-outcome.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { field, items, together } from "./fields.ts";
 import { groupLines } from "./group-lines.ts";

@@ -1,18 +1,19 @@
 /** Formats the output of `trial explain --record` and `trial explain --at`. */
-import type { RecordEffect } from "../../../checks/stream-account.ts";
-import { isInternal } from "../../../model/protocol/internal-topics.ts";
-import { formatTime } from "../../../sim/index.ts";
-import type { InFlight } from "../../../trial/explain/in-flight.ts";
+
+import type { InFlight } from "../../../analysis/explain/in-flight.ts";
 import type {
   RecordEvent,
   RecordTrace,
   RecordVersion,
-} from "../../../trial/explain/record-trace.ts";
-import type { Moment, PartitionMoment } from "../../../trial/explain/snapshot.ts";
+} from "../../../analysis/explain/record-trace.ts";
+import type { Moment, PartitionMoment } from "../../../analysis/explain/snapshot.ts";
+import { groupedOutages, groupLines } from "../../../analysis/summary/format-outages.ts";
+import { formatWindow } from "../../../analysis/summary/format-streams.ts";
+import { formatTransfer } from "../../../analysis/summary/format-transfers.ts";
+import type { RecordEffect } from "../../../checks/stream-account.ts";
+import { isInternal } from "../../../model/protocol/internal-topics.ts";
+import { formatTime } from "../../../sim/index.ts";
 import { describeFault } from "../../../trial/story/format-fault.ts";
-import { groupedOutages, groupLines } from "../../../trial/summary/format-outages.ts";
-import { formatWindow } from "../../../trial/summary/format-streams.ts";
-import { formatTransfer } from "../../../trial/summary/format-transfers.ts";
 import { field, INDENT, timedItem } from "./fields.ts";
 import { type Paint, plural, screenWidth, wrap } from "./text.ts";
 

@@ -1,7 +1,8 @@
 /** Formats the output of `trial explain --group`: a consumer group's generations. */
+
+import type { GroupGeneration, GroupTimeline } from "../../../analysis/explain/group-timeline.ts";
 import type { RebalanceReason } from "../../../model/kafka/coordinator/observations.ts";
 import { formatDuration, formatTime, MILLISECOND } from "../../../sim/index.ts";
-import type { GroupGeneration, GroupTimeline } from "../../../trial/explain/group-timeline.ts";
 import { formatPartitions } from "../log/group-events.ts";
 import { field, items } from "./fields.ts";
 import { elapsed, grouped, type Paint, plural } from "./text.ts";

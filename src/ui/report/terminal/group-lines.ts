@@ -1,7 +1,8 @@
 /** Formats the processing accounts of consumer groups. */
+
+import { formatLateMember, formatTwins } from "../../../analysis/summary/format-outcome.ts";
 import type { Episode, GroupAccount, Idle } from "../../../checks/group-accounts.ts";
 import { formatTime } from "../../../sim/index.ts";
-import { formatLateMember, formatTwins } from "../../../trial/summary/format-outcome.ts";
 import { field, items } from "./fields.ts";
 import { elapsed, grouped, type Paint, plural } from "./text.ts";
 

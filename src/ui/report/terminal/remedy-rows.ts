@@ -10,11 +10,11 @@ import {
   type Remedy,
 } from "../../../advice/remedies/prevention.ts";
 import { BEYOND_ANY_NETWORK } from "../../../advice/remedies/throttles.ts";
+import { formatNames, type SummaryRow } from "../../../analysis/summary/summary.ts";
+import { tableRow } from "../../../analysis/summary/table.ts";
 import type { Count } from "../../../campaign/twins/counts.ts";
 import { formatLatencyAmount } from "../../../trial/failure/latency.ts";
 import { briefly } from "../../../trial/phrases.ts";
-import { formatNames, type SummaryRow } from "../../../trial/summary/summary.ts";
-import { tableRow } from "../../../trial/summary/table.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { grouped, plural } from "./text.ts";
 

@@ -1,6 +1,7 @@
 /** The part of a campaign's screen that is about the failures of earlier runs. */
+
+import { formatNames, type SummaryRow } from "../../../analysis/summary/summary.ts";
 import type { CampaignSummary } from "../../../campaign/results/summary.ts";
-import { formatNames, type SummaryRow } from "../../../trial/summary/summary.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { grouped, plural } from "./text.ts";
 

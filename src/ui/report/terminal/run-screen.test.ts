@@ -1,6 +1,7 @@
 /** Tests the result screen of one trial, with hand-built results. */
 
 import { describe, expect, test } from "vitest";
+import { headlineOf } from "../../../analysis/summary/headline.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { exemptShares, NO_EXPOSURE } from "../../../trial/judge/coverage.ts";
@@ -8,7 +9,6 @@ import { causeOf } from "../../../trial/judge/losses.ts";
 import { statusOf } from "../../../trial/judge/status-rules.ts";
 import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
 import type { OutsideFinding, TrialResult } from "../../../trial/result.ts";
-import { headlineOf } from "../../../trial/summary/headline.ts";
 import { withFormerNames } from "../../../util/former-names.ts";
 import type { Details } from "./detail-lines.ts";
 import { planLines } from "./plan-lines.ts";

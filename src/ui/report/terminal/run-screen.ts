@@ -1,10 +1,11 @@
 /** The result screen of one trial. It aims for 25 lines, and `--verbose` appends the details. */
+
+import { withFailures } from "../../../analysis/summary/failed-summary.ts";
+import { inBriefForm } from "../../../analysis/summary/row.ts";
+import { type Summary, storyRow, summarize } from "../../../analysis/summary/summary.ts";
 import { isUnder } from "../../../checks/waivers/table.ts";
 import { isWarning } from "../../../scenario/settings/names/relevance.ts";
 import type { TrialResult } from "../../../trial/result.ts";
-import { withFailures } from "../../../trial/summary/failed-summary.ts";
-import { inBriefForm } from "../../../trial/summary/row.ts";
-import { type Summary, storyRow, summarize } from "../../../trial/summary/summary.ts";
 import { type Commands, commandLines, screenCommands } from "./commands.ts";
 import { type Details, detailLines } from "./detail-lines.ts";
 import { field } from "./fields.ts";

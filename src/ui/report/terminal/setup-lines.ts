@@ -1,10 +1,10 @@
 /** Describes what a trial ran: scenario, seed, cluster and settings. */
 
+import type { ToolVersion } from "../../../analysis/replay/failure-file.ts";
+import { formatBackend, formatControlPlane } from "../../../analysis/summary/format-cluster.ts";
 import { historicalRelease } from "../../../scenario/cluster/historical.ts";
 import type { ResolvedScenario, Scenario } from "../../../scenario/scenario.ts";
 import type { ServiceEngine } from "../../../trial/applications/records.ts";
-import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
-import { formatBackend, formatControlPlane } from "../../../trial/summary/format-cluster.ts";
 import { describeVariant } from "../../../trial/variant/names.ts";
 import { field, together } from "./fields.ts";
 import { generatedLines } from "./generated-lines.ts";

@@ -1,6 +1,7 @@
 /** Sums up how a shrunk scenario differs from the original, apart from its faults. */
+
+import { formatDifferences, type ShrinkDifference } from "../../../analysis/shrink/differences.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import { formatDifferences, type ShrinkDifference } from "../../../trial/shrink/differences.ts";
 import { plural } from "./text.ts";
 
 const sum = (counts: readonly number[]): number => counts.reduce((a, b) => a + b, 0);

@@ -1,17 +1,17 @@
 /** Formats the output of `trial shrink`: progress, the result screen and JSON. */
 
 import { stringify } from "yaml";
+import { formatDifferences } from "../../../analysis/shrink/differences.ts";
+import { writtenScenario } from "../../../analysis/shrink/regression.ts";
+import type { ShrinkProgress, ShrinkResult } from "../../../analysis/shrink/shrink.ts";
+import { joined } from "../../../analysis/summary/format-outcome.ts";
+import { inBriefForm } from "../../../analysis/summary/row.ts";
+import type { Summary, SummaryRow } from "../../../analysis/summary/summary.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { Fault } from "../../../faults/plan.ts";
 import { formatFault } from "../../../faults/schema.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { formatTime } from "../../../sim/index.ts";
-import { formatDifferences } from "../../../trial/shrink/differences.ts";
-import { writtenScenario } from "../../../trial/shrink/regression.ts";
-import type { ShrinkProgress, ShrinkResult } from "../../../trial/shrink/shrink.ts";
-import { joined } from "../../../trial/summary/format-outcome.ts";
-import { inBriefForm } from "../../../trial/summary/row.ts";
-import type { Summary, SummaryRow } from "../../../trial/summary/summary.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { type Commands, commandLines } from "./commands.ts";
 import { formatChanges } from "./shrink-changes.ts";

@@ -1,12 +1,12 @@
 /** The screen of `npm start`: a verdict for each guarantee and control plane, a loss, a counterexample, and what to try next. */
 
+import { type Summary, summarize } from "../../../analysis/summary/summary.ts";
 import { formatRecords } from "../../../trial/failure/harms.ts";
 import { firedFaults } from "../../../trial/judge/warnings.ts";
-import type { Reach, ReachedEvent } from "../../../trial/outcome/reach.ts";
+import type { Reach, ReachedEvent } from "../../../trial/outcome/health/reach.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { STATUSES } from "../../../trial/status.ts";
 import { eventLines, mostImportant } from "../../../trial/story/budget.ts";
-import { type Summary, summarize } from "../../../trial/summary/summary.ts";
 import { type Commands, commandLines, runCommand, type TrialName } from "./commands.ts";
 import { headlineLine, rowLines } from "./summary-lines.ts";
 import { type Paint, plural } from "./text.ts";

@@ -1,6 +1,7 @@
 /** Lists a stream application's wrong results, and the input records that it mishandled. */
+
+import { formatWrongWindow } from "../../../analysis/summary/format-streams.ts";
 import type { StreamAccount, StreamEpisode } from "../../../checks/stream-account.ts";
-import { formatWrongWindow } from "../../../trial/summary/format-streams.ts";
 import { items } from "./fields.ts";
 import { plural } from "./text.ts";
 

@@ -1,6 +1,7 @@
 /** Prints a summary on the terminal: the colored status and headline, then wrapped rows. */
+
+import type { Summary, SummaryRow } from "../../../analysis/summary/summary.ts";
 import { colorStatus, type Status, statusLabel } from "../../../trial/status.ts";
-import type { Summary, SummaryRow } from "../../../trial/summary/summary.ts";
 import { field, item, timedItem } from "./fields.ts";
 import { type Paint, screenWidth, wrap } from "./text.ts";
 

@@ -1,10 +1,10 @@
 /** Formats a comparison of settings (`--with`): the conclusion, then one column per combination. */
 
-import { shapeOf } from "../../../trial/summary/alike.ts";
-import { withFailures } from "../../../trial/summary/failed-summary.ts";
-import { warningRow } from "../../../trial/summary/row.ts";
-import type { Summary, SummaryRow } from "../../../trial/summary/summary.ts";
-import { type Table, tableLines, tableRow, widthOf } from "../../../trial/summary/table.ts";
+import { shapeOf } from "../../../analysis/summary/alike.ts";
+import { withFailures } from "../../../analysis/summary/failed-summary.ts";
+import { warningRow } from "../../../analysis/summary/row.ts";
+import type { Summary, SummaryRow } from "../../../analysis/summary/summary.ts";
+import { type Table, tableLines, tableRow, widthOf } from "../../../analysis/summary/table.ts";
 import { distinctBy } from "../../../util/group-by.ts";
 import type { SweepRow, SweepTable } from "../sweep-table.ts";
 import { type DistinctFailure, failureRows } from "./campaign-findings.ts";

@@ -1,6 +1,8 @@
 /** The rows of `trial explain --why`: the harm, the faults that it needs, its time, and its remedies. */
 
 import type { Explanation } from "../../../advice/why.ts";
+import { formatNames, type SummaryRow } from "../../../analysis/summary/summary.ts";
+import { tableRow } from "../../../analysis/summary/table.ts";
 import type { Curve, Jump, Point } from "../../../campaign/twins/inevitability.ts";
 import type { LeftOut } from "../../../campaign/twins/needed-faults.ts";
 import { listPhrase } from "../../../explore/engine/answer-text.ts";
@@ -8,8 +10,6 @@ import { formatTime } from "../../../sim/index.ts";
 import { formatInability } from "../../../trial/failure/harms.ts";
 import type { Sought } from "../../../trial/failure/sought.ts";
 import { briefly } from "../../../trial/phrases.ts";
-import { formatNames, type SummaryRow } from "../../../trial/summary/summary.ts";
-import { tableRow } from "../../../trial/summary/table.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { formatCount, remedyRows } from "./remedy-rows.ts";
 import { plural } from "./text.ts";

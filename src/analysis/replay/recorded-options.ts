@@ -1,0 +1,20 @@
+/** Turns a failure file back into the options of its trial. */
+import { warningNote } from "../../scenario/settings/read-settings.ts";
+import { recordedStartDate } from "../../trial/assemble/recorded-date.ts";
+import { RECORDED } from "../../trial/judge/warnings.ts";
+import type { TrialOptions } from "../../trial/trial.ts";
+import type { FailureFile } from "./failure-file.ts";
+
+/** The caller adds real Kafka and external clients, if the file has them. */
+export function recordedOptions(file: FailureFile): TrialOptions {
+  const { scenario, drawn, seed, variant, plan, isShipped, warnings = [] } = file;
+  const notes = warnings.map((text) => warningNote(RECORDED, text));
+  return {
+    scenario: { scenario, drawn, notes, ...(isShipped && { isShipped }) },
+    seed,
+    variant,
+    plan,
+    startDate: recordedStartDate(file),
+    withoutLateLoad: file.lateLoad !== true,
+  };
+}

@@ -1,0 +1,170 @@
+/** The table that says which topics and readers were hurt, and how much. */
+import { isInternal } from "../../model/protocol/internal-topics.ts";
+import type { Outcome } from "../../trial/outcome/outcome.ts";
+import { topicOfKey } from "../../trial/outcome/records/topic-incarnations.ts";
+import { briefly } from "../../trial/phrases.ts";
+import { groupBy } from "../../util/group-by.ts";
+import { grouped, plural } from "../../util/numbers.ts";
+import type { SummaryRow } from "./row.ts";
+import { type Table, tableLines, tableRow } from "./table.ts";
+
+interface Column {
+  readonly heading: string;
+  /** A shared row has the sum of a count, and the highest of any other figure. */
+  readonly unit: "count" | "peak" | "time";
+  /** False for a figure that is only context. */
+  readonly isHarm: boolean;
+}
+
+const COLUMNS = {
+  acknowledged: { heading: "Acknowledged", unit: "count", isHarm: false },
+  lost: { heading: "Lost", unit: "count", isHarm: true },
+  unreadable: { heading: "Unreadable", unit: "count", isHarm: true },
+  duplicated: { heading: "Duplicated", unit: "count", isHarm: true },
+  outOfOrder: { heading: "Reordered", unit: "count", isHarm: true },
+  skipped: { heading: "Skipped", unit: "count", isHarm: true },
+  reprocessed: { heading: "Reprocessed", unit: "count", isHarm: true },
+  failedSends: { heading: "Failed sends", unit: "count", isHarm: true },
+  noWrites: { heading: "No writes", unit: "time", isHarm: true },
+  noReads: { heading: "No reads", unit: "time", isHarm: true },
+  lag: { heading: "Lag", unit: "peak", isHarm: true },
+  p99: { heading: "p99", unit: "time", isHarm: false },
+} as const satisfies { readonly [figure: string]: Column };
+
+type Figure = keyof typeof COLUMNS;
+const FIGURES = Object.keys(COLUMNS) as Figure[];
+
+/** A topic or a reader, or several that share a row. */
+type Entry = { readonly name: string; readonly isShared?: boolean } & {
+  readonly [Name in Figure]?: number;
+};
+
+/** With more entries than this, those with the same kinds of harm share a row. */
+const LISTED = { topics: 4, readers: 3 };
+/** The most rows that they then get. The last one takes what is left. */
+const SHARED_ROWS = 3;
+/** The room on a screen of 80 columns. */
+const WIDTH = 78;
+
+/** Returns no row if there is only one topic and one reader, or if none was hurt. */
+export function harmTableRows(outcome: Outcome, verbose: boolean): SummaryRow[] {
+  const shown = (entries: readonly Entry[], limit: number, noun: string): readonly Entry[] => {
+    if (entries.length < 2 || !entries.some(isHurt)) return [];
+    return verbose || entries.length <= limit ? entries : shared(entries, noun);
+  };
+  const topics = shown(topicEntries(outcome), LISTED.topics, "topic");
+  const readers = shown(readerEntries(outcome), LISTED.readers, "reader");
+  const all = [
+    ...topics,
+    ...readers.filter(isHurt).map((reader) => ({ ...reader, name: `read by ${reader.name}` })),
+  ];
+  const merged = [tableOf("Topic or reader", all), tableOf("Topic or reader", all, verbose)].find(
+    fits,
+  );
+  if (topics.length > 0 && readers.length > 0 && merged !== undefined) return [tableRow(merged)];
+  const ofTopics = tableOf("Topic", topics);
+  return [
+    tableRow(verbose || fits(ofTopics) ? ofTopics : tableOf("Topic", topics, false)),
+    tableRow(tableOf("Reader", readers)),
+  ];
+}
+
+export function hasLatencies(rows: readonly SummaryRow[]): boolean {
+  return rows.some(({ table }) => table?.columns.some(([name]) => name === COLUMNS.p99.heading));
+}
+
+function topicEntries({ topics = [], partitions, isReadBackSkipped }: Outcome): Entry[] {
+  const damaged = groupBy(partitions, ({ partition }) => topicOfKey(partition));
+  return topics.map(({ topic, p99, ...figures }) => {
+    const sum = (figure: "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped"): number =>
+      (damaged.get(topic) ?? []).reduce((total: number, part) => total + part[figure], 0);
+    return {
+      name: isInternal(topic) ? `${topic} (internal)` : topic,
+      ...figures,
+      lost: sum("lost"),
+      unreadable: isReadBackSkipped ? 0 : sum("unreadable"),
+      duplicated: sum("duplicated"),
+      outOfOrder: sum("outOfOrder"),
+      skipped: sum("skipped"),
+      ...(p99 !== undefined && { p99: p99 ?? Infinity }),
+    };
+  });
+}
+
+function readerEntries({ readers = [], backlogs = [] }: Outcome): Entry[] {
+  const lags = new Map(backlogs.map(({ client, records }) => [client, records]));
+  return readers.map(({ client, ...figures }) => {
+    const lag = lags.get(client);
+    return { name: client, ...figures, ...(lag !== undefined && { lag }) };
+  });
+}
+
+function harmsOf(entry: Entry): Figure[] {
+  return FIGURES.filter((figure) => COLUMNS[figure].isHarm && (entry[figure] ?? 0) > 0);
+}
+
+function isHurt(entry: Entry): boolean {
+  return harmsOf(entry).length > 0;
+}
+
+/** Orders entries by their worst harm, and then by its size. */
+function worstFirst(a: Entry, b: Entry): number {
+  const harms = FIGURES.filter((figure) => COLUMNS[figure].isHarm);
+  return harms.map((figure) => (b[figure] ?? 0) - (a[figure] ?? 0)).find(Boolean) ?? 0;
+}
+
+/** A shared row is named after its worst entry. */
+function shared(entries: readonly Entry[], noun: string): Entry[] {
+  const hurt = entries.filter(isHurt).sort(worstFirst);
+  const alike = [...groupBy(hurt, (entry) => harmsOf(entry).join()).values()];
+  const groups = [...alike.slice(0, SHARED_ROWS - 1), alike.slice(SHARED_ROWS - 1).flat()];
+  const named = groups
+    .filter(({ length }) => length > 0)
+    .map((same) => {
+      const others = same.length === 1 ? "" : ` and ${grouped(same.length - 1)} more`;
+      return summed(`${same[0]?.name}${others}`, same);
+    });
+  const spared = entries.filter((entry) => !isHurt(entry));
+  if (spared.length === 0) return named;
+  return [...named, summed(plural(spared.length, `other ${noun}`), spared)];
+}
+
+function summed(name: string, entries: readonly Entry[]): Entry {
+  const figures = FIGURES.flatMap((figure) => {
+    const values = entries.flatMap((entry) => entry[figure] ?? []);
+    const add = (a: number, b: number): number =>
+      COLUMNS[figure].unit === "count" ? a + b : Math.max(a, b);
+    return values.length === 0 ? [] : [[figure, values.reduce(add)]];
+  });
+  return { name, isShared: entries.length > 1, ...Object.fromEntries(figures) };
+}
+
+function tableOf(heading: string, entries: readonly Entry[], hasTotal = true): Table {
+  const figures = FIGURES.filter(
+    (figure) =>
+      (hasTotal || figure !== "acknowledged") && entries.some((entry) => (entry[figure] ?? 0) > 0),
+  );
+  return {
+    columns: [
+      [heading, "left"],
+      ...figures.map((figure) => [COLUMNS[figure].heading, "right"] as const),
+    ],
+    cells: entries.map((entry) => [
+      entry.name,
+      ...figures.map((figure) => formatCell(entry, figure)),
+    ]),
+  };
+}
+
+function formatCell({ isShared, ...figures }: Entry, figure: Figure): string {
+  const [value, { unit }] = [figures[figure], COLUMNS[figure]];
+  if (value === undefined) return "";
+  if (unit === "count") return grouped(value);
+  if (value === 0) return "-";
+  if (value === Infinity) return "never";
+  return `${isShared ? "up to " : ""}${unit === "time" ? briefly(value) : grouped(value)}`;
+}
+
+function fits(table: Table): boolean {
+  return tableLines(table).every(({ length }) => length <= WIDTH);
+}

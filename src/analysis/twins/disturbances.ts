@@ -1,0 +1,58 @@
+/** The faults and operations of a finished trial, in a form in which a twin can leave any of them out. */
+import type { Fault } from "../../faults/plan.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { adminOperations } from "../../scenario/validation/admin-operations.ts";
+import type { Micros } from "../../sim/index.ts";
+import { describeFault } from "../../trial/story/format-fault.ts";
+import type { Trial } from "../../trial/trial.ts";
+import { describeOperation } from "../../workloads/admin.ts";
+import { operationTime } from "../shrink/operations.ts";
+
+/** One entry of `faults:` or `admin:`, or one fault of the nemesis. */
+export interface Disturbance extends Pick<Scenario, "faults" | "admin"> {
+  /** When it first happened in the trial. The times in `faults` and `admin` count from the load's start. */
+  readonly at: Micros;
+  readonly description: string;
+  /** Its faults for a cluster of another size, if they hit a majority of some nodes. */
+  readonly resized?: Scenario["faults"];
+}
+
+const MAJORITY = /\bmajority\(/;
+
+/**
+ * Returns them in time order. A fault keeps its role and its trigger, so that it means the same under
+ * another timing. One that chose its nodes at random keeps those nodes.
+ */
+export function disturbancesOf({ injector, scenario, phases }: Trial): Disturbance[] {
+  const loadFrom = phases[0]?.to ?? 0;
+  const relative = (fault: Fault): Fault => ({ ...fault, at: fault.at - loadFrom });
+  const faults = injector.scheduled.flatMap(({ fault, applied, isRandom }): Disturbance[] => {
+    const [first] = applied;
+    if (first === undefined) return [];
+    const target = [...new Set(applied.flatMap(({ targets }) => targets))].join(", ");
+    const shown = applied.length === 1 ? first.fault : { ...fault, target };
+    const kept = isRandom ? applied.map((step) => step.fault) : [fault];
+    const resized = MAJORITY.test(JSON.stringify(fault)) && { resized: [relative(fault)] };
+    const description = describeFault(shown);
+    return [{ at: first.at, description, faults: kept.map(relative), admin: [], ...resized }];
+  });
+  const operations = scenario.admin.map((entry) => ({
+    at: loadFrom + operationTime(entry),
+    description: adminOperations([entry]).map(describeOperation).join(),
+    faults: [],
+    admin: [entry],
+  }));
+  return [...faults, ...operations].sort((a, b) => a.at - b.at);
+}
+
+/** Returns the scenario with only these faults and operations. */
+export function withDisturbances(
+  { nemesis: _, ...scenario }: Scenario,
+  kept: readonly Disturbance[],
+): Scenario {
+  return {
+    ...scenario,
+    faults: kept.flatMap(({ faults }) => faults),
+    admin: kept.flatMap(({ admin }) => admin),
+  };
+}
