@@ -13,6 +13,7 @@ import { ExitCode } from "../src/cli/exit-code.ts";
 import type { Io } from "../src/cli/io.ts";
 import { CannotRunKafka } from "../src/cluster/errors.ts";
 import { CLIENT_LIBRARIES } from "../src/scenario/clients/clients-schema.ts";
+import { TRIAL_COMMAND } from "../src/util/trial-command.ts";
 import { UsageError } from "../src/util/usage-error.ts";
 
 export interface DoctorOptions {
@@ -60,7 +61,7 @@ export function doctorCommandLine({ json, prebuild }: DoctorOptions, io: Io): Ex
   });
   if (features.some(({ obstacle }) => obstacle?.includes(USE_CONTAINER))) {
     const when = features.at(-1)?.available ? "To" : "Once Docker or Podman is running, to";
-    say(`\n${when} see what runs in the container: npx trial --container doctor\n`);
+    say(`\n${when} see what runs in the container: ${TRIAL_COMMAND} --container doctor\n`);
   }
   const { platform, arch } = process;
   if (json === true) io.out(`${JSON.stringify({ platform, arch, features })}\n`);

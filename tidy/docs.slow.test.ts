@@ -1,5 +1,5 @@
 /**
- * Checks the documentation as written: every scenario is valid and runs, every `npx trial` line in
+ * Checks the documentation as written: every scenario is valid and runs, every `npx --no -- trial` line in
  * a shell block works, and every link resolves.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -73,10 +73,11 @@ describe("commands in the documents", () => {
   const outputs = WITHOUT_GUIDES.flatMap((file) =>
     shownIn(readFileSync(join(ROOT, file), "utf8")).map((one) => ({ file, ...one })),
   );
-  const isShown = (line: string) => outputs.some(({ command }) => command === `npx trial ${line}`);
+  const isShown = (line: string) =>
+    outputs.some(({ command }) => command === `npx --no -- trial ${line}`);
   const commands = WITHOUT_GUIDES.flatMap((file) =>
     blocks(file, "sh").flatMap((block) =>
-      [...block.matchAll(/^npx trial (.*)$/gm)]
+      [...block.matchAll(/^npx --no -- trial (.*)$/gm)]
         .map((match) => ({ file, line: (match[1] as string).trim() }))
         .filter(({ line }) => !isShown(line)),
     ),
@@ -87,7 +88,7 @@ describe("commands in the documents", () => {
   const distinct = distinctBy(commands, ({ line }) => line);
 
   it.each(subset(distinct, ({ line }) => !isLong.test(line)))(
-    "npx trial $line ($file)",
+    "npx --no -- trial $line ($file)",
     async ({ line }) => {
       await checkDocumentedCommand(folder, line);
     },
@@ -96,7 +97,7 @@ describe("commands in the documents", () => {
   const hunts = WITHOUT_GUIDES.flatMap((file) =>
     [
       ...readFileSync(join(ROOT, file), "utf8").matchAll(
-        /npx trial (run swarm [^`\n]*--variant [^`\n]+)/g,
+        /npx --no -- trial (run swarm [^`\n]*--variant [^`\n]+)/g,
       ),
     ].map((match) => ({ file, line: match[1] as string })),
   );
@@ -105,12 +106,14 @@ describe("commands in the documents", () => {
     expect(hunts.map(({ file }) => file)).toContain("README.md");
   });
 
-  it.each(hunts)("npx trial $line ($file) is caught, with exit 1", async ({ line }) => {
+  it.each(hunts)("npx --no -- trial $line ($file) is caught, with exit 1", async ({ line }) => {
     expect((await trial(line.split(" "))).code).toBe(1);
   });
 
   it.each(outputs)("$file shows what $command prints", async ({ file, command, text }) => {
-    const { code, text: printed } = await trial(command.replace(/^npx trial /, "").split(/\s+/));
+    const { code, text: printed } = await trial(
+      command.replace(/^npx --no -- trial /, "").split(/\s+/),
+    );
     expect(code).toBe(/^VIOLATED /m.test(text) ? 1 : 0);
     if (process.env["REWRITE"]) {
       const path = join(ROOT, file);

@@ -97,7 +97,7 @@ const EXPECTATIONS: { readonly [command: string]: (run: Invocation) => Promise<u
   },
 };
 
-/** Runs the arguments of a documented `npx trial` line and checks the result. */
+/** Runs the arguments of a documented `npx --no -- trial` line and checks the result. */
 export async function checkDocumentedCommand(folder: TestFolder, line: string): Promise<void> {
   const [command = "", ...words] = line.split(/\s+/);
   const run = async (...more: string[]) => {

@@ -42,7 +42,7 @@ const NOT_INHERITED = /^(VITEST|npm_|GITHUB_|(CI|TEST|NODE_ENV|FORCE_COLOR)$)/;
 const IS_AS_WRITTEN = sized(Boolean(process.env["REWRITE"]), true);
 
 /** Starting npx costs as much as a short trial, so the gate runs the installed program directly. */
-const QUICK_NPX = 'npx() { program="node_modules/.bin/$1"; shift; "$program" "$@"; };';
+const QUICK_NPX = 'npx() { program="node_modules/.bin/$3"; shift 3; "$program" "$@"; };';
 
 /** A reader's shell. It starts in an empty folder next to the clone. */
 class Reader {

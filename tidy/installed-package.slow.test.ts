@@ -26,7 +26,7 @@ const USER = process.getuid() === 0 ? { uid: 65534, gid: 65534 } : {};
 
 const readme = readFileSync(join(ROOT, "README.md"), "utf8");
 const [, command, shownOutput] =
-  /```sh\nnpx trial (run [^\n]+)\n```\s+```text\n(.+?)\n(?:\.\.\.|```)/s.exec(readme);
+  /```sh\nnpx --no -- trial (run [^\n]+)\n```\s+```text\n(.+?)\n(?:\.\.\.|```)/s.exec(readme);
 const [, property] = /```ts\n([^`]*trialProperty[^`]*)```/.exec(readme);
 
 const scratch = mkdtempSync(join(tmpdir(), "trial-installed-"));

@@ -37,7 +37,7 @@ const PAGES = {
 };
 
 describe.each(Object.entries(PAGES))("docs/reference/%s", (file, { text, undescribed }) => {
-  it("is current (to update it: REWRITE=1 npx vitest run tidy/reference.test.ts)", () => {
+  it("is current (to update it: REWRITE=1 npx --no -- vitest run tidy/reference.test.ts)", () => {
     if (process.env["REWRITE"]) writeFileSync(join(FOLDER, file), text);
     expect(readFileSync(join(FOLDER, file), "utf8")).toBe(text);
   });

@@ -53,23 +53,23 @@ function lines(file: string, begin: string): string[] {
 }
 
 async function shell(line: string): Promise<string> {
-  const npx = `npx() { shift; "${process.execPath}" "${BIN}" "$@"; }`;
+  const npx = `npx() { shift 3; "${process.execPath}" "${BIN}" "$@"; }`;
   const options = { cwd: folder, encoding: "utf8" } as const;
   return (await promisify(execFile)("bash", ["-c", `${npx}\n${line}`], options)).stdout;
 }
 
 test("a served cluster handles faults, command-line tools and HTTP requests, and ends with a verdict", async () => {
-  const [calm = "", withScenario = ""] = lines("your-clients.md", "npx trial serve");
-  expect(withScenario).toMatch(/^npx trial serve leader-crash --seed 7 /);
-  expect(calm).toMatch(/^npx trial serve {3}/);
+  const [calm = "", withScenario = ""] = lines("your-clients.md", "npx --no -- trial serve");
+  expect(withScenario).toMatch(/^npx --no -- trial serve leader-crash --seed 7 /);
+  expect(calm).toMatch(/^npx --no -- trial serve {3}/);
   const cluster = serve(["serve", "--port", "0", "--control-port", "0", "--seed", "1"]);
   const control = await cluster.reported(/control +(\S+)/);
   const servers = await cluster.reported(/bootstrap +(\S+)/);
   const first = servers.split(",")[0] as string;
 
-  const faults = lines("your-clients.md", "npx trial fault");
+  const faults = lines("your-clients.md", "npx --no -- trial fault");
   expect(faults.length).toBeGreaterThan(0);
-  const commands = lines("your-clients.md", "npx trial kafka");
+  const commands = lines("your-clients.md", "npx --no -- trial kafka");
   expect(commands.length).toBeGreaterThan(2);
   for (const line of commands) await shell(line.replace("localhost:9092", first));
   for (const line of faults) expect(await shell(`${line} --control ${control}`)).toMatch(/kill/);
@@ -85,5 +85,5 @@ test("a served cluster handles faults, command-line tools and HTTP requests, and
   expect(await rest.end("SIGTERM")).toBe(0);
   expect(await cluster.end("SIGINT")).toBe(0);
   await cluster.reported(/^PASSED/m);
-  await cluster.reported(/Replay +npx trial replay \S+/);
+  await cluster.reported(/Replay +npx --no -- trial replay \S+/);
 });

@@ -5,7 +5,7 @@ import { missingLine, rewritten, shownIn } from "./shown-output.ts";
 const document = `Text.
 
 \`\`\`sh
-npx trial run a --seed 1
+npx --no -- trial run a --seed 1
 \`\`\`
 
 \`\`\`text
@@ -18,7 +18,7 @@ HELD  seed 1
 
 test("an excerpt matches if its parts are printed in order", () => {
   const [{ command, text } = { command: "", text: "" }] = shownIn(document);
-  expect(command).toBe("npx trial run a --seed 1");
+  expect(command).toBe("npx --no -- trial run a --seed 1");
   const printed = "HELD  seed 1\n  lost      3\n  more\n  down      for 2s\n";
   expect(missingLine(text, printed)).toBeNull();
   expect(missingLine(text, printed.replace("3", "4"))).toBe("  lost      3");
@@ -29,6 +29,6 @@ test("an excerpt matches if its parts are printed in order", () => {
 
 test("rewriting replaces each part with the same number of new lines", () => {
   const printed = "HELD  seed 1\n  lost      4\n  more\n  x\n  down      for 9s\n  rest\n";
-  const now = rewritten(document, new Map([["npx trial run a --seed 1", printed]]));
+  const now = rewritten(document, new Map([["npx --no -- trial run a --seed 1", printed]]));
   expect(shownIn(now)[0]?.text).toBe("HELD  seed 1\n  lost      4\n...\n  down      for 9s\n");
 });

@@ -8,7 +8,7 @@ export interface Shown {
   readonly text: string;
 }
 
-const BLOCKS = /```sh\n(npx trial [^\n]*)\n```\n\n```text\n(?!npx )([\s\S]*?)```/g;
+const BLOCKS = /```sh\n(npx --no -- trial [^\n]*)\n```\n\n```text\n(?!npx )([\s\S]*?)```/g;
 const LEFT_OUT = /^\s*\.\.\.$/;
 
 export function shownIn(document: string): Shown[] {

@@ -1,4 +1,4 @@
-# npx trial run acknowledged-after-truncation --seed 1 --real
+# npx --no -- trial run acknowledged-after-truncation --seed 1 --real
 name: acknowledged-after-truncation
 description: >-
   A produce request writes to two partitions, and the flush of one stalls. Meanwhile the broker is deposed for the other,

@@ -1,4 +1,4 @@
-# npx trial run added-after-downgrade --seed 1 --real
+# npx --no -- trial run added-after-downgrade --seed 1 --real
 name: added-after-downgrade
 description: A group that is downgraded without a rebalance has no member that watches for new partitions.
 mode: kraft

@@ -1,4 +1,4 @@
-# npx trial run added-before-conversion --seed 1 --real
+# npx --no -- trial run added-before-conversion --seed 1 --real
 name: added-before-conversion
 description: >-
   A topic grows just before a static member converts its group to the consumer protocol. The new partition is

@@ -1,4 +1,4 @@
-# npx trial run added-unnoticed --seed 1 --real
+# npx --no -- trial run added-unnoticed --seed 1 --real
 name: added-unnoticed
 description: >-
   A partition is added while the static leader of a group restarts. The leader returns without a rebalance,

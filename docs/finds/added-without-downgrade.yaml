@@ -1,4 +1,4 @@
-# npx trial run added-without-downgrade --seed 1 --real
+# npx --no -- trial run added-without-downgrade --seed 1 --real
 name: added-without-downgrade
 description: A consumer group that has only classic members does not notice new partitions.
 mode: kraft

@@ -1,4 +1,4 @@
-# npx trial run assignment-unheard --seed 2
+# npx --no -- trial run assignment-unheard --seed 2
 name: assignment-unheard
 description: >-
   A new member waits for a partition, and one of its heartbeats arrives late, over a broken connection. The

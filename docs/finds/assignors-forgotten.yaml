@@ -1,4 +1,4 @@
-# npx trial run assignors-forgotten --seed 1
+# npx --no -- trial run assignors-forgotten --seed 1
 name: assignors-forgotten
 description: A new coordinator knows only the group's current assignor, and rejects a member that shares another one.
 mode: kraft

@@ -1,4 +1,4 @@
-# npx trial run classic-members-not-told --seed 1 --real
+# npx --no -- trial run classic-members-not-told --seed 1 --real
 name: classic-members-not-told
 description: A consumer group that has only classic members left does not reassign the partitions of a member that leaves.
 mode: kraft

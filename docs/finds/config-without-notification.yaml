@@ -1,4 +1,4 @@
-# npx trial run config-without-notification --seed 1 --real --mode zookeeper
+# npx --no -- trial run config-without-notification --seed 1 --real --mode zookeeper
 name: config-without-notification
 description: A broker stores a topic's new settings and dies before it notifies the others. They keep the old ones.
 kafka: 3.9

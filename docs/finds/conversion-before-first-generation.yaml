@@ -1,4 +1,4 @@
-# npx trial run conversion-before-first-generation --seed 1 --real
+# npx --no -- trial run conversion-before-first-generation --seed 1 --real
 name: conversion-before-first-generation
 description: >-
   A member with group.protocol=consumer joins a classic group that is still in its first rebalance. The

@@ -1,4 +1,4 @@
-# npx trial run corrupt-length-commits --seed 2 --real
+# npx --no -- trial run corrupt-length-commits --seed 2 --real
 name: corrupt-length-commits
 description: A leader with a corrupt batch length acknowledges acks=all writes that no follower has.
 mode: kraft

@@ -1,4 +1,4 @@
-# npx trial run deposed-coordinator --seed 1 --real
+# npx --no -- trial run deposed-coordinator --seed 1 --real
 name: deposed-coordinator
 description: >-
   A coordinator that receives no metadata is replaced. A static member restarts and joins its successor, then

@@ -1,4 +1,4 @@
-# npx trial run docs/finds/divergence-below-log-start-read.yaml --seed 1 --real
+# npx --no -- trial run docs/finds/divergence-below-log-start-read.yaml --seed 1 --real
 name: divergence-below-log-start-read
 description: >-
   A deposed leader's uncommitted records end at the new leader's log start offset. It joins the ISR and leads again

@@ -1,4 +1,4 @@
-# npx trial run docs/finds/divergence-below-log-start-stall.yaml --seed 1 --real
+# npx --no -- trial run docs/finds/divergence-below-log-start-stall.yaml --seed 1 --real
 name: divergence-below-log-start-stall
 description: The new leader's log starts inside a batch, which a deposed leader cannot append to its uncommitted record.
 converge: 20s

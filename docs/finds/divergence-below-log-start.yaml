@@ -1,4 +1,4 @@
-# npx trial run divergence-below-log-start --seed 1 --real
+# npx --no -- trial run divergence-below-log-start --seed 1 --real
 name: divergence-below-log-start
 description: >-
   A deposed leader keeps an uncommitted record, because the new leader has deleted that offset. It leads again, and

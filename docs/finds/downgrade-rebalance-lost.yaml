@@ -1,4 +1,4 @@
-# npx trial run downgrade-rebalance-lost --seed 1 --real
+# npx --no -- trial run downgrade-rebalance-lost --seed 1 --real
 name: downgrade-rebalance-lost
 description: The coordinator moves between a group's downgrade and its rebalance, and the new one loads the group as stable.
 mode: kraft

@@ -1,4 +1,4 @@
-# npx trial run eligible-replicas-cleared --seed 1 --real
+# npx --no -- trial run eligible-replicas-cleared --seed 1 --real
 name: eligible-replicas-cleared
 description: >-
   An operator lowers min.insync.replicas while both replicas of a partition are down. They return with all

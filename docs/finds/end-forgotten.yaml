@@ -1,4 +1,4 @@
-# npx trial run end-forgotten --seed 1 --real --kafka 3.9
+# npx --no -- trial run end-forgotten --seed 1 --real --kafka 3.9
 name: end-forgotten
 description: >-
   A leader restarts while a transaction's marker is above its high watermark. It then serves that transaction

@@ -1,4 +1,4 @@
-# npx trial run endless-rollback --seed 1 --real
+# npx --no -- trial run endless-rollback --seed 1 --real
 name: endless-rollback
 description: >-
   An operator rolls a reassignment back by naming the original replicas, before the new replica has caught

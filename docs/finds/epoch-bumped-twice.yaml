@@ -1,4 +1,4 @@
-# npx trial run epoch-bumped-twice --seed 1 --real --kafka 4.0
+# npx --no -- trial run epoch-bumped-twice --seed 1 --real --kafka 4.0
 name: epoch-bumped-twice
 description: >-
   A transactional producer restarts in the middle of a transaction. Kafka 4.0.0 bumps its epoch twice when it

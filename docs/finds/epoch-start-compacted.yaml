@@ -1,4 +1,4 @@
-# npx trial run epoch-start-compacted --seed 1 --real
+# npx --no -- trial run epoch-start-compacted --seed 1 --real
 name: epoch-start-compacted
 description: >-
   A replica copies a log in which compaction has removed the first record of a leader epoch. As leader, it lets

@@ -1,4 +1,4 @@
-# npx trial run gap-between-segments --seed 1 --real
+# npx --no -- trial run gap-between-segments --seed 1 --real
 name: gap-between-segments
 description: >-
   The leader loses power before it has flushed a rolled segment. It recovers with a gap in its log,

@@ -1,4 +1,4 @@
-# npx trial run docs/finds/heartbeat-before-takeover.yaml --seed 1 --real --log full
+# npx --no -- trial run docs/finds/heartbeat-before-takeover.yaml --seed 1 --real --log full
 name: heartbeat-before-takeover
 description: >-
   A member takes a partition over while a heartbeat without it is in flight. The coordinator concludes that the

@@ -1,4 +1,4 @@
-# npx trial run hint-of-deleted-topic --seed 7 --real
+# npx --no -- trial run hint-of-deleted-topic --seed 7 --real
 name: hint-of-deleted-topic
 description: >-
   A Produce response that names a new leader is delayed until the topic has been recreated. The producer

@@ -1,4 +1,4 @@
-# npx trial run docs/finds/late-join-classic.yaml --seed 1
+# npx --no -- trial run docs/finds/late-join-classic.yaml --seed 1
 name: late-join-classic
 description: >-
   A late copy of a member's JoinGroup request completes the next rebalance of a classic group, while the member

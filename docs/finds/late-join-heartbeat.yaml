@@ -1,4 +1,4 @@
-# npx trial run docs/finds/late-join-heartbeat.yaml --seed 1
+# npx --no -- trial run docs/finds/late-join-heartbeat.yaml --seed 1
 name: late-join-heartbeat
 description: >-
   A copy of the heartbeat with which a member joined a consumer group arrives late. The coordinator concludes

@@ -1,4 +1,4 @@
-# npx trial run late-join-releases --seed 1
+# npx --no -- trial run late-join-releases --seed 1
 name: late-join-releases
 description: >-
   A copy of a classic member's first JoinGroup request reaches a consumer group late. The coordinator concludes

@@ -1,4 +1,4 @@
-# npx trial run late-join-unsynced --seed 1 --real
+# npx --no -- trial run late-join-unsynced --seed 1 --real
 name: late-join-unsynced
 description: >-
   A new classic member of a consumer group waits for a partition, and a copy of its JoinGroup request arrives late.

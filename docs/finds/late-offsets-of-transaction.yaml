@@ -1,4 +1,4 @@
-# npx trial run late-offsets-of-transaction --seed 1 --real --kafka 3.9
+# npx --no -- trial run late-offsets-of-transaction --seed 1 --real --kafka 3.9
 name: late-offsets-of-transaction
 description: >-
   A late copy of a TxnOffsetCommit request overwrites the offset of the producer's next transaction, so an

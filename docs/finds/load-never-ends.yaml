@@ -1,4 +1,4 @@
-# npx trial run load-never-ends --seed 1 --real --mode zookeeper
+# npx --no -- trial run load-never-ends --seed 1 --real --mode zookeeper
 name: load-never-ends
 description: >-
   A broker pauses just as it becomes a transaction coordinator, and loses its ZooKeeper session. It then

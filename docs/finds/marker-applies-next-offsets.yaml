@@ -1,4 +1,4 @@
-# npx trial run marker-applies-next-offsets --seed 1 --real --kafka 3.9
+# npx --no -- trial run marker-applies-next-offsets --seed 1 --real --kafka 3.9
 name: marker-applies-next-offsets
 description: >-
   A late copy of a commit marker applies the offsets of the producer's next transaction. That transaction

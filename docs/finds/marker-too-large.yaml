@@ -1,4 +1,4 @@
-# npx trial run marker-too-large --seed 1 --real
+# npx --no -- trial run marker-too-large --seed 1 --real
 name: marker-too-large
 description: >-
   A topic's max.message.bytes is too small for a transaction marker. The transaction never ends, even

@@ -1,4 +1,4 @@
-# npx trial run member-id-not-stored --seed 1 --real
+# npx --no -- trial run member-id-not-stored --seed 1 --real
 name: member-id-not-stored
 description: >-
   A static member gets a new member ID during a rebalance, and the coordinator crashes before it has stored

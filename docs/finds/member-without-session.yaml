@@ -1,4 +1,4 @@
-# npx trial run member-without-session --seed 1 --real
+# npx --no -- trial run member-without-session --seed 1 --real
 name: member-without-session
 description: >-
   A classic member joins a consumer group while the coordinator's followers are slow. Its join times out and

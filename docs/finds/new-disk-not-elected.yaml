@@ -1,4 +1,4 @@
-# npx trial run new-disk-not-elected --seed 1 --real
+# npx --no -- trial run new-disk-not-elected --seed 1 --real
 name: new-disk-not-elected
 description: >-
   The only replica of a partition returns with a new disk, and is not elected.

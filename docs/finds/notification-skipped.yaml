@@ -1,4 +1,4 @@
-# npx trial run notification-skipped --seed 1 --real --mode zookeeper
+# npx --no -- trial run notification-skipped --seed 1 --real --mode zookeeper
 name: notification-skipped
 description: A broker's session expires while it reads a topic's new settings. It never reads them again.
 kafka: 3.9

@@ -1,4 +1,4 @@
-# npx trial run position-of-deleted-topic --seed 1 --real
+# npx --no -- trial run position-of-deleted-topic --seed 1 --real
 name: position-of-deleted-topic
 description: >-
   A topic is deleted and recreated while a stream application is paused. Its consumer continues at the old

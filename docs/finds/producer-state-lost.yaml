@@ -1,4 +1,4 @@
-# npx trial run producer-state-lost --seed 1 --real
+# npx --no -- trial run producer-state-lost --seed 1 --real
 name: producer-state-lost
 description: >-
   A leader restarts while the responses to several batches are in flight. It remembers only the last batch,

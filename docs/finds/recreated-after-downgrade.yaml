@@ -1,4 +1,4 @@
-# npx trial run docs/finds/recreated-after-downgrade.yaml --seed 1 --real
+# npx --no -- trial run docs/finds/recreated-after-downgrade.yaml --seed 1 --real
 name: recreated-after-downgrade
 description: A group that is downgraded without a rebalance has no member that watches for a recreated topic.
 mode: kraft

@@ -1,4 +1,4 @@
-# npx trial run removed-leader-serves --seed 1 --real --mode zookeeper
+# npx --no -- trial run removed-leader-serves --seed 1 --real --mode zookeeper
 name: removed-leader-serves
 description: A leader loses its session and is reassigned away. It returns, still leads, and keeps its consumer waiting.
 kafka: 3.9

@@ -1,4 +1,4 @@
-# npx trial run renumbered-after-timeout --seed 1 --real --clients java
+# npx --no -- trial run renumbered-after-timeout --seed 1 --real --clients java
 name: renumbered-after-timeout
 description: >-
   Two writes are delayed, and the first one expires. The idempotent producer resends the second in a new epoch,

@@ -1,4 +1,4 @@
-# npx trial run reordered-without-retries --seed 1 --real
+# npx --no -- trial run reordered-without-retries --seed 1 --real
 name: reordered-without-retries
 description: >-
   A request of a producer with retries=0 is delayed while leadership moves to another broker and back.

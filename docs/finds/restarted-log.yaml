@@ -1,4 +1,4 @@
-# npx trial run restarted-log --seed 1 --real
+# npx --no -- trial run restarted-log --seed 1 --real
 name: restarted-log
 description: >-
   Retention empties a leader's log, and an unclean election reuses its offsets. The former leader

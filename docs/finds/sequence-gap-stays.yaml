@@ -1,4 +1,4 @@
-# npx trial run sequence-gap-stays --seed 1 --real
+# npx --no -- trial run sequence-gap-stays --seed 1 --real
 name: sequence-gap-stays
 description: >-
   A record uses up its retries while the ISR is too small. The leader rejects each later batch as out of sequence,

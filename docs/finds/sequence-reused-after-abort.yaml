@@ -1,4 +1,4 @@
-# npx trial run sequence-reused-after-abort --seed 1 --real --kafka 3.9 --clients java
+# npx --no -- trial run sequence-reused-after-abort --seed 1 --real --kafka 3.9 --clients java
 name: sequence-reused-after-abort
 description: >-
   A producer pauses during a commit until its batch has timed out, and aborts. The next transaction reuses the

@@ -1,4 +1,4 @@
-# npx trial run settings-of-deleted-topic --seed 1 --real
+# npx --no -- trial run settings-of-deleted-topic --seed 1 --real
 name: settings-of-deleted-topic
 description: >-
   A topic that kept records for a second is replaced by one that keeps them for a week. Its leader

@@ -1,4 +1,4 @@
-# npx trial run docs/finds/skipped-marker.yaml --seed 1 --real
+# npx --no -- trial run docs/finds/skipped-marker.yaml --seed 1 --real
 name: skipped-marker
 description: >-
   A partition loses its leader while a transaction's markers are in flight. The coordinator completes the

@@ -1,4 +1,4 @@
-# npx trial run docs/finds/skipped-offsets-marker.yaml --seed 1 --real
+# npx --no -- trial run docs/finds/skipped-offsets-marker.yaml --seed 1 --real
 name: skipped-offsets-marker
 description: >-
   The coordinator skips a commit marker on __consumer_offsets. The next transaction is aborted, which drops the

@@ -1,4 +1,4 @@
-# npx trial run sole-voter-unsynced --seed 1 --real
+# npx --no -- trial run sole-voter-unsynced --seed 1 --real
 name: sole-voter-unsynced
 description: >-
   The only controller confirms a new topic while its disk is still syncing the record, and then loses power.

@@ -1,4 +1,4 @@
-# npx trial run stale-fetch-response --seed 1 --real --kafka 4.0
+# npx --no -- trial run stale-fetch-response --seed 1 --real --kafka 4.0
 name: stale-fetch-response
 description: >-
   A Fetch response is delayed while leadership moves to the follower and back. The follower accepts it, which

@@ -1,4 +1,4 @@
-# npx trial run stale-leadership --seed 1 --real
+# npx --no -- trial run stale-leadership --seed 1 --real
 name: stale-leadership
 description: >-
   A group's coordinator loses power and restarts before the controller has noticed. It leads again with a

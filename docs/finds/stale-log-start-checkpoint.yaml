@@ -1,4 +1,4 @@
-# npx trial run stale-log-start-checkpoint --seed 1 --real
+# npx --no -- trial run stale-log-start-checkpoint --seed 1 --real
 name: stale-log-start-checkpoint
 description: >-
   A follower truncates below its log start offset and crashes. It restores the old start from its

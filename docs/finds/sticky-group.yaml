@@ -1,4 +1,4 @@
-# npx trial run sticky-group --seed 1
+# npx --no -- trial run sticky-group --seed 1
 name: sticky-group
 description: >-
   A topic is recreated with fewer partitions while a group consumes both it and another topic. The sticky

@@ -1,4 +1,4 @@
-# npx trial run truncated-inside-batch --seed 1 --real --kafka 3.9
+# npx --no -- trial run truncated-inside-batch --seed 1 --real --kafka 3.9
 name: truncated-inside-batch
 description: >-
   A diverged follower truncates inside a batch, is elected, and crashes. Its log then ends where that batch

@@ -1,4 +1,4 @@
-# npx trial run unreplicated-decision --seed 1
+# npx --no -- trial run unreplicated-decision --seed 1
 name: unreplicated-decision
 description: >-
   The transaction coordinator changes twice while one in-sync replica of its log lags. The second coordinator

@@ -1,4 +1,4 @@
-# npx trial run voters-forgotten --seed 1 --real
+# npx --no -- trial run voters-forgotten --seed 1 --real
 name: voters-forgotten
 description: >-
   A broker gets a new disk, and loses power before the metadata that it has fetched is on that disk.

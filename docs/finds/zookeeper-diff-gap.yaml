@@ -1,4 +1,4 @@
-# npx trial run zookeeper-diff-gap --seed 1 --real --zookeeper 3.9.3
+# npx --no -- trial run zookeeper-diff-gap --seed 1 --real --zookeeper 3.9.3
 name: zookeeper-diff-gap
 description: A ZooKeeper follower that caught up by DIFF becomes leader, and synchronizes a stale follower.
 timeouts: fast

@@ -1,4 +1,4 @@
-# npx trial run zookeeper-diff-not-applied --seed 1 --real
+# npx --no -- trial run zookeeper-diff-not-applied --seed 1 --real
 name: zookeeper-diff-not-applied
 description: A ZooKeeper follower logs a DIFF, loses its leader before it has applied it, and wins the next election.
 timeouts: fast

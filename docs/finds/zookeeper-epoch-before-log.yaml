@@ -1,4 +1,4 @@
-# npx trial run zookeeper-epoch-before-log --seed 1 --real
+# npx --no -- trial run zookeeper-epoch-before-log --seed 1 --real
 name: zookeeper-epoch-before-log
 description: A ZooKeeper follower stores a new epoch, dies before it has logged its DIFF, and wins the next election.
 timeouts: fast

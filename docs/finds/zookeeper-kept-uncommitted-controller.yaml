@@ -1,4 +1,4 @@
-# npx trial run docs/finds/zookeeper-kept-uncommitted-controller.yaml --seed 3 --real --mode zookeeper
+# npx --no -- trial run docs/finds/zookeeper-kept-uncommitted-controller.yaml --seed 3 --real --mode zookeeper
 name: zookeeper-kept-uncommitted-controller
 description: The controller reads the uncommitted end of its own session from a ZooKeeper follower, and resigns.
 kafka: 3.9

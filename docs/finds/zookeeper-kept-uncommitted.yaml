@@ -1,4 +1,4 @@
-# npx trial run zookeeper-kept-uncommitted --seed 1 --real
+# npx --no -- trial run zookeeper-kept-uncommitted --seed 1 --real
 name: zookeeper-kept-uncommitted
 description: A ZooKeeper server takes a snapshot with uncommitted transactions, and later truncates them.
 timeouts: fast

@@ -1,4 +1,4 @@
-# npx trial run docs/finds/zookeeper-log-gap-io-error.yaml --seed 1 --real --zookeeper 3.9.3
+# npx --no -- trial run docs/finds/zookeeper-log-gap-io-error.yaml --seed 1 --real --zookeeper 3.9.3
 name: zookeeper-log-gap-io-error
 description: A ZooKeeper follower's disk fails for a moment. It rejoins with a gap in its log, and later loads it.
 timeouts: fast

@@ -1,4 +1,4 @@
-# npx trial run zookeeper-log-gap --seed 1 --real
+# npx --no -- trial run zookeeper-log-gap --seed 1 --real
 name: zookeeper-log-gap
 description: A ZooKeeper follower with a slow disk loses its leader. It rejoins with a gap in its log, and later restarts.
 timeouts: fast

@@ -1,4 +1,4 @@
-# npx trial run zookeeper-log-header-lost --seed 1 --real --zookeeper 3.9.3
+# npx --no -- trial run zookeeper-log-header-lost --seed 1 --real --zookeeper 3.9.3
 name: zookeeper-log-header-lost
 description: A ZooKeeper server loses power while it has two new logs that it has not synced.
 timeouts: fast

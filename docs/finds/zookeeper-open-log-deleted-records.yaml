@@ -1,4 +1,4 @@
-# npx trial run docs/finds/zookeeper-open-log-deleted-records.yaml --seed 1 --real --mode zookeeper --zookeeper 3.9.3
+# npx --no -- trial run docs/finds/zookeeper-open-log-deleted-records.yaml --seed 1 --real --mode zookeeper --zookeeper 3.9.3
 name: zookeeper-open-log-deleted-records
 description: ZooKeeper forgets that a broker has left the ISR, so Kafka elects it and loses acknowledged records.
 kafka: 3.9

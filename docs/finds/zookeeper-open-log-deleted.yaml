@@ -1,4 +1,4 @@
-# npx trial run zookeeper-open-log-deleted --seed 1 --real --zookeeper 3.9.3
+# npx --no -- trial run zookeeper-open-log-deleted --seed 1 --real --zookeeper 3.9.3
 name: zookeeper-open-log-deleted
 description: A ZooKeeper server's disk is full as it begins a log. It deletes that file, and keeps writing to it.
 timeouts: fast

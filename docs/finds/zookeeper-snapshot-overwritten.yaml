@@ -1,4 +1,4 @@
-# npx trial run zookeeper-snapshot-overwritten --seed 1 --real
+# npx --no -- trial run zookeeper-snapshot-overwritten --seed 1 --real
 name: zookeeper-snapshot-overwritten
 description: A ZooKeeper server becomes leader right after a SNAP, and dies while it rewrites that snapshot.
 timeouts: fast

@@ -1,4 +1,4 @@
-# npx trial run zookeeper-stale-log-sent --seed 2 --real
+# npx --no -- trial run zookeeper-stale-log-sent --seed 2 --real
 name: zookeeper-stale-log-sent
 description: A ZooKeeper server that caught up by SNAP becomes leader, and synchronizes a follower from its log.
 timeouts: fast

@@ -1,4 +1,4 @@
-# npx trial run zookeeper-truncation-interrupted --seed 1 --real
+# npx --no -- trial run zookeeper-truncation-interrupted --seed 1 --real
 name: zookeeper-truncation-interrupted
 description: A ZooKeeper server dies while it truncates several log files, and restarts with a gap in its log.
 timeouts: fast

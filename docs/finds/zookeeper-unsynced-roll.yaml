@@ -1,4 +1,4 @@
-# npx trial run zookeeper-unsynced-roll --seed 5 --real
+# npx --no -- trial run zookeeper-unsynced-roll --seed 5 --real
 name: zookeeper-unsynced-roll
 description: A ZooKeeper server loses power after it has begun a new log, and before it has synced the previous one.
 timeouts: fast

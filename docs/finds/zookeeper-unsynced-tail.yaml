@@ -1,4 +1,4 @@
-# npx trial run zookeeper-unsynced-tail --seed 1 --real
+# npx --no -- trial run zookeeper-unsynced-tail --seed 1 --real
 name: zookeeper-unsynced-tail
 description: A ZooKeeper server is killed between a write and its sync. It recovers, and later loses power.
 timeouts: fast

@@ -8,6 +8,7 @@ import type { TrialResult } from "../../src/trial/result.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { runLines } from "../../src/ui/report/terminal/run-screen.ts";
 import { paint } from "../../src/ui/report/terminal/text.ts";
+import { TRIAL_COMMAND } from "../../src/util/trial-command.ts";
 import { resolved } from "../recount/scenarios.ts";
 import { type SeveralFaults, textOf } from "./several-faults.ts";
 
@@ -46,7 +47,7 @@ export function screenOf(result: TrialResult, failOn: readonly string[] = []): S
   const failures = unmetDemands({ failOn }, result).map(({ observed }) => observed);
   const summary = summarize(result, false, { failOn });
   const setup = { scenario: result.scenario, drawn: [] };
-  const commands = [["Reproduce", "npx trial run case.yaml"] as const];
+  const commands = [["Reproduce", `${TRIAL_COMMAND} run case.yaml`] as const];
   const lines = runLines(
     { result, resolved: setup, details: null, summary, failures, commands },
     paint(false),

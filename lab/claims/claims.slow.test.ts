@@ -85,7 +85,7 @@ describe("exhibits reproduce their clause with the stored seed", () => {
   const { exhibits } = readMeasured();
   it.each(exhibitsOf(CLAIMS))("$file: $description [$clause]", (exhibit) => {
     const seed = exhibits[exhibit.file]?.seed;
-    expect(seed, "run npx tsx lab/bench/claims/run.ts to find seeds").toBeDefined();
+    expect(seed, "run npx --no -- tsx lab/bench/claims/run.ts to find seeds").toBeDefined();
     expect(showExhibit(exhibit, seed as string)).not.toBe(null);
   });
 
@@ -163,7 +163,7 @@ describe("durability matrix", () => {
     expect(kept).toEqual({ trials: 5, loss: null });
     const command = cellCommand(cells[0] as (typeof cells)[number], lost?.loss?.seed as string);
     expect(command).toBe(
-      `npx trial run scenarios/claims/crash.yaml --seed ${lost?.loss?.seed} --set acks=1 ` +
+      `npx --no -- trial run scenarios/claims/crash.yaml --seed ${lost?.loss?.seed} --set acks=1 ` +
         "--set min.insync.replicas=2 --set unclean.leader.election.enable=false " +
         '--set "topics[0].replicationFactor=3"',
     );

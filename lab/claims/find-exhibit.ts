@@ -14,6 +14,7 @@ import type { ResolvedScenario, Scenario } from "../../src/scenario/scenario.ts"
 import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../src/scenario/scenario-file.ts";
 import { runTrial } from "../../src/trial/trial.ts";
+import { TRIAL_COMMAND } from "../../src/util/trial-command.ts";
 import type { Exhibit } from "../../src/validate/claims/claim.ts";
 import {
   claimSource,
@@ -100,7 +101,7 @@ function written(exhibit: Exhibit, scenario: Scenario, seed: string): Cut {
     description: `${clause}: ${description}.`,
     expect: { verdict: "held", outside },
   };
-  const command = `npx trial run ${scenarioPath(file)} --seed ${seed}`;
+  const command = `${TRIAL_COMMAND} run ${scenarioPath(file)} --seed ${seed}`;
   return {
     seed,
     faults: scenario.faults.length,

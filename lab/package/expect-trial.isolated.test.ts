@@ -42,7 +42,7 @@ describe("a failed expectation", () => {
     );
     expect(message).toMatch(/Your check +Nothing happens\n +Observed +it did/);
     expect(message).toContain('rerun this test with seeds: ["x 1"]');
-    expect(message).not.toContain("npx trial");
+    expect(message).not.toContain("npx --no -- trial");
   });
 
   test("points at the test's line, is short, and has a command", () => {
@@ -50,7 +50,7 @@ describe("a failed expectation", () => {
     expect(error.message).toMatch(
       /^acks-1-loss: expected no loss, but with seed 1: \d+ of [\d,]+ acknowledged records were lost\n/,
     );
-    expect(error.message).toContain("npx trial run acks-1-loss --seed 1 --set acks=1");
+    expect(error.message).toContain("npx --no -- trial run acks-1-loss --seed 1 --set acks=1");
     expect(error.stack.replace(error.message, "").split("\n")[1]).toContain(
       "expect-trial.isolated.test.ts",
     );

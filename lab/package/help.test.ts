@@ -1,4 +1,4 @@
-/** The help of the whole command. After a deliberate change, `npx vitest run --update` rewrites the file. */
+/** The help of the whole command. After a deliberate change, `npx --no -- vitest run --update` rewrites the file. */
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
 import { buildProgram } from "../../src/cli/cli.ts";

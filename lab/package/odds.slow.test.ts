@@ -45,7 +45,7 @@ test("prints the failure rate, and a command that confirms a fix", async () => {
   const { code, out } = await folder.trial(...line.split(" "));
   expect(code).toBe(0);
   expect(out).toMatch(/^FAILS in \d+ of 12 seeds: with 95 % confidence it occurs in \d+ to \d+ %/);
-  const [, file] = /npx trial campaign (\S+) --seeds 1\.\.\d+$/m.exec(out) ?? [];
+  const [, file] = /npx --no -- trial campaign (\S+) --seeds 1\.\.\d+$/m.exec(out) ?? [];
   const again = await folder.trial("campaign", `${file}`, "--seeds", "1..6", "--workers", "0");
   expect(again.out.split("\n")[0]).toBe(campaign.split("\n")[0]);
 });

@@ -172,7 +172,7 @@ describe.runIf(present)("the report of a trial", () => {
     const at = parseFloat(time);
     expect(await cursor(page)).toBeCloseTo(at, 2);
     expect(await text(page, ".commands")).toContain(
-      "npx trial run jepsen-2013 --seed 1 --variant no-truncation",
+      "npx --no -- trial run jepsen-2013 --seed 1 --variant no-truncation",
     );
     await goToDivergence(page);
     expect(await page.locator(".cell.differs").count()).toBeGreaterThan(3);
@@ -213,7 +213,7 @@ describe.runIf(present)("the report of a trial", () => {
     await folder.trial(...command.split(" "));
     const page = await open("%231.html");
     const row = page.locator(".trials > ul > li:has(code)").first();
-    const rerun = (await row.locator("code").textContent()).split(" ").slice(2);
+    const rerun = (await row.locator("code").textContent()).split(" ").slice(4);
     const { outcome } = JSON.parse((await folder.trial(...rerun, "--json")).out);
     expect(await row.innerText()).toContain(`${outcome.lost} records lost`);
     const example = page.locator("[data-label=example] a[href]").first();

@@ -71,7 +71,7 @@ test("a violation outlives the meaning of its seed, also in a resumed campaign",
     violated: 2,
     reruns: [{ failedAgain: true, sameFingerprint: true }],
   });
-  expect(both.screen).toContain(`Replay npx trial replay ${FILE}`);
+  expect(both.screen).toContain(`Replay npx --no -- trial replay ${FILE}`);
   expect(read(FILE)).toBe(original);
   // The campaign was killed between the stored trial and the present one.
   folder.write(
@@ -94,7 +94,7 @@ test("a pass with another fingerprint is unproven, and counts once across shards
   const merged = await trial(`merge ${journals().join(" ")}`);
   expect(merged).toMatchObject({ code: 0, trials: 3 });
   expect(merged.screen).toContain("Unproven 1 stored failure");
-  expect(merged.screen).toContain(`npx trial replay ${FILE}`);
+  expect(merged.screen).toContain(`npx --no -- trial replay ${FILE}`);
 });
 
 function shell(script: string) {

@@ -27,7 +27,7 @@ const COMMANDS = [
 ];
 
 const tooWide = (text: string) =>
-  text.split("\n").filter((line) => line.length > 80 && !line.includes("npx trial "));
+  text.split("\n").filter((line) => line.length > 80 && !line.includes("npx --no -- trial "));
 
 test.each([
   "--help",

@@ -27,7 +27,7 @@ for source in extensions/runtime/native/testing/{machine,linux/*}.c "$here/confi
   program=$payload/programs/$(basename "$source" .c)
   [ "$program" -nt "$source" ] || "${compile[@]}" -o "$program" "$source"
 done
-npx esbuild "$here/programs.ts" --bundle --platform=node --format=esm --log-level=error \
+npx --no -- esbuild "$here/programs.ts" --bundle --platform=node --format=esm --log-level=error \
   --banner:js='import { createRequire as own } from "node:module"; const require = own(import.meta.url);' \
   --outdir="$payload/tool/dist"
 [ -f "$payload/filter" ] || "$here/docker-filter.py" arm64 "$payload/filter"

@@ -76,11 +76,15 @@ function run(cwd, program, ...words) {
   return { status, out, err };
 }
 
-const onLinux = (line) => run(linux, "sh", "-c", line.replace("npx trial", `node ${TRIAL}`));
+const onLinux = (line) =>
+  run(linux, "sh", "-c", line.replace("npx --no -- trial", `node ${TRIAL}`));
 
 /** Like npx, `trial.cmd` passes its whole command line on. */
 function onWindows(line) {
-  writeFileSync(join(windows, "line.cmd"), `@${line.replace("npx trial", "trial.cmd")}\r\n`);
+  writeFileSync(
+    join(windows, "line.cmd"),
+    `@${line.replace("npx --no -- trial", "trial.cmd")}\r\n`,
+  );
   return run(windows, "wine", "cmd", "/c", "line.cmd");
 }
 
@@ -169,10 +173,13 @@ describe.runIf(WINDOWS_NODE && has("wine"))("under Wine", () => {
 
   test("the README's scenario fails, replays and shrinks", () => {
     const [fail, replay, shrink] = ["run .* --fail-on loss", "replay \\S+", "shrink \\S+"].map(
-      (words) => new RegExp(`^npx trial ${words}$`, "m").exec(README)[0],
+      (words) => new RegExp(`^npx --no -- trial ${words}$`, "m").exec(README)[0],
     );
     // The gate takes a smaller scenario through the same commands.
-    const first = sized('npx trial run "my files/small.yaml" --seed 1 --fail-on loss', fail);
+    const first = sized(
+      'npx --no -- trial run "my files/small.yaml" --seed 1 --fail-on loss',
+      fail,
+    );
     expectSameJson(first, ["fingerprint", "headline", "failureFile"]);
     expect(expectSameJson(replay, ["fingerprint"]).replay.sameFingerprint).toBe(true);
     // The default budget would end the two searches at different points on a busy machine.
@@ -194,27 +201,28 @@ describe.runIf(WINDOWS_NODE && has("wine"))("under Wine", () => {
   });
 
   test("cmd.exe runs the commands that a campaign on two workers prints", () => {
-    const line = 'npx trial campaign ".\\my files\\*.yaml" --seeds 1..2 --workers 2 --fail-on loss';
+    const line =
+      'npx --no -- trial campaign ".\\my files\\*.yaml" --seeds 1..2 --workers 2 --fail-on loss';
     const { status, out } = onWindows(`${line} --set "producers[*].rate=6"`);
     expect(status, out).toBe(1);
-    const commands = out.match(/npx trial (run|replay) .*/g);
+    const commands = out.match(/npx --no -- trial (run|replay) .*/g);
     expect(commands.join()).toContain('"./my files/small.yaml"');
     for (const command of commands) expect(onWindows(command).status, command).toBe(1);
-    const merged = onWindows("npx trial merge store\\campaigns\\*.ndjson --json");
+    const merged = onWindows("npx --no -- trial merge store\\campaigns\\*.ndjson --json");
     expect(JSON.parse(merged.out), merged.err).toMatchObject({ trials: 2 });
   });
 
   test("a seed may be the name of a device", () => {
-    const line = 'npx trial run "my files/small.yaml" --seed nul --fail-on loss';
+    const line = 'npx --no -- trial run "my files/small.yaml" --seed nul --fail-on loss';
     const { failureFile } = expectSameJson(line, ["fingerprint"]);
     expect(failureFile).toBe("store/small/_nul_/failure.json");
-    expect(onWindows(`npx trial view ${failureFile} --out page.html`).status).toBe(0);
+    expect(onWindows(`npx --no -- trial view ${failureFile} --out page.html`).status).toBe(0);
     expect(readFileSync(join(windows, "page.html"), "utf8")).toContain("<html");
   });
 
   test("a seed stays as it is, and has its own files", () => {
     const files = ["my files\\a", "A", "a"].map((seed) => {
-      const line = `npx trial run "my files/small.yaml" --seed "${seed}" --fail-on loss --report`;
+      const line = `npx --no -- trial run "my files/small.yaml" --seed "${seed}" --fail-on loss --report`;
       return expectSameJson(line, ["seed", "fingerprint"]).failureFile.toLowerCase();
     });
     expect(new Set(files).size).toBe(3);
@@ -226,33 +234,34 @@ describe.runIf(WINDOWS_NODE && has("wine"))("under Wine", () => {
       "my files/mine.ts",
       'import { joins } from "./rules"; export default { name: "mine", joinIsr: () => joins };',
     );
-    const line = 'npx trial run "my files/small.yaml" --seed 1 --variant "my files/mine.ts"';
+    const line =
+      'npx --no -- trial run "my files/small.yaml" --seed 1 --variant "my files/mine.ts"';
     expectSameJson(line, ["fingerprint", "variant"], line.replaceAll("/", "\\"));
   });
 
   test("awkward variants mean the same, and workers load a variant", () => {
     expectSameVariants(onWindows("node awkward.js"));
-    expect(expectSameJson(`npx trial ${VARIANT_CAMPAIGN}`, ["trials"]).held).toBe(2);
+    expect(expectSameJson(`npx --no -- trial ${VARIANT_CAMPAIGN}`, ["trials"]).held).toBe(2);
   });
 
   test("threads search a variant", () => {
-    expect(expectSameJson(`npx trial ${VARIANT_SEARCH}`, ["verdict"]).verdict).toBe("held");
+    expect(expectSameJson(`npx --no -- trial ${VARIANT_SEARCH}`, ["verdict"]).verdict).toBe("held");
   });
 
   test("an audit reads a folder", () => {
     write("deploy/kafka/server.properties", "broker.id=1\nzookeeper.connect=zk:2181\n");
     write("deploy/kafka/producer.properties", "acks=1\n");
-    const line = "npx trial audit ./deploy/kafka/ --dry-run --verbose";
+    const line = "npx --no -- trial audit ./deploy/kafka/ --dry-run --verbose";
     expect(onWindows(line.replaceAll("/", "\\"))).toEqual(onLinux(line));
   });
 
   test("what needs Linux says so, and the doctor agrees", () => {
-    const { features } = JSON.parse(onWindows("npx trial doctor --json").out);
+    const { features } = JSON.parse(onWindows("npx --no -- trial doctor --json").out);
     expect(features[0].available).toBe(true);
     for (const { obstacle } of features) expect(obstacle ?? "WSL 2").toContain("WSL 2");
     for (const flag of ["--real", "--container"]) {
       const { obstacle } = features.find(({ name }) => name.includes(flag));
-      const { status, err } = onWindows(`npx trial run healthy ${flag}`);
+      const { status, err } = onWindows(`npx --no -- trial run healthy ${flag}`);
       expect([status, err]).toEqual([64, expect.stringContaining(obstacle)]);
     }
   });
@@ -262,7 +271,7 @@ for (const [runtime, ...words] of [["bun"], ["deno", "run", "--allow-all"]]) {
   test.runIf(has(runtime))(`${runtime} gives Node's fingerprint`, () => {
     const line = `run ${sized("leader-crash --set duration=12s", "jepsen-2013")} --seed 1 --json`;
     const { out, err } = run(linux, runtime, ...words, TRIAL, ...line.split(" "));
-    expect(out, err).toContain(JSON.parse(onLinux(`npx trial ${line}`).out).fingerprint);
+    expect(out, err).toContain(JSON.parse(onLinux(`npx --no -- trial ${line}`).out).fingerprint);
   });
 
   test.runIf(has(runtime))(`${runtime} reads awkward variants as Node does`, () => {

@@ -43,7 +43,11 @@ function jobOf(root: string, name: string, seed: number): Job {
     };
   }
   const runs = name.startsWith("properties/") ? ` PROPERTY_RUNS=${PROPERTY_RUNS}` : "";
-  return { name, seed, command: `SOAK_SEED=${seed}${runs} npx vitest run ${name} --bail 1` };
+  return {
+    name,
+    seed,
+    command: `SOAK_SEED=${seed}${runs} npx --no -- vitest run ${name} --bail 1`,
+  };
 }
 
 /**

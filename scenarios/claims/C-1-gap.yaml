@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-1-gap.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-1-gap.yaml --seed 1
 name: c-1-gap
 description: >-
   One broker loses power just after a segment has rolled, recovers with a gap in its log, and leads

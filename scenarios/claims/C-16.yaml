@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-16.yaml --seed 19
+# npx --no -- trial run scenarios/claims/C-16.yaml --seed 19
 name: c-16
 description: >-
   Process crashes alone lose committed records under high watermark truncation (C-16).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-19.yaml --seed 4
+# npx --no -- trial run scenarios/claims/C-19.yaml --seed 4
 name: c-19
 description: >-
   A deposed leader keeps appending records (C-19).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-1a.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-1a.yaml --seed 1
 name: c-1a
 description: >-
   All ISR members lose power together (C-1a).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-1c.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-1c.yaml --seed 1
 name: c-1c
 description: >-
   A replica joins the ISR based on data that it has since lost (KIP-903, C-1c).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-1d-isr.yaml --seed 2
+# npx --no -- trial run scenarios/claims/C-1d-isr.yaml --seed 2
 name: c-1d-isr
 description: >-
   An ISR member loses data and restarts unnoticed (C-1d).

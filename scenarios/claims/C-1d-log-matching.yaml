@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-1d-log-matching.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-1d-log-matching.yaml --seed 1
 name: c-1d-log-matching
 description: >-
   A leader continues in its old epoch with a shorter log (C-1d).

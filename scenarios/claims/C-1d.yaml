@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-1d.yaml --seed 3
+# npx --no -- trial run scenarios/claims/C-1d.yaml --seed 3
 name: c-1d
 description: >-
   A broker loses data and registers again before any controller notices (C-1d).

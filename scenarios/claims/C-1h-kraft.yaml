@@ -1,4 +1,4 @@
-# npx trial run missed-deposition --seed 1
+# npx --no -- trial run missed-deposition --seed 1
 #
 # The KRaft version of C-1h, which needs no controller failover. Leader b1 cannot respond to b3, so
 # only b2 replicates a record and it stays uncommitted. b1 then receives no metadata for a second.

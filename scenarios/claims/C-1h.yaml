@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-1h.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-1h.yaml --seed 1
 #
 # Leader b1 cannot respond to b3, so only b2 replicates a record and it stays uncommitted. b3, the
 # controller, makes itself the leader but cannot notify b1. b2 truncates the record. b3 shuts down

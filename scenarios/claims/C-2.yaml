@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-2.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-2.yaml --seed 1
 name: c-2
 description: >-
   A leader that is alone in the ISR acknowledges a record and loses power (C-2).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-20.yaml --seed 4
+# npx --no -- trial run scenarios/claims/C-20.yaml --seed 4
 name: c-20
 description: >-
   A deposed leader serves a consumer (C-20).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-21-follower.yaml --seed 7
+# npx --no -- trial run scenarios/claims/C-21-follower.yaml --seed 7
 name: c-21-follower
 description: A follower's high watermark moves backward (C-21).
 timeouts: fast

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-21.yaml --seed 4
+# npx --no -- trial run scenarios/claims/C-21.yaml --seed 4
 name: c-21
 description: >-
   A new leader starts with a lower high watermark than its predecessor (C-21).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-23.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-23.yaml --seed 1
 name: c-23
 description: >-
   A delayed request to the old leader is overtaken by a request to the new leader (C-23).

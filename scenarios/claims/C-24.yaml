@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-24.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-24.yaml --seed 1
 name: c-24
 description: >-
   A retried batch is overtaken by a later batch (C-24).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-28.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-28.yaml --seed 1
 name: c-28
 description: >-
   The leader epoch increases without a leader change (C-28).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-30.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-30.yaml --seed 1
 name: c-30
 description: >-
   A broker keeps running after its session expires (C-30).

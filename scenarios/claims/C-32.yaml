@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-32.yaml --seed 2
+# npx --no -- trial run scenarios/claims/C-32.yaml --seed 2
 name: c-32
 description: >-
   An ISR member loses power and stays in the ISR (C-32).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-38.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-38.yaml --seed 1
 name: c-38
 description: >-
   A restarted leader stores duplicates despite idempotence. It remembers only the producer's last

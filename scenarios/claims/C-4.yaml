@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-4.yaml --seed 2
+# npx --no -- trial run scenarios/claims/C-4.yaml --seed 2
 name: c-4
 description: >-
   A record acknowledged with acks=1 is lost despite min.insync.replicas=2 (C-4).

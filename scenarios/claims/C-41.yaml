@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-41.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-41.yaml --seed 1
 name: c-41
 description: >-
   Adding partitions makes a key's records arrive out of order (C-41).

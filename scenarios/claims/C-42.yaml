@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-42.yaml --seed 4
+# npx --no -- trial run scenarios/claims/C-42.yaml --seed 4
 name: c-42
 description: >-
   A follower truncates records, and their offsets are reused (C-42).

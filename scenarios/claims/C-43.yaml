@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-43.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-43.yaml --seed 1
 name: c-43
 description: >-
   A consumer of a compacted topic sees gaps in the offsets (C-43).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-44.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-44.yaml --seed 1
 name: c-44
 description: >-
   An acknowledged record is compacted away before any consumer reads it (C-44).

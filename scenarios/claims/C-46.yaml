@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-46.yaml --seed 26
+# npx --no -- trial run scenarios/claims/C-46.yaml --seed 26
 name: c-46
 description: >-
   A consumer keeps reading after the log was replaced (C-46).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-48.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-48.yaml --seed 1
 name: c-48
 description: >-
   A paused member resumes processing records that now belong to another member (C-48).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-49-retention.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-49-retention.yaml --seed 1
 name: c-49-retention
 description: >-
   Retention deletes records before a group reads them (C-49).

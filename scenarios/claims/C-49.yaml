@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-49.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-49.yaml --seed 1
 name: c-49
 description: >-
   A stopped group's offsets expire, and auto.offset.reset=latest skips the backlog (C-49).

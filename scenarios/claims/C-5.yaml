@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-5.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-5.yaml --seed 1
 name: c-5
 description: >-
   A record sent with acks=0 is lost silently (C-5).

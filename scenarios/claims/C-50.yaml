@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-50.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-50.yaml --seed 1
 name: c-50
 description: >-
   A member commits and then dies, so its records are never processed (C-50).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-52.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-52.yaml --seed 1
 name: c-52
 description: >-
   A static member is down for longer than its session timeout (C-52).

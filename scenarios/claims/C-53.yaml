@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-53.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-53.yaml --seed 1
 name: c-53
 description: >-
   A cooperative member loses its generation, and with it all of its partitions (C-53).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-54.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-54.yaml --seed 1
 name: c-54
 description: >-
   A slow member delays a rebalance for longer than the dead member's session timeout (C-54).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-8-rewritten.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-8-rewritten.yaml --seed 1
 name: c-8-rewritten
 description: >-
   After an unclean election, an offset that was already read holds a different record (C-8).

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-8.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-8.yaml --seed 1
 name: c-8
 description: >-
   An out-of-sync replica is elected, and the records it lacks are lost (C-8).

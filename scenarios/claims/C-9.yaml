@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/C-9.yaml --seed 2
+# npx --no -- trial run scenarios/claims/C-9.yaml --seed 2
 name: c-9
 description: >-
   The last ISR member loses power and is reelected with a shorter log (C-9).

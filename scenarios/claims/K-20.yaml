@@ -1,4 +1,4 @@
-# npx trial run proposal-forgotten --seed 1
+# npx --no -- trial run proposal-forgotten --seed 1
 #
 # Leader b1 is partitioned from both followers until it is alone in the ISR, with one uncommitted
 # record. b2 reconnects and joins the ISR while the record is in flight to it. b3 reconnects too: b1

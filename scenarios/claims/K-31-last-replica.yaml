@@ -1,4 +1,4 @@
-# npx trial run only-former-replicas-eligible --seed 1
+# npx --no -- trial run only-former-replicas-eligible --seed 1
 #
 # A topic is reduced from three replicas to one. The remaining broker later crashes and restarts
 # with all of its records, but no leader is elected. The removed brokers are still in the ELR, and

@@ -1,4 +1,4 @@
-# npx trial run broker-locked-out --seed 1
+# npx --no -- trial run broker-locked-out --seed 1
 #
 # b2 is stopped and b3 dies, which puts b3 in the ELR. An operator lowers min.insync.replicas, and
 # both brokers return. Later the topic is deleted and b3 crashes. It can no longer register, and

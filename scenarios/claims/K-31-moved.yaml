@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/K-31-moved.yaml --seed 1
+# npx --no -- trial run scenarios/claims/K-31-moved.yaml --seed 1
 #
 # A partition is being reassigned from b1 and b2 to b3 and b4. b3 has caught up, but b4 has not. b2
 # dies, and the operator cancels. b3 deletes its log but stays in the ELR, because the ISR is below

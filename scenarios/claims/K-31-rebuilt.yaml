@@ -1,4 +1,4 @@
-# npx trial run former-replica-eligible --seed 1
+# npx --no -- trial run former-replica-eligible --seed 1
 #
 # An operator rebuilds a partition's followers by reducing it to b1 and expanding it again. b2 and
 # b3 delete their logs but stay in the ELR, because one replica is below min.insync.replicas. b1,

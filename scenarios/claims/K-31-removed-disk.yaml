@@ -1,4 +1,4 @@
-# npx trial run removed-disk-eligible --seed 1
+# npx --no -- trial run removed-disk-eligible --seed 1
 #
 # While b2 is down, b3 is shut down gracefully and one of its two disks is removed from log.dirs. b3
 # recreates orders-1 with an empty log on the other disk but stays in the ELR. b1, which has the

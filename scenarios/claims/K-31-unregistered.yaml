@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/K-31-unregistered.yaml --seed 1
+# npx --no -- trial run scenarios/claims/K-31-unregistered.yaml --seed 1
 #
 # A broker dies while the ISR is below the minimum, and is unregistered. It stays in the ELR. When
 # the last replica crashes and restarts with all of its records, no leader is elected until the

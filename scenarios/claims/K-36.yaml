@@ -1,4 +1,4 @@
-# npx trial run follower-without-broker-epoch --seed 1
+# npx --no -- trial run follower-without-broker-epoch --seed 1
 #
 # b3 is partitioned from its leader b1 and leaves the ISR. It crashes and restarts immediately. The
 # controller does not register it yet, so it fetches without a broker epoch, and b1 proposes it for

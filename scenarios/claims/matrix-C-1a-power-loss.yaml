@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/matrix-C-1a-power-loss.yaml --seed 1
+# npx --no -- trial run scenarios/claims/matrix-C-1a-power-loss.yaml --seed 1
 name: matrix-c-1a-power-loss
 description: >-
   Power loss loses an acknowledged record (C-1a). Shrunk from acks=all, rf=3, min=3, clean

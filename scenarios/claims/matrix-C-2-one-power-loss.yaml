@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/matrix-C-2-one-power-loss.yaml --seed 1
+# npx --no -- trial run scenarios/claims/matrix-C-2-one-power-loss.yaml --seed 1
 name: matrix-c-2-one-power-loss
 description: >-
   A single power loss loses an acknowledged record (C-2). Shrunk from acks=all, rf=1, min=1, clean

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/matrix-C-4-crash.yaml --seed 5
+# npx --no -- trial run scenarios/claims/matrix-C-4-crash.yaml --seed 5
 name: matrix-c-4-crash
 description: >-
   Crashes lose an acknowledged record (C-4). Shrunk from acks=1, rf=3, min=3, clean elections.

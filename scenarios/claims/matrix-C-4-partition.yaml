@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/matrix-C-4-partition.yaml --seed 1
+# npx --no -- trial run scenarios/claims/matrix-C-4-partition.yaml --seed 1
 name: matrix-c-4-partition
 description: >-
   A network partition loses an acknowledged record (C-4). Shrunk from acks=1, rf=3, min=3, clean

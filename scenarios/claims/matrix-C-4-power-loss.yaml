@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/matrix-C-4-power-loss.yaml --seed 2
+# npx --no -- trial run scenarios/claims/matrix-C-4-power-loss.yaml --seed 2
 name: matrix-c-4-power-loss
 description: >-
   Power loss loses an acknowledged record (C-4). Shrunk from acks=1, rf=3, min=3, clean elections.

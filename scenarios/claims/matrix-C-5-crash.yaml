@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/matrix-C-5-crash.yaml --seed 2
+# npx --no -- trial run scenarios/claims/matrix-C-5-crash.yaml --seed 2
 name: matrix-c-5-crash
 description: >-
   A crash loses a sent record (C-5). Shrunk from acks=0, rf=3, min=3, clean elections.

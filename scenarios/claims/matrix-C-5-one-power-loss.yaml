@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/matrix-C-5-one-power-loss.yaml --seed 2
+# npx --no -- trial run scenarios/claims/matrix-C-5-one-power-loss.yaml --seed 2
 name: matrix-c-5-one-power-loss
 description: >-
   A single power loss loses a sent record (C-5). Shrunk from acks=0, rf=3, min=3, clean elections.

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/matrix-C-5-partition.yaml --seed 1
+# npx --no -- trial run scenarios/claims/matrix-C-5-partition.yaml --seed 1
 name: matrix-c-5-partition
 description: >-
   A network partition loses a sent record (C-5). Shrunk from acks=0, rf=3, min=3, clean elections.

@@ -1,4 +1,4 @@
-# npx trial run scenarios/claims/matrix-C-8-crash.yaml --seed 10
+# npx --no -- trial run scenarios/claims/matrix-C-8-crash.yaml --seed 10
 name: matrix-c-8-crash
 description: >-
   Crashes lose an acknowledged record (C-8). Shrunk from acks=all, rf=3, min=2, unclean elections.

@@ -42,7 +42,7 @@ it.each([
   const { fingerprint } = await json("run small.yaml --seed 2 --fail-on loss");
   const [, packed] = /id="recording">([^<]+)</.exec(read("store/small/1/page.html"));
   const { commands } = JSON.parse(inflateRawSync(Buffer.from(packed, "base64")));
-  expect(commands[0][1]).toBe("npx trial replay store/small/1/failure.json");
+  expect(commands[0][1]).toBe("npx --no -- trial replay store/small/1/failure.json");
   expect(commands.join()).not.toContain("latest");
   expect(await json("replay store/latest/failure.json")).toMatchObject({ fingerprint });
   expect((await json("replay store")).replays).toHaveLength(2);

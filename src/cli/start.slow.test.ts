@@ -24,11 +24,11 @@ test("fits one screen, and its commands reproduce the loss and the counterexampl
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
   expect(out.match(/held: 2 trials, [1-9]\d* faults/g)).toHaveLength(6);
   expect(out).toMatch(/Reached +[1-9]\d* quorum elections/);
-  const again = await folder.trial(.../Reproduce +npx trial (.*)/.exec(out)[1].split(" "));
+  const again = await folder.trial(.../Reproduce +npx --no -- trial (.*)/.exec(out)[1].split(" "));
   expect(lines).toContain(again.out.split(";")[0]);
   expect(again.out).toMatch(/records were lost.*trial explain/s);
   expect(out).toMatch(/^VIOLATED .*\n +leader ISR +b1 +b2 +b3\n/m);
-  const replayed = await folder.trial(.../Replay +npx trial (.*)/.exec(out)[1].split(" "));
+  const replayed = await folder.trial(.../Replay +npx --no -- trial (.*)/.exec(out)[1].split(" "));
   expect([replayed.code, replayed.out]).toEqual([1, expect.stringContaining("identical to the")]);
 });
 

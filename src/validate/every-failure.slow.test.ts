@@ -228,7 +228,7 @@ describe.each(FAILURES)("$kind: $check", (failure) => {
     );
     expect(shrunk.screen.includes(" Keep ")).toBe(!predicate);
     if (!predicate) {
-      const kept = await trial(...shrunk.command.replaceAll('"', "").split(" ").slice(2));
+      const kept = await trial(...shrunk.command.replaceAll('"', "").split(" ").slice(4));
       expect(kept.code === 1).toBe(exitCode === 1);
     }
     const { why, screen } = await trial("explain", shrunk.file, "--why", "--workers", "0");

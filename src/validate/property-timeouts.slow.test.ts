@@ -104,7 +104,7 @@ describe("with Kafka's own timeouts", () => {
     const property = trialProperty(parts, ({ outcome }) => outcome.longestOutage < 8e6, options);
     const details = fc.check(property, { seed: 1, numRuns: 5 });
     expect(details.numShrinks).toBeGreaterThan(0);
-    const [, file] = /npx trial replay (.*)/.exec(fc.defaultReportMessage(details));
+    const [, file] = /npx --no -- trial replay (.*)/.exec(fc.defaultReportMessage(details));
     const { scenario } = JSON.parse(readFileSync(join(folder.path, file), "utf8"));
     expect(scenario.timeouts).toBe("default");
     expect((await folder.trial("replay", file)).out).toContain("identical to the recording");
@@ -118,7 +118,7 @@ describe("with Kafka's own timeouts", () => {
     cluster.advance("15s");
     expect(cluster.leader()).toBe("b2");
     cluster.finish();
-    const [, file] = /npx trial replay (.*)/.exec(cluster.saveFailure("slow", options));
+    const [, file] = /npx --no -- trial replay (.*)/.exec(cluster.saveFailure("slow", options));
     expect((await folder.trial("replay", file)).out).toContain("identical to the recording");
   });
 

@@ -63,7 +63,7 @@ test.each(cases)(
     });
     expect(shrunk.screen).toContain("num.partitions 7 -> unset");
 
-    const named = fromScenario ? shrunk.command.split(" ").slice(3) : [shrunk.file];
+    const named = fromScenario ? shrunk.command.split(" ").slice(5) : [shrunk.file];
     const { why, screen } = await trial("explain", ...named, "--why", "--workers", "0");
     expect(screen).not.toContain("inconclusive");
     expect(why.leftOut, screen).toMatchObject(shrunk.necessary.map(() => ({ role: "needed" })));

@@ -170,7 +170,7 @@ test("a longer session only outlasts a pause, and the last command prevents the 
   });
   const outlasting = remedies.filter(({ longerFaults }) => longerFaults?.isHarmBack);
   expect(cures({ remedies: outlasting })).toEqual([expect.stringContaining("session.timeout")]);
-  const [, command] = /Try A +npx trial (.*)/.exec(err);
+  const [, command] = /Try A +npx --no -- trial (.*)/.exec(err);
   const { out } = await folder.trial(...command.replace(/["']/g, "").split(" "), "--json");
   expect(JSON.parse(out).outcome.lost).toBe(0);
 });

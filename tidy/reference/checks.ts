@@ -8,7 +8,7 @@ import { CLAIMS } from "../../src/validate/claims/catalogue.ts";
 import * as md from "./markdown.ts";
 
 const INTRODUCTION = `A *check* is a condition that every trial tests. A failed check is a *finding*. A finding is a violation unless a *waiver* covers it, because
-Kafka documents that behavior or has a known bug. [Kafka's guarantees and their limits](guarantees.md) gives an overview, and \`npx trial explain NAME\`
+Kafka documents that behavior or has a known bug. [Kafka's guarantees and their limits](guarantees.md) gives an overview, and \`npx --no -- trial explain NAME\`
 prints any entry of this page.
 
 - [Invariants](#invariants), [history checkers](#history-checkers), [liveness checks](#liveness-checks),
@@ -66,7 +66,7 @@ const WAIVER_SECTIONS = {
 } as const;
 
 const CLAUSE_TEXT = `A *clause* is the code of a common claim about Kafka. Each waiver is an exception to one claim, and belongs to its clause. A letter after the
-number marks one of several exceptions to the same claim. \`npx trial claims CODE\` tests a claim. The claims are stated as people make them, so many are not true.`;
+number marks one of several exceptions to the same claim. \`npx --no -- trial claims CODE\` tests a claim. The claims are stated as people make them, so many are not true.`;
 
 const GOAL_TEXT = `A *goal* is a situation that a campaign should reach at least once, to show that its faults were hard enough. A goal never fails a trial.
 \`trial campaign --verbose\` shows which goals were reached.`;

@@ -11,7 +11,7 @@ import type { TrialCommand } from "../../src/cli/program.ts";
 import { FAIL_ON_FORMS } from "../../src/trial/failure/requirements.ts";
 import { code, fenced, link, type Page, pageText, sentence, table } from "./markdown.ts";
 
-const INTRODUCTION = `Run a command as \`npx trial COMMAND\`, and add \`--help\` to see its flags in the terminal, or run \`npx trial help COMMAND\`. An argument in angle brackets is required,
+const INTRODUCTION = `Run a command as \`npx --no -- trial COMMAND\`, and add \`--help\` to see its flags in the terminal, or run \`npx --no -- trial help COMMAND\`. An argument in angle brackets is required,
 one in square brackets is optional, and \`...\` means that you can give several. [Reading a result](results.md) explains the exit codes, and the
 [glossary](glossary.md) defines terms such as trial, seed and variant. Other pages say more about the flags that many commands share:
 [\`--set\` and \`--config\`](scenarios.md#your-own-settings), [\`--fail-on\`](scenarios.md#the-expected-result), [\`--kafka\` and \`--mode\`](kafka-versions.md), [\`--real\`](real-kafka.md),

@@ -2,7 +2,7 @@
 import { TERM_SECTIONS, TERMS } from "../../src/cli/help/terms.ts";
 import * as md from "./markdown.ts";
 
-const INTRODUCTION = `The first table has the terms that you need to run scenarios and write properties. \`npx trial explain WORD\` prints the same
+const INTRODUCTION = `The first table has the terms that you need to run scenarios and write properties. \`npx --no -- trial explain WORD\` prints the same
 definitions, and also explains Kafka's terms and any label or code on a screen.`;
 
 export function glossaryPage(): md.Page {

@@ -8,7 +8,7 @@ export interface Page {
 }
 
 export const NOTICE =
-  "<!-- Generated from the definitions by REWRITE=1 npx vitest run tidy/reference.test.ts -->";
+  "<!-- Generated from the definitions by REWRITE=1 npx --no -- vitest run tidy/reference.test.ts -->";
 
 /** Joins blocks such as headings, paragraphs and tables, and leaves out the empty ones. */
 export function pageText(title: string, blocks: readonly string[]): string {

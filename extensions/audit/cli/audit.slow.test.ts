@@ -33,7 +33,7 @@ test("finds the loss that min.insync.replicas=1 allows, and its commands reprodu
   for (const { command, otherCommands, measures: shown } of rows) {
     const repeated = {};
     for (const printed of [{ command, measures: MEASURE_NAMES }, ...otherCommands]) {
-      const words = printed.command.split(" ").slice(2);
+      const words = printed.command.split(" ").slice(4);
       const { outcome } = JSON.parse((await folder.trial(...words, "--json")).out);
       for (const name of printed.measures) repeated[name] = MEASURES[name](outcome);
     }

@@ -4,6 +4,7 @@ import { shellWord } from "../../../src/campaign/shell-word.ts";
 import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
 import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
+import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { SPRING_FILE } from "../../settings-files/clients/profiles.ts";
 import { overrideFileOf } from "../../settings-files/containers/compose-file.ts";
@@ -148,7 +149,7 @@ function mayConfigureClient(text: string): boolean {
 }
 
 function choiceNote(warning: string, chosen: readonly string[]): SettingNote {
-  const remedy = `npx trial audit ${chosen.map(shellWord).join(" ")}`;
+  const remedy = `${TRIAL_COMMAND} audit ${chosen.map(shellWord).join(" ")}`;
   return unknownNote({ ...MORE_PARTS, from: "the folder", remedy }, warning);
 }
 

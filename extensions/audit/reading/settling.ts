@@ -1,5 +1,6 @@
 /** Says which flag or command settles each unknown value. */
 import { shellWord } from "../../../src/campaign/shell-word.ts";
+import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { folderOf } from "../../settings-files/contents.ts";
 import type { Guess } from "../system.ts";
 import { filesOf } from "./choice.ts";
@@ -7,8 +8,8 @@ import { isKustomization } from "./kustomize.ts";
 import type { Readings } from "./readings.ts";
 import { shortName } from "./unknowns.ts";
 
-const LIVE = "npx trial audit --bootstrap-server HOST:PORT";
-const RENDERED = "> rendered.yaml && npx trial audit rendered.yaml";
+const LIVE = `${TRIAL_COMMAND} audit --bootstrap-server HOST:PORT`;
+const RENDERED = `> rendered.yaml && ${TRIAL_COMMAND} audit rendered.yaml`;
 const FLAGS_MAX = 8;
 
 /** A flag has the safe reading or the usual value, which the user has to confirm or replace. */

@@ -47,9 +47,9 @@ test("each cause of loss is rerun once, with the first seed that had it", async 
     "",
     "Rerunning 2 causes of loss on real Kafka:",
     "  acks-0       confirmed: real Kafka lost records for the same reason",
-    "  npx trial run ./mine.yaml --seed 2 --kafka 4.0 --real",
+    "  npx --no -- trial run ./mine.yaml --seed 2 --kafka 4.0 --real",
     "  acks-1       not reproduced on real Kafka",
-    "  npx trial run ./mine.yaml --seed 3 --kafka 4.0 --real",
+    "  npx --no -- trial run ./mine.yaml --seed 3 --kafka 4.0 --real",
   ]);
 });
 

@@ -78,7 +78,7 @@ test.each([
 
 test.each([
   ["healthy", { kafka: "3.8", mode: "kraft" }, "KRaft needs 3.9 or later"],
-  ["migration", { kafka: "3.6" }, "npx trial run upgrade --real --kafka 3.6"],
+  ["migration", { kafka: "3.6" }, "npx --no -- trial run upgrade --real --kafka 3.6"],
   ["upgrade", { kafka: "2.8", set: ["rollout.target=4.4"] }, "runs only in KRaft mode"],
   ["upgrade", { set: ["rollout.target=3.7"] }, "runs only in ZooKeeper mode"],
   ["rollout: { steps: [{ roll: zookeeper, protocol: 3.9 }] }", {}, "a roll of brokers"],

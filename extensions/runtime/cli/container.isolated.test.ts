@@ -154,7 +154,7 @@ describe("--container", () => {
   it("prints commands that run in the container again", async () => {
     vi.stubEnv("KAFKA_TRIAL_IN_CONTAINER", "1");
     const { out } = await folder.trial("run", "healthy", "--seed", "1", "--set", "duration=1s");
-    expect(out).toContain("npx trial --container run healthy --seed 1");
+    expect(out).toContain("npx --no -- trial --container run healthy --seed 1");
   });
 
   it.each([
@@ -262,7 +262,7 @@ describe("on a Mac", () => {
     );
     const { code, err } = await folder.trial(...line.split(" "));
     expect(err).toContain(`${feature} needs Linux, and this is macOS`);
-    expect(err.endsWith(`\n  npx trial --container ${line}\n`)).toBe(true);
+    expect(err.endsWith(`\n  npx --no -- trial --container ${line}\n`)).toBe(true);
     expect(code).toBe(64);
   });
 
@@ -288,7 +288,7 @@ describe("on a Mac", () => {
       expect.stringContaining("The model"),
       "--container",
     ]);
-    expect(err).toContain("npx trial --container doctor");
+    expect(err).toContain("npx --no -- trial --container doctor");
     expect(err).not.toContain("apt install");
   });
 });

@@ -2,6 +2,7 @@
 
 import { shellWord } from "../../../src/campaign/shell-word.ts";
 import type { Io } from "../../../src/cli/io.ts";
+import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { IN_CONTAINER, LINUX_ENVIRONMENT, USE_CONTAINER } from "../platform.ts";
 
 export const CONTAINER = "--container";
@@ -14,8 +15,10 @@ export const indexOfCommand = (words: readonly string[]): number =>
   words.findIndex((word) => !word.startsWith("-"));
 
 /** The commands that run trials. */
-const RUNS_TRIALS =
-  /\bnpx trial (?=(run|campaign|replay|shrink|view|explain|odds|compare|worker) )/g;
+const RUNS_TRIALS = new RegExp(
+  `${TRIAL_COMMAND} (?=(run|campaign|replay|shrink|view|explain|odds|compare|worker) )`,
+  "g",
+);
 
 /** What a screen can show only because of the container, and what to do about it. */
 const HINTS: readonly (readonly [symptom: RegExp, hint: () => string])[] = [
@@ -26,13 +29,13 @@ const HINTS: readonly (readonly [symptom: RegExp, hint: () => string])[] = [
   ],
   [
     /invalid ELF header/,
-    () => "If node_modules was installed for macOS, run: npx trial --container exec npm ci",
+    () => `If node_modules was installed for macOS, run: ${TRIAL_COMMAND} --container exec npm ci`,
   ],
   [
     /ModuleNotFoundError|bin\/python[\d.]* is a broken link|env\/bin\/\S+ is a program for macOS/,
     () =>
       `The container uses the Python environment ${LINUX_ENVIRONMENT} in or above the application's folder. ` +
-      "Install the requirements there: npx trial --container exec sh -c " +
+      `Install the requirements there: ${TRIAL_COMMAND} --container exec sh -c ` +
       `'python3 -m venv ${LINUX_ENVIRONMENT} && ${LINUX_ENVIRONMENT}/bin/pip install -r requirements.txt'`,
   ],
 ];
@@ -46,7 +49,7 @@ export function inContainer(given: Io): { readonly io: Io; finish(): void } {
   const adapt = (text: string): string => {
     const line = text.replace(/\s+/g, " ");
     for (const [symptom, hint] of HINTS) if (symptom.test(line)) hints.add(`\n${hint()}\n`);
-    return text.replace(RUNS_TRIALS, `npx trial ${CONTAINER} `);
+    return text.replace(RUNS_TRIALS, `${TRIAL_COMMAND} ${CONTAINER} `);
   };
   return {
     io: { ...given, out: (text) => given.out(adapt(text)), err: (text) => given.err(adapt(text)) },
@@ -58,7 +61,7 @@ export function inContainer(given: Io): { readonly io: Io; finish(): void } {
 export function withWayOut(message: string, argv: readonly string[]): string {
   if (!message.includes(USE_CONTAINER)) return message;
   if (!ON_LOOPBACK.includes(argv[indexOfCommand(argv)] ?? ""))
-    return `${message}\n\n  npx trial ${[CONTAINER, ...argv].map(shellWord).join(" ")}`;
+    return `${message}\n\n  ${TRIAL_COMMAND} ${[CONTAINER, ...argv].map(shellWord).join(" ")}`;
   const wayOut = "Serve a scenario without it, and run your program yourself against that cluster";
-  return `${message.replace(USE_CONTAINER, wayOut)}\n\n  npx trial serve`;
+  return `${message.replace(USE_CONTAINER, wayOut)}\n\n  ${TRIAL_COMMAND} serve`;
 }

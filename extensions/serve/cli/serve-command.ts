@@ -27,6 +27,7 @@ import { runLines } from "../../../src/ui/report/terminal/run-screen.ts";
 import { settingLines } from "../../../src/ui/report/terminal/setting-lines.ts";
 import { setupLines } from "../../../src/ui/report/terminal/setup-lines.ts";
 import { paint } from "../../../src/ui/report/terminal/text.ts";
+import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { serveControl } from "../server/control.ts";
 import { DEVELOPMENT, developmentSettings } from "../server/development.ts";
@@ -44,6 +45,7 @@ export interface ServeCommandOptions extends SettingsOptions {
   readonly user?: readonly string[];
 }
 
+const FIRST_FAULT = `${TRIAL_COMMAND} fault "kill controller" --for 10s`;
 const NAME = /^[\w.-]+$/;
 const LOOPBACK = /^(127\.\d+\.\d+\.\d+|localhost|::1)$/;
 
@@ -102,7 +104,7 @@ export async function serveCommandLine(
       : [field("log in", "SASL_PLAINTEXT with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512")]),
     ...(cluster.saslServers === "" ? [] : [field("log in at", cluster.saslServers)]),
     field("control", controlUrl),
-    field("try a fault", `npx trial fault "kill controller" --for 10s --control ${controlUrl}`),
+    field("try a fault", `${FIRST_FAULT} --control ${controlUrl}`),
   ]);
   if (!LOOPBACK.test(host)) {
     io.err(

@@ -4,6 +4,7 @@ import { isFolder } from "../../../src/campaign/files/paths.ts";
 import { shellWord } from "../../../src/campaign/shell-word.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
+import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { nothingToRun } from "../infer/modules.ts";
 import { ProjectFiles } from "../infer/project-files.ts";
@@ -32,7 +33,7 @@ export function initCommandLine(folder: string, io: Io): ExitCode {
     ]),
   ];
   const lines = rows.flatMap(([label = "", text]) => (text ? `  ${label.padEnd(12)} ${text}` : []));
-  const next = `Next: npx trial run ${shellWord(folder)}`;
+  const next = `Next: ${TRIAL_COMMAND} run ${shellWord(folder)}`;
   io.out([`Wrote ${join(folder, PROJECT_SCENARIO)}`, ...lines, "", next, ""].join("\n"));
   return ExitCode.HELD;
 }

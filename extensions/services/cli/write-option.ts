@@ -5,6 +5,7 @@ import { parseText } from "../../../src/campaign/library.ts";
 import { shellWord } from "../../../src/campaign/shell-word.ts";
 import type { Io } from "../../../src/cli/io.ts";
 import type { RunOptions, RunPart } from "../../../src/cli/run/run-command.ts";
+import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { ProjectFiles } from "../infer/project-files.ts";
 import { PROJECT_SCENARIO, refuseToOverwrite, writeStarter } from "../infer/starter.ts";
@@ -28,7 +29,7 @@ export function saveProjectScenario(
     accepted(source) {
       writeStarter(surveyOf(new ProjectFiles(project)), parseText(source).value);
       const saved = joinPath(folder, PROJECT_SCENARIO);
-      io.err(`Saved ${saved}. Edit it, and run: npx trial run ${shellWord(folder)}\n`);
+      io.err(`Saved ${saved}. Edit it, and run: ${TRIAL_COMMAND} run ${shellWord(folder)}\n`);
     },
   };
 }

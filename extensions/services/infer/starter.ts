@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { writeOutput } from "../../../src/campaign/files/output-file.ts";
 import { scenarioJsonSchema } from "../../../src/scenario/schema/scenario-schema.ts";
+import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { inline } from "./advice.ts";
 import { declaredTopics } from "./compose.ts";
@@ -102,7 +103,7 @@ export function starterText(survey: Survey, found: Json = {}): string {
   return [
     `# yaml-language-server: $schema=${OWN_FOLDER}/${SCHEMA}`,
     HEADING,
-    "# Run it with: npx trial campaign . --seeds 1..10",
+    `# Run it with: ${TRIAL_COMMAND} campaign . --seeds 1..10`,
     ...commented(gaps),
     ...Object.entries(basics).map(([key, value]) => `${key}: ${inline(value)}`),
     "\n# A variable in a comment is read by the code, but has no value. To keep a value out of this file,",

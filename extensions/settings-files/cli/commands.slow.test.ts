@@ -32,7 +32,7 @@ test("settings apply to every trial, and appear in the command that reproduces o
   );
   const lossy = await folder.trial(...line.split(" "));
   expect(lossy.out).toContain(
-    `Reproduce    npx trial run ./small.yaml --seed 1 ${settings} --fingerprint `,
+    `Reproduce    npx --no -- trial run ./small.yaml --seed 1 ${settings} --fingerprint `,
   );
   const bad = await folder.trial(
     ..."campaign ./small.yaml --seeds 1 --set durration=1s".split(" "),

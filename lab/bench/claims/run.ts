@@ -1,6 +1,6 @@
 /**
  * Regenerates the scenario files of the claims' exhibits, for when a model change stops one from
- * reproducing. Run `npx tsx lab/bench/claims/run.ts [file...]`. Without arguments it regenerates
+ * reproducing. Run `npx --no -- tsx lab/bench/claims/run.ts [file...]`. Without arguments it regenerates
  * every broken exhibit. After `trial claims --matrix --write` it also regenerates the matrix's
  * minimal counterexamples.
  */

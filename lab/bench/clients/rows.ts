@@ -3,6 +3,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Outcome } from "../../../src/trial/outcome/outcome.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
+import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { argumentsOf, checksOf, resultOf, type Settings } from "./trials.ts";
 
 export const ROWS = process.env["ROWS"] ?? "node_modules/.cache/client-search.ndjson";
@@ -29,7 +30,7 @@ export interface Row extends Trial, Pick<TrialResult, "verdict" | "fingerprint">
 }
 
 export function commandOf({ path, seed, settings }: Trial): string {
-  return `npx trial run ${path} --seed ${seed} ${argumentsOf(settings)}`;
+  return `${TRIAL_COMMAND} run ${path} --seed ${seed} ${argumentsOf(settings)}`;
 }
 
 export function rowOf({ path, seed, settings }: Trial): Row {

@@ -1,4 +1,6 @@
 /** Searches each library with its defaults and its safest settings, and prints what it does to records. */
+
+import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { appendRow, COUNTS, commandOf, ROWS, type Row, readRows, rowOf } from "./rows.ts";
 import {
   argumentsOf,
@@ -63,7 +65,7 @@ function formatCell({ workload, name, settings }: Cell, rows: readonly Row[]): s
   const sums = COUNTS.map((count) => rows.reduce((sum, row) => sum + row.counts[count], 0));
   const violations = rows.filter(({ verdict }) => verdict === "violated").length;
   const counts = [...sums, violations].map((count) => count.toLocaleString("en-US"));
-  const command = `\`npx trial campaign ${exampleOf(workload)} --seeds 1..${rows.length} ${argumentsOf(settings)}\``;
+  const command = `\`${TRIAL_COMMAND} campaign ${exampleOf(workload)} --seeds 1..${rows.length} ${argumentsOf(settings)}\``;
   return `| ${[settings["clients"], workload, name, ...counts, command].join(" | ")} |`;
 }
 

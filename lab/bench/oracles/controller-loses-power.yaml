@@ -1,4 +1,4 @@
-# npx trial run lab/bench/oracles/controller-loses-power.yaml --seed 1 --real --kafka 3.9 --mode zookeeper
+# npx --no -- trial run lab/bench/oracles/controller-loses-power.yaml --seed 1 --real --kafka 3.9 --mode zookeeper
 name: controller-loses-power
 description: >-
   The controller loses power, and registers again just as its session expires. Its successor never sees it go,

@@ -1,4 +1,4 @@
-# npx trial run lab/bench/oracles/corrupt-leader.yaml --seed 1 --real
+# npx --no -- trial run lab/bench/oracles/corrupt-leader.yaml --seed 1 --real
 name: corrupt-leader
 description: Batches rot on the leader's disk, and no consumer can read past them.
 kafka: 4.4

@@ -92,7 +92,7 @@ export default function main(): void {
     (error) =>
       error instanceof TrialExpectationError &&
       error.seed === "7" &&
-      /npx trial run jepsen-2013 --seed 7/.test(error.message),
+      /trial run jepsen-2013 --seed 7/.test(error.message),
   );
   const kill: Fault = { kind: "kill", target: "b1", at: 3_000_000, duration: 2_000_000 };
   const plan = { faults: [kill] };

@@ -187,7 +187,7 @@ describe("a scenario with a rollout", () => {
 
   test("is no pass on the model", () => {
     expect(() => resolved("migration", { real: undefined })).toThrow(
-      "npx trial run migration --real",
+      "npx --no -- trial run migration --real",
     );
     expect(runTrial({ scenario: resolved("upgrade"), seed: "1" }).why).toContain("--real");
   });

@@ -9,6 +9,7 @@ import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { formatPath, ScenarioError } from "../../scenario/scenario-error.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 
 const FORMAT = "kafka-trial calls";
 /** The names of the methods whose calls are recorded. */
@@ -91,8 +92,8 @@ export function saveCalls(
     path === null
       ? [`The failure could not be saved: ${store.problem}`]
       : [
-          `Replay       npx trial replay ${shellWord(path)}`,
-          `View         npx trial view ${shellWord(path)}`,
+          `Replay       ${TRIAL_COMMAND} replay ${shellWord(path)}`,
+          `View         ${TRIAL_COMMAND} view ${shellWord(path)}`,
         ];
   const lines = [...callLines(failure.calls), `Fingerprint  ${fingerprint}`, ...commands];
   return [`The test failed: ${message}`, ...lines.map((line) => `  ${line}`)].join("\n");

@@ -51,7 +51,7 @@ test.each([
 ])("with %j, a failure offers to confirm it on real Kafka: %s", (options, isOffered) => {
   const property = trialProperty({}, () => false, { cwd, ...options });
   const message = fc.defaultReportMessage(fc.check(property, { seed: 1, endOnFailure: true }));
-  expect(/Real Kafka +npx trial replay \S+ --confirm/.test(message)).toBe(isOffered);
+  expect(/Real Kafka +npx --no -- trial replay \S+ --confirm/.test(message)).toBe(isOffered);
 });
 
 test("properties that differ only in a captured value get their own folders", () => {

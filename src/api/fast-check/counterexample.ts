@@ -18,6 +18,7 @@ import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { PropertyFailure } from "../../trial/failure/property.ts";
 import type { TrialResult } from "../../trial/result.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { inlineVariantLines } from "../test-options.ts";
 import { type GeneratedTrial, SCENARIO_NAME } from "./generated-scenario.ts";
 import { blameBugs } from "./known-bugs.ts";
@@ -84,7 +85,7 @@ export function saveCounterexample(
   }
   if (code !== undefined) store.replace(propertyPathOf(file), propertyText(code));
   const run = [
-    `npx trial run ${shellWord(joinPath(dirname(file), "scenario.yaml"))} --seed ${shellWord(result.seed)}`,
+    `${TRIAL_COMMAND} run ${shellWord(joinPath(dirname(file), "scenario.yaml"))} --seed ${shellWord(result.seed)}`,
     result.variant === null ? [] : `--variant ${shellWord(result.variant)}`,
     real === true ? `--real --kafka ${result.scenario.kafka}` : [],
     typeof real === "string" ? `--real ${shellWord(real)} --kafka ${result.scenario.kafka}` : [],
@@ -97,10 +98,10 @@ export function saveCounterexample(
     .join(" ");
   const canConfirm = !real && result.variant === null && summary.status !== "inconclusive";
   const commands = [
-    { label: "Replay", lines: [`npx trial replay ${shellWord(file)}`] },
+    { label: "Replay", lines: [`${TRIAL_COMMAND} replay ${shellWord(file)}`] },
     canConfirm
-      ? { label: "Real Kafka", lines: [`npx trial replay ${shellWord(file)} --confirm`] }
-      : { label: "View", lines: [`npx trial view ${shellWord(file)}`] },
+      ? { label: "Real Kafka", lines: [`${TRIAL_COMMAND} replay ${shellWord(file)} --confirm`] }
+      : { label: "View", lines: [`${TRIAL_COMMAND} view ${shellWord(file)}`] },
     property === null
       ? { label: "Reproduce", lines: [run] }
       : { label: "Trial only", lines: [run, WITHOUT_PROPERTY] },

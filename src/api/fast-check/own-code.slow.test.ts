@@ -114,7 +114,7 @@ it("offers no replay of a variant without a file", () => {
     fc.check(trialProperty(PARTS, () => false, { variant, cwd })).counterexample,
   );
   expect(report).toMatch(/give the variant its own file/);
-  expect(report).not.toMatch(/npx trial/);
+  expect(report).not.toMatch(/npx --no -- trial/);
 });
 
 it.each([

@@ -22,6 +22,7 @@ import { hasDiffered, NEVER_DIFFERED } from "../../trial/variant/report.ts";
 import type { Variant } from "../../trial/variant/variant.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { plural } from "../../util/numbers.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { checkName } from "../assert-checks.ts";
 import { noteBlocking } from "../blocked-worker.ts";
 import { checkAnyVariant, inlineVariantLines, type TestPlan, withPlan } from "../test-options.ts";
@@ -315,9 +316,11 @@ class TestTrials {
     const text = formatFailureFile(failureFile(result, TOOL, this.#overrides, process.cwd()));
     const file = new Store(process.cwd()).writeFailure(scenario.name, seed, variant, text);
     const replay =
-      file === null ? [] : [{ label: "Replay", lines: [`npx trial replay ${shellWord(file)}`] }];
+      file === null
+        ? []
+        : [{ label: "Replay", lines: [`${TRIAL_COMMAND} replay ${shellWord(file)}`] }];
     if (this.#argument === null) return replay;
-    const run = ["npx trial run", shellWord(this.#argument), "--seed", shellWord(seed)];
+    const run = [`${TRIAL_COMMAND} run`, shellWord(this.#argument), "--seed", shellWord(seed)];
     for (const { key, value } of this.#overrides) run.push("--set", shellWord(`${key}=${value}`));
     if (variant !== null) run.push("--variant", shellWord(variant));
     run.push("--fingerprint", result.fingerprint);

@@ -8,6 +8,7 @@ import { shellWord } from "../../campaign/shell-word.ts";
 import { isFields } from "../../scenario/fields.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { orElse } from "../../util/or-else.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { callerFrames, withUserStack } from "../user-stack.ts";
 
@@ -76,7 +77,7 @@ export function testFailureFiles(
         console.log(`${file}: ${lines.join("\n  ")}`);
         return;
       }
-      const command = `npx trial replay ${[file, ...flags].map(shellWord).join(" ")}`;
+      const command = `${TRIAL_COMMAND} replay ${[file, ...flags].map(shellWord).join(" ")}`;
       const label = replayed?.exitCode === 2 ? "inconclusive: " : "";
       throw withUserStack(new Error(label + [...lines, command].join("\n")), origin);
     });

@@ -45,11 +45,16 @@ async function campaign() {
 test("each failure is shrunk at most once, and a campaign shrinks one of each kind", async () => {
   const needs = (seed: string) => [
     `store/small/${seed}/failure.json`,
-    { faults: ["kill"], command: `npx trial run store/small/${seed}/scenario.yaml --seed 4` },
+    {
+      faults: ["kill"],
+      command: `npx --no -- trial run store/small/${seed}/scenario.yaml --seed 4`,
+    },
   ];
   expect(await campaign()).toEqual({ cuts: ["1"], needs: [needs("1")] });
   expect(await campaign()).toEqual({ cuts: ["2"], needs: [needs("1"), needs("2")] });
   expect(await campaign()).toEqual({ cuts: [], needs: [needs("1"), needs("2")] });
   const smallest = readFileSync(join(folder.path, "store/small/1/scenario.yaml"), "utf8");
-  expect(smallest).toBe("# npx trial run store/small/1/scenario.yaml --seed 4\nname: small\n");
+  expect(smallest).toBe(
+    "# npx --no -- trial run store/small/1/scenario.yaml --seed 4\nname: small\n",
+  );
 });

@@ -28,6 +28,7 @@ import { campaignJson } from "../../ui/report/files/json.ts";
 import { commandLines } from "../../ui/report/terminal/commands.ts";
 import { formatEngine } from "../../ui/report/terminal/setup-lines.ts";
 import { plural, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
@@ -303,7 +304,7 @@ async function remoteRunner(url: string, io: Io): Promise<BatchRunner> {
   const { queueRunner } = await import("../../campaign/workers/queue.ts");
   const runner = await queueRunner(url, io.err);
   if (runner.threads === 0)
-    io.err(`no workers are connected yet: npx trial worker --queue ${url}\n`);
+    io.err(`no workers are connected yet: ${TRIAL_COMMAND} worker --queue ${url}\n`);
   return runner;
 }
 

@@ -158,8 +158,8 @@ test("among all scenarios, a historical one keeps its release and its bug is exp
   const { code, out } = await folder.trial(...line.split(" "));
   expect([code, out]).toEqual([0, expect.stringMatching(/^EXPECTED {2}no guarantee was violated/)]);
   expect(out).toMatch(/Historical +kip-101-data-loss ran as Kafka before 0\.11/);
-  expect(out).toMatch(/On purpose.*npx trial play/s);
-  expect(out).toMatch(/Reproduce +npx trial run kip-101-data-loss --seed 1 --fingerprint/);
+  expect(out).toMatch(/On purpose.*npx --no -- trial play/s);
+  expect(out).toMatch(/Reproduce +npx --no -- trial run kip-101-data-loss --seed 1 --fingerprint/);
 });
 
 test("among all scenarios, a known bug is no new violation", async () => {

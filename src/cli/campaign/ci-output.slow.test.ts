@@ -17,7 +17,7 @@ const io: Io = {
 };
 
 function caseOf(seed: number, failures: readonly string[], status: Status = "expected"): Case {
-  const command = `npx trial run shop.yaml --seed ${seed}`;
+  const command = `npx --no -- trial run shop.yaml --seed ${seed}`;
   const [name, file] = [`shop seed ${seed}`, "shop.yaml"];
   const result = { status, why: null, violations: [], outside: [] };
   return {
@@ -42,7 +42,7 @@ test("an annotation has the path from the repository root, all failures and the 
   const failures = ["44 records lost, 100 % of them", "down for 2s"];
   expect(annotations([caseOf(1, failures), caseOf(2, [])])).toEqual([
     "::error file=kafka/shop.yaml,title=shop seed 1::" +
-      "44 records lost, 100 %25 of them%0Adown for 2s%0Anpx trial run shop.yaml --seed 1",
+      "44 records lost, 100 %25 of them%0Adown for 2s%0Anpx --no -- trial run shop.yaml --seed 1",
   ]);
 });
 
@@ -55,7 +55,7 @@ test("failures beyond GitHub's limit are counted", () => {
 
 test("a known bug is a warning, unless it fails a requirement", () => {
   const bug = (failures: string[]) => annotations([caseOf(1, failures, "known-bug")]);
-  const rest = "%0Anpx trial run shop.yaml --seed 1";
+  const rest = "%0Anpx --no -- trial run shop.yaml --seed 1";
   const place = "file=kafka/shop.yaml,title=shop seed 1";
   expect(bug([])).toEqual([`::warning ${place}::KNOWN KAFKA BUG  3 lost${rest}`]);
   expect(bug(["known Kafka bug: x"])).toEqual([`::error ${place}::known Kafka bug: x${rest}`]);
@@ -70,14 +70,14 @@ test("JUnit XML has each trial's status and command, and a failure only where on
     <testcase classname="kafka-trial" name="shop seed 1" file="shop.yaml" time="1.500">
       <properties><property name="status" value="expected"/></properties>
       <failure message="&quot;a&quot; &lt; b" type="expected">&quot;a&quot; &lt; b
-npx trial run shop.yaml --seed 1</failure>
+npx --no -- trial run shop.yaml --seed 1</failure>
       <system-out>EXPECTED  3 lost
-npx trial run shop.yaml --seed 1</system-out>
+npx --no -- trial run shop.yaml --seed 1</system-out>
     </testcase>
     <testcase classname="kafka-trial" name="shop seed 2" file="shop.yaml" time="1.500">
       <properties><property name="status" value="known-bug"/></properties>
       <system-out>KNOWN KAFKA BUG  3 lost
-npx trial run shop.yaml --seed 2</system-out>
+npx --no -- trial run shop.yaml --seed 2</system-out>
     </testcase>
   </testsuite>
 </testsuites>

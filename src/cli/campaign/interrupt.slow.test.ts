@@ -53,7 +53,7 @@ test("shrink can be ended during a slow trial, and leaves a scenario that still 
   expect(existsSync(draft)).toBe(false);
   expect(text).not.toContain("pause");
   folder.write("left.yaml", text);
-  const options = /^# npx trial run \S+ (.*)/.exec(text)?.[1]?.split(" ") ?? [];
+  const options = /^# npx --no -- trial run \S+ (.*)/.exec(text)?.[1]?.split(" ") ?? [];
   expect((await folder.trial("run", "left.yaml", ...options)).code).toBe(1);
 });
 

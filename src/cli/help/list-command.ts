@@ -6,6 +6,7 @@ import { TOOL } from "../../campaign/version.ts";
 import { referencePage } from "../../ui/report/files/reference-page.ts";
 import { type Paint, paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { nearest } from "../../util/nearest.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
@@ -55,7 +56,7 @@ function overviewLines(
   return [
     ...sectionLines("scenarios", brief, colors),
     "",
-    colors.bold("Other lists: npx trial list SECTION"),
+    colors.bold(`Other lists: ${TRIAL_COMMAND} list SECTION`),
     ...itemLines(sections),
   ];
 }

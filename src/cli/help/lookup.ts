@@ -4,6 +4,7 @@ import { presentWaiver } from "../../checks/waivers/table.ts";
 import { SEEN_IN } from "../../ui/playground/lessons/glossary.ts";
 import { paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { nearest } from "../../util/nearest.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
@@ -51,28 +52,28 @@ const KINDS: { readonly [section: string]: string } = {
 
 /** The suggested next step for each section. */
 const NEXT: { readonly [section: string]: (name: string) => string } = {
-  scenarios: (name) => `npx trial run ${name}`,
+  scenarios: (name) => `${TRIAL_COMMAND} run ${name}`,
   fields: () => "docs/reference/scenario-fields.md",
   "inner fields": () => "docs/reference/scenario-fields.md",
-  "group causes": () => "npx trial explain FAILURE --group GROUP",
+  "group causes": () => `${TRIAL_COMMAND} explain FAILURE --group GROUP`,
   conditions: () => "docs/reference/results.md",
   workloads: () => "docs/reference/scenario-fields.md",
   faults: () => "docs/reference/fault-kinds.md",
   moments: () => "docs/reference/fault-kinds.md#triggers",
   invariants: () => "docs/reference/checks.md",
-  goals: () => "npx trial list goals",
+  goals: () => `${TRIAL_COMMAND} list goals`,
   statuses: () => "docs/reference/results.md",
   bugs: () => "docs/finds.md",
   "retired bugs": () => "docs/finds.md",
   observations: () => "docs/reference/your-tests.md#a-custom-check",
-  variants: (name) => `npx trial run swarm --variant ${name}`,
+  variants: (name) => `${TRIAL_COMMAND} run swarm --variant ${name}`,
   clauses: () => "docs/reference/guarantees.md",
-  claims: (name) => `npx trial claims ${name}`,
+  claims: (name) => `${TRIAL_COMMAND} claims ${name}`,
   rules: (name) => `search the source for [${name}]`,
-  settings: (name) => `npx trial run leader-crash --seed 1 --set ${name}=...`,
-  errors: () => "npx trial list rules",
+  settings: (name) => `${TRIAL_COMMAND} run leader-crash --seed 1 --set ${name}=...`,
+  errors: () => `${TRIAL_COMMAND} list rules`,
   words: (name) =>
-    name in SEEN_IN ? `npx trial play ${SEEN_IN[name]}` : "docs/reference/glossary.md",
+    name in SEEN_IN ? `${TRIAL_COMMAND} play ${SEEN_IN[name]}` : "docs/reference/glossary.md",
 };
 
 const FEATURES_PAGE = "docs/reference/scenario-fields.md#broker-settings";

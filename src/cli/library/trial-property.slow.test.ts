@@ -43,8 +43,8 @@ describe("a failing property", () => {
   test("prints a minimal scenario whose commands all repeat the same trial", async () => {
     const message = messageOf(property);
     const [, fingerprint] = /--fingerprint (\w+)/.exec(message);
-    const [, run] = /npx trial (run .*)/.exec(message);
-    const [, file] = /npx trial replay (.*)/.exec(message);
+    const [, run] = /npx --no -- trial (run .*)/.exec(message);
+    const [, file] = /npx --no -- trial replay (.*)/.exec(message);
     const yaml = readFileSync(join(folder.path, run.split(" ")[1]), "utf8");
     expect(message).toContain(yaml);
     expect(message).not.toContain("Reproduce");
@@ -126,7 +126,7 @@ describe("a property with a written fault", () => {
       trialProperty(parts, () => true, { ...options, invariants }),
       once,
     );
-    const replay = await folder.trial("replay", /npx trial replay (.*)/.exec(message)[1]);
+    const replay = await folder.trial("replay", /npx --no -- trial replay (.*)/.exec(message)[1]);
     expect(replay.out).toMatch(/^VIOLATED .*The invariant immortal failed: a node\s+died/);
     expect(replay.out).toContain("identical to the recording");
   });
@@ -171,7 +171,7 @@ describe("trial shrink on a counterexample", () => {
   };
   const fileOf = (predicate) => {
     const property = trialProperty({ ...parts, seed: 77523 }, predicate, options);
-    return /npx trial replay (.*)/.exec(messageOf(property, { endOnFailure: true }))[1];
+    return /npx --no -- trial replay (.*)/.exec(messageOf(property, { endOnFailure: true }))[1];
   };
 
   test("keeps the failed check and the premises, and still replays as a failed property", async () => {
@@ -497,7 +497,7 @@ describe("a simulated cluster", () => {
     const { message } = fc.check(property, { seed: 1 }).errorInstance;
     expect(message.match(/kill\(.*/g)).toEqual(['kill("b1")']);
     expect(readdirSync(join(folder.path, "store/commands"))).toHaveLength(1);
-    const [, file] = /npx trial replay (.*)/.exec(message);
+    const [, file] = /npx --no -- trial replay (.*)/.exec(message);
     const replay = await folder.trial("replay", file);
     expect(replay.code).toBe(1);
     expect(replay.out).toMatch(/^VIOLATED +the test failed: expected null not to be null/);

@@ -9,6 +9,7 @@ import { ZOOKEEPER_RELEASE } from "../../model/zookeeper/config.ts";
 import { lacksZooKeeper, namedMode } from "../../scenario/cluster/named-mode.ts";
 import { isFields } from "../../scenario/fields.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { isOlder } from "../../util/versions.ts";
 import type { Io } from "../io.ts";
@@ -85,7 +86,7 @@ export function forScenarios(
   }
   if (options.real === undefined) {
     throw new UsageError(
-      `the model cannot migrate or upgrade a cluster. Add --real, as in: npx trial run ${shellWord(rollout.argument)} --real`,
+      `the model cannot migrate or upgrade a cluster. Add --real, as in: ${TRIAL_COMMAND} run ${shellWord(rollout.argument)} --real`,
     );
   }
   const start = startOf(rollout);

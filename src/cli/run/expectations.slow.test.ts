@@ -46,7 +46,7 @@ test.each(["loss", "duplicate", "skip,unavailable>100ms"])(
       "--fail-on",
       condition,
     );
-    const [, command] = /Reproduce +npx trial (.*)/.exec(first.out);
+    const [, command] = /Reproduce +npx --no -- trial (.*)/.exec(first.out);
     expect(first.code).toBe(condition === "duplicate" ? 0 : 1);
     expect((await folder.trial(...command.replaceAll('"', "").split(" "))).code).toBe(first.code);
   },
@@ -57,7 +57,7 @@ test.each(["loss", "skip,unavailable>100ms"])(
   async (condition) => {
     const flags = ["--seeds", "1..1", "--workers", "0", "--set", "producers.rate=3"];
     const { out } = await folder.trial("campaign", "acks-1-loss", ...flags, "--fail-on", condition);
-    const [, command] = /Reproduce +npx trial (.*)/.exec(out);
+    const [, command] = /Reproduce +npx --no -- trial (.*)/.exec(out);
     expect((await folder.trial(...command.replaceAll('"', "").split(" "))).code).toBe(1);
   },
 );

@@ -28,6 +28,7 @@ import {
   worstOf,
 } from "../../ui/report/terminal/commands.ts";
 import { type Paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import {
   type Case,
@@ -136,7 +137,7 @@ async function parse(argument: string, options: RunOptions, io: Io): Promise<Par
 export function campaignHint(scenario: string, seeds: string): string {
   const range = isSeedRange(seeds) ? seeds : "1..100";
   const budget = range.endsWith("..") ? " --budget 1m" : "";
-  return `To run many seeds, use:\n  npx trial campaign ${shellWord(scenario)} --seeds ${range}${budget}`;
+  return `To run many seeds, use:\n  ${TRIAL_COMMAND} campaign ${shellWord(scenario)} --seeds ${range}${budget}`;
 }
 
 async function print(

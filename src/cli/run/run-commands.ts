@@ -5,6 +5,7 @@
 import { resolve } from "node:path";
 import { Option } from "commander";
 import { isFolder } from "../../campaign/files/paths.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { BisectOptions } from "../campaign/bisect-command.ts";
 import type { CampaignCommandOptions } from "../campaign/campaign-command.ts";
@@ -181,7 +182,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
       "the command that builds a checked-out commit",
       "npm ci && npm run build --if-present",
     )
-    .option("--trial <command>", "the command that runs trial in the checkout", "npx trial")
+    .option("--trial <command>", "the command that runs trial in the checkout", TRIAL_COMMAND)
     .action(async (failure: string, options: BisectOptions) => {
       const { bisectCommandLine } = await import("../campaign/bisect-command.ts");
       end(await bisectCommandLine(failure, options, io));

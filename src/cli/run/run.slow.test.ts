@@ -20,15 +20,15 @@ describe("run", () => {
     const set = "--set duration=5s";
     expect(out.trimEnd().split("\n").slice(-2)).toEqual([
       expect.stringMatching(
-        `^  Reproduce    npx trial run healthy --seed 7 ${set} --fingerprint [0-9a-f]{16}$`,
+        `^  Reproduce    npx --no -- trial run healthy --seed 7 ${set} --fingerprint [0-9a-f]{16}$`,
       ),
-      `  Details      npx trial run healthy --seed 7 ${set} --verbose`,
+      `  Details      npx --no -- trial run healthy --seed 7 ${set} --verbose`,
     ]);
   });
 
   test("the Reproduce command says first of all when it runs a different trial", async () => {
     const { out } = await folder.trial("run", "healthy", "--seed", "7", ...SHORT);
-    const command = /Reproduce +npx trial (.*)/.exec(out)[1].split(" ");
+    const command = /Reproduce +npx --no -- trial (.*)/.exec(out)[1].split(" ");
     expect((await folder.trial(...command)).out).toBe(out);
     const changed = await folder.trial(...command, "--set", "duration=4s");
     expect(changed.out).toMatch(new RegExp(`^DIFFERENT TRIAL [^]*${command.at(-1)}[^]*\nPASSED`));
@@ -42,14 +42,14 @@ describe("run", () => {
     const [story] = /^ {2}Story.*?events not shown/ms.exec(out);
     expect(story.match(/^.{15} *[\d.]+s {2}\S/gm).length).toBeLessThanOrEqual(7);
     expect(
-      Math.max(...lines.map((line) => (line.includes("npx trial") ? 0 : line.length))),
+      Math.max(...lines.map((line) => (line.includes("npx --no -- trial") ? 0 : line.length))),
     ).toBeLessThanOrEqual(80);
     const { out: long } = await folder.trial(...run, "--verbose");
     expect(long).toMatch(/ producers\[0\]\.rate=\d+\s/);
     expect(long).toMatch(/^ {2}Goals {8}\w+/m);
     expect(long).toMatch(/^ {2}Tool +kafka-trial \d/m);
-    expect(long).toContain(`  Verify       npx trial ${run.join(" ")} --verify\n`);
-    expect(long).toContain(`  Log          npx trial ${run.join(" ")} --log short\n`);
+    expect(long).toContain(`  Verify       npx --no -- trial ${run.join(" ")} --verify\n`);
+    expect(long).toContain(`  Log          npx --no -- trial ${run.join(" ")} --log short\n`);
     expect(long).not.toContain("  Details ");
     expect(long.split("\n").length).toBeGreaterThan(80);
   });
@@ -80,7 +80,7 @@ faults: { pick: [${faults}] }`,
         ...SHORT,
         "--json",
       );
-      expect(err).toMatch(/^ {2}Reproduce +npx trial run healthy --seed "a word" /m);
+      expect(err).toMatch(/^ {2}Reproduce +npx --no -- trial run healthy --seed "a word" /m);
       return JSON.parse(out) as { readonly [key: string]: unknown };
     };
     const first = await run();
@@ -98,7 +98,7 @@ faults: { pick: [${faults}] }`,
 
   test("without --seed, a random seed is chosen and printed", async () => {
     const { out } = await folder.trial("run", "healthy", ...SHORT);
-    expect(out).toMatch(/^ {2}Reproduce +npx trial run healthy --seed \d+ /m);
+    expect(out).toMatch(/^ {2}Reproduce +npx --no -- trial run healthy --seed \d+ /m);
   });
 
   test("--verify runs twice and reports identical events", async () => {
@@ -133,13 +133,13 @@ describe("a trial with findings", () => {
     expect(out).toMatch(/^ {2}Guarantee /m);
     expect(out).toMatch(/^ {2}Observed /m);
     const file = "store/jepsen-2013/7+acknowledge-before-commit/failure.json";
-    expect(out).toContain(`  Replay       npx trial replay ${file}`);
+    expect(out).toContain(`  Replay       npx --no -- trial replay ${file}`);
     expect(existsSync(join(folder.path, file))).toBe(true);
     expect(readlinkSync(join(folder.path, "store/latest"))).toBe(
       "jepsen-2013/7+acknowledge-before-commit",
     );
     const again = await folder.trial("replay", "store/latest/failure.json");
-    expect(again.out).toContain(`  Replay       npx trial replay ${file}\n`);
+    expect(again.out).toContain(`  Replay       npx --no -- trial replay ${file}\n`);
     const replay = await folder.trial("replay", "store/latest/failure.json", "--json");
     expect(replay.code).toBe(1);
     expect(JSON.parse(replay.out).replay).toMatchObject({

@@ -20,6 +20,7 @@ import {
   wrap,
 } from "../../ui/report/terminal/text.ts";
 import { nearest } from "../../util/nearest.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { CLAIMS } from "../../validate/claims/catalogue.ts";
 import type { Claim } from "../../validate/claims/claim.ts";
@@ -184,7 +185,9 @@ function claimLines(judged: JudgedClaim, compared: AllCompared, colors: Paint): 
       observed === null ? colors.red(`${exhibit.description}: NOT SHOWN by`) : exhibit.description;
     lines.push(`      ${exhibit.clause.padEnd(6)}${wrap(words, screenWidth(), 12)}`);
     const on = kafka === null ? "" : ` --kafka ${kafka}`;
-    lines.push(`            ${colors.cyan(`npx trial run ${scenario} --seed ${seed}${on}`)}`);
+    lines.push(
+      `            ${colors.cyan(`${TRIAL_COMMAND} run ${scenario} --seed ${seed}${on}`)}`,
+    );
     const seen = seenOnKafka(basename(exhibit.file, ".yaml"), compared);
     if (seen === null) continue;
     const { versions, command } = seen;

@@ -10,7 +10,7 @@ describe("trial claims", () => {
     expect(code).toBe(0);
     expect(out).toContain("acks=all means that all replicas have the record.");
     expect(out).toContain("false in general");
-    expect(out).toMatch(/npx trial run scenarios\/claims\/C-2\.yaml --seed \d+/);
+    expect(out).toMatch(/npx --no -- trial run scenarios\/claims\/C-2\.yaml --seed \d+/);
   });
 
   it("--json is one object with claims and their exceptions", async () => {
@@ -73,7 +73,7 @@ describe("trial claims", () => {
     for (const { verdict, seed, command, explored } of matrix) {
       if (verdict === "held") expect(command).toBe(null);
       else if (seed === null) expect(command).toBe(explored.command);
-      else expect(command).toMatch(/^npx trial run scenarios\/claims\/\S+ --seed /);
+      else expect(command).toMatch(/^npx --no -- trial run scenarios\/claims\/\S+ --seed /);
     }
   });
 
@@ -81,7 +81,7 @@ describe("trial claims", () => {
     const { matrix } = JSON.parse((await folder.trial("claims", "--matrix", "--json")).out);
     const cell = matrix.find(({ acks, failure }) => acks === "1" && failure === "crash");
     expect(cell).toMatchObject({ verdict: "lost", clause: "C-4", explored: { faults: 1 } });
-    const args = cell.command.replaceAll('"', "").split(" ").slice(2);
+    const args = cell.command.replaceAll('"', "").split(" ").slice(4);
     expect((await folder.trial(...args)).code).toBe(1);
   });
 
@@ -104,7 +104,7 @@ describe("trial claims", () => {
       ...["C-9", "C-9", "K-31"],
     ]);
     expect(last[1].command).toMatch(
-      /^npx trial run scenarios\/claims\/last-power-loss.yaml --seed \d+ --mode kraft --set/,
+      /^npx --no -- trial run scenarios\/claims\/last-power-loss.yaml --seed \d+ --mode kraft --set/,
     );
   });
 

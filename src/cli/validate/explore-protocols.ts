@@ -7,6 +7,7 @@ import { TOOL } from "../../campaign/version.ts";
 import { VARIANTS, type VariantId } from "../../model/variants/registry.ts";
 import { fitted, grouped, plural } from "../../ui/report/terminal/text.ts";
 import { nearest } from "../../util/nearest.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import {
   type ExplorableProtocol,
@@ -60,8 +61,8 @@ const LIMITS = { replicas: 4, logSize: 4, maxRecords: 4, maxLeaderEpoch: 4 };
 const ABSTRACT = [
   "This checked an abstract protocol, and no release or setting of Kafka.",
   "To search with your own settings, name them or their file:",
-  "  npx trial explore --kafka 4.4 --set min.insync.replicas=2",
-  "  npx trial explore --kafka 4.4 --config server.properties",
+  `  ${TRIAL_COMMAND} explore --kafka 4.4 --set min.insync.replicas=2`,
+  `  ${TRIAL_COMMAND} explore --kafka 4.4 --config server.properties`,
 ];
 
 export const PROTOCOL_NAMES: readonly string[] = [...PROTOCOLS, ...DECISIONS].map(

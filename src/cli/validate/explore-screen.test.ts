@@ -91,7 +91,7 @@ test("a pass that allows power loss says which harm has one, and ends with one c
   const rows = [rowOf("none"), { ...rowOf("power-off", [needsPower]), decides: true }];
   const text = textOf(screenOf(1, { rows }));
   expect(text).toMatch(/With or without power loss .* Reordering 1: .* 1, with power loss: /);
-  expect(text.match(/npx trial/g)).toHaveLength(1);
+  expect(text.match(/npx --no -- trial/g)).toHaveLength(1);
 });
 
 const VERDICTS = ["violated", "unknown", "held"];
@@ -131,7 +131,7 @@ test("any number of answers share one screen, with each verdict, harm and caveat
       const text = textOf(lines);
       expect(lines.length, lines.join("\n")).toBeLessThanOrEqual(40);
       expect(lines.filter((line) => line.length > 80 && !line.includes("npx"))).toEqual([]);
-      expect(text.match(/npx trial/g)?.length ?? 0).toBeLessThanOrEqual(3);
+      expect(text.match(/npx --no -- trial/g)?.length ?? 0).toBeLessThanOrEqual(3);
       const word = { violated: "VIOLATED", unknown: "INCONCLUSIVE", held: "HOLDS" }[
         answers[0].verdict
       ];

@@ -38,6 +38,7 @@ import { headlineLine, paragraphs, rowLines } from "../../ui/report/terminal/sum
 import type { Paint } from "../../ui/report/terminal/text.ts";
 import { distinctBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { STATUS_OF_VERDICT } from "./explore-cases.ts";
 import { faultTable } from "./explore-table.ts";
 
@@ -215,7 +216,7 @@ export function commandsOf(
     );
   return [
     ["Replay", replayCommand(main.file)],
-    ["View", `npx trial view ${shellWord(main.file)}`],
+    ["View", `${TRIAL_COMMAND} view ${shellWord(main.file)}`],
     ...(runsOnRealKafka ? [["Real Kafka", `${replayCommand(main.file)} --confirm`] as const] : []),
     ...replays,
   ];

@@ -1,6 +1,7 @@
 /** What the steps of a rollout refer to, and the ways in which they can contradict their scenario. */
 import { stepOfTrigger } from "../../faults/triggers/rollouts.ts";
 import { suggestion } from "../../util/nearest.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { minorOf } from "../../util/versions.ts";
 import { brokerIds, reservedIdIn } from "../cluster/broker-ids.ts";
 import {
@@ -101,7 +102,7 @@ export function checkRollout(
   }
   const first = releaseOfScenario(scenario);
   if (rollout.controllers !== undefined && isBefore(first, "3.9")) {
-    const upgrade = `npx trial run upgrade --real --kafka ${first.name}`;
+    const upgrade = `${TRIAL_COMMAND} run upgrade --real --kafka ${first.name}`;
     fail(
       ["rollout", "controllers"],
       `a migration starts on Kafka 3.9. To rehearse the way there: ${upgrade}`,

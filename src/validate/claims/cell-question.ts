@@ -1,4 +1,6 @@
 /** Translates a cell of the durability matrix into a question for the exhaustive search. */
+
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { cellSettings, type LossCell, settingFlags } from "./matrix.ts";
 
 export interface CellQuestion {
@@ -25,5 +27,5 @@ export function questionOf(cell: Omit<LossCell, "name">): CellQuestion | null {
 }
 
 export function exploreCommand({ set, only, faults }: CellQuestion): string {
-  return `npx trial explore ${settingFlags(set)} --only ${only} --faults ${faults} --fail-on loss`;
+  return `${TRIAL_COMMAND} explore ${settingFlags(set)} --only ${only} --faults ${faults} --fail-on loss`;
 }

@@ -5,6 +5,7 @@
 
 import { shellWord } from "../../campaign/shell-word.ts";
 import { isLoss } from "../../trial/judge/losses.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { claimSource, overridesOf, scenarioPath } from "./exhibit.ts";
 import type { MeasuredCell } from "./measured.ts";
 import { runSearches, type SearchOptions } from "./search.ts";
@@ -93,7 +94,7 @@ export function cellSettings(cell: Omit<LossCell, "name" | "failure">): {
 
 /** Returns the command that reproduces a loss. */
 export function cellCommand(cell: Omit<LossCell, "name">, seed: string): string {
-  return `npx trial run ${scenarioPath(cell.failure)} --seed ${seed} ${settingFlags(cellSettings(cell))}`;
+  return `${TRIAL_COMMAND} run ${scenarioPath(cell.failure)} --seed ${seed} ${settingFlags(cellSettings(cell))}`;
 }
 
 export function settingFlags(settings: { readonly [key: string]: string }): string {

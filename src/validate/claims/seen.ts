@@ -1,6 +1,7 @@
 /** Lists the exceptions that a story also reproduces on real Kafka, and on which versions. */
 
 import { optionsOf, VERSIONS } from "../../stories/versions.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import type { AllCompared } from "./compared.ts";
 
 /** Maps exhibit files to stories. */
@@ -96,5 +97,5 @@ export function seenOnKafka(
   if (versions.length === 0) return null;
   const name = story.replace(/^\d+-/, "");
   const how = optionsOf(versions[0] as string);
-  return { versions: versions.join(", "), command: `npx trial compare ${name}${how}` };
+  return { versions: versions.join(", "), command: `${TRIAL_COMMAND} compare ${name}${how}` };
 }

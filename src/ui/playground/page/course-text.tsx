@@ -1,6 +1,8 @@
 /** Shows the actions as editable, replayable text, one per line, and as a story for the terminal. */
+
 import type { RefObject } from "preact";
 import { useState } from "preact/hooks";
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { actionsText, readActions, storyText } from "../state/acts.ts";
 import { sceneOf } from "../state/settings.ts";
 import { useShared } from "./context.ts";
@@ -45,7 +47,9 @@ export function CourseText({ dialog }: { readonly dialog: RefObject<HTMLDialogEl
           {ui.playText}
         </button>
       </p>
-      <p>{ui.storySays}</p>
+      <p>
+        {ui.storySays} <code>{TRIAL_COMMAND} stories ./my-story.txt --rewrite</code>
+      </p>
       <pre>{storyText(title, scene, session.place.actions, session.now)}</pre>
     </dialog>
   );

@@ -1,4 +1,6 @@
 /** Shows a lesson as steps of predict, try and explain, or free play if there is no lesson. */
+
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { LESSONS } from "../lessons/lessons.ts";
 import { actWords } from "../state/acts.ts";
 import { useShared } from "./context.ts";
@@ -157,7 +159,9 @@ function Ending({ next }: { readonly next: string | null }) {
             {HAS_REPORTS ? (
               <a href={`${scenario}.html`}>{scenario}</a>
             ) : (
-              <code>npx trial view {scenario} --seed 1</code>
+              <code>
+                {TRIAL_COMMAND} view {scenario} --seed 1
+              </code>
             )}
           </>
         )}

@@ -1,5 +1,6 @@
 /** Presents a story as a quiz: read, guess before the decisive block, run it and compare the output. */
 import { DIVIDER, type StoryBlock, type StoryPart } from "../../../stories/format.ts";
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { STORIES } from "../lessons/stories.ts";
 import { useShared } from "./context.ts";
 import { showBoard } from "./lesson-panel.tsx";
@@ -69,7 +70,9 @@ export function StoryPanel() {
         )}
       </div>
       <p class="soft">
-        <code>npx trial stories {story.id} --show</code>
+        <code>
+          {TRIAL_COMMAND} stories {story.id} --show
+        </code>
       </p>
     </section>
   );

@@ -8,6 +8,7 @@ import type {
 } from "../../../campaign/results/summary.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { StatusCounts } from "../../../trial/status.ts";
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
 import type { CampaignTrial, ListedTrial } from "./campaign-trial.ts";
 
@@ -107,7 +108,8 @@ export function campaignReport(input: CampaignReportInput): CampaignReport {
           seed: one.seed,
           link: one.file === null ? null : (links.get(one.file) ?? null),
         })),
-        command: file === null || links.has(file) ? null : `npx trial view ${shellWord(file)}`,
+        command:
+          file === null || links.has(file) ? null : `${TRIAL_COMMAND} view ${shellWord(file)}`,
       };
     }),
     goals: summary.goalsReached().map(({ name, trials: count }) => [name, count] as const),

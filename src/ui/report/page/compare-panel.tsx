@@ -1,6 +1,7 @@
 /** Compares two runs: their results, timelines and state changes. */
 import { useMemo, useState } from "preact/hooks";
 import type { Difference } from "../../../analysis/replay/verify.ts";
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import type { Recording } from "../recording/format.ts";
 import { align } from "./align.ts";
 import { inputOf, noChanges } from "./changes.ts";
@@ -23,7 +24,7 @@ export function ComparePanel(props: ComparePanelProps) {
     return (
       <p class="note">
         There is nothing to compare yet. Rerun the trial with changes and choose “Compare with the
-        original”, or write the report with <code>npx trial view … --compare OTHER</code>.
+        original”, or write the report with <code>{TRIAL_COMMAND} view … --compare OTHER</code>.
       </p>
     );
   }

@@ -9,6 +9,7 @@ import { App } from "./app.tsx";
 import { CampaignPage } from "./campaign-page.tsx";
 import "./style.css";
 import "./explanation.css";
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { SweepPage } from "./sweep-page.tsx";
 
 /** The page of an extension. */
@@ -55,7 +56,7 @@ async function start(pages: readonly ExtensionPage[]): Promise<void> {
       root,
     );
   } else {
-    root.textContent = "This report contains no trial. Create one with npx trial view.";
+    root.textContent = `This report contains no trial. Create one with ${TRIAL_COMMAND} view.`;
   }
   requestAnimationFrame(() => {
     // For the benchmark: the time from reading the data to the first frame.

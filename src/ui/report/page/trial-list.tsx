@@ -3,6 +3,7 @@ import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import { briefly } from "../../../trial/phrases.ts";
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import { findTrial, type ListedTrial, worstFirst } from "../files/campaign-trial.ts";
 import { grouped, plural } from "./format.ts";
@@ -84,6 +85,6 @@ function commandOf(
   { scenario, seed, file }: ListedTrial,
   { runArguments }: CampaignReport,
 ): string {
-  if (file !== null) return `npx trial view ${shellWord(file)}`;
-  return `npx trial run ${runArguments[scenario]} --seed ${shellWord(seed)} --report`;
+  if (file !== null) return `${TRIAL_COMMAND} view ${shellWord(file)}`;
+  return `${TRIAL_COMMAND} run ${runArguments[scenario]} --seed ${shellWord(seed)} --report`;
 }

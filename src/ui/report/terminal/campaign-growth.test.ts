@@ -100,7 +100,7 @@ test("ten times the trials, scenarios, topics and clients add at most five lines
   const property = fc.property(campaigns, (kinds) => {
     const [small, large] = [1, 10].map((scale) => screenOf(campaignOf(kinds, scale)));
     expect(large.split("\n").length, large).toBeLessThanOrEqual(small.split("\n").length + 5);
-    expect(large.match(/npx trial/g)?.length ?? 0).toBeLessThanOrEqual(3);
+    expect(large.match(/npx --no -- trial/g)?.length ?? 0).toBeLessThanOrEqual(3);
     expect(large.split("\n").filter((line) => line.length > 80 && !/npx/.test(line))).toEqual([]);
   });
   fc.assert(property, { seed: 1, numRuns: 60 });
@@ -133,7 +133,7 @@ test("each kind of harm is in the first line, and each cause and caveat is on th
       );
     expect(names.filter((name) => !isTold(name))).toEqual([]);
     expect(screen).not.toMatch(/\d by [a-z]+-/);
-    const labels = [...screenOf(summary).matchAll(/^ {2}(\S.*?) +npx trial/gm)].map(
+    const labels = [...screenOf(summary).matchAll(/^ {2}(\S.*?) +npx --no -- trial/gm)].map(
       ([, label]) => label,
     );
     expect(labels).toEqual([...new Set(labels)]);
@@ -202,7 +202,9 @@ test("the first command repeats a trial with the worst harm", () => {
       summary.add(kind.harms.includes("lost") ? trial : { ...trial, losses: [] }, null);
     }
     const worst = kinds.indexOf(worstFirst.find((kind) => kinds.includes(kind)));
-    expect(/npx trial run a --seed (\d+)/.exec(screenOf(summary))?.[1]).toBe(String(worst + 1));
+    expect(/npx --no -- trial run a --seed (\d+)/.exec(screenOf(summary))?.[1]).toBe(
+      String(worst + 1),
+    );
   });
   fc.assert(property, { seed: 4, numRuns: 60 });
 });

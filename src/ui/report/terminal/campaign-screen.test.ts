@@ -97,7 +97,7 @@ function screen(summary: CampaignSummary, verbose = false): string {
   };
   const text = campaignLines(options, paint(false)).join("\n");
   expect(
-    text.split("\n").filter((line) => line.length > 80 && !line.includes("npx trial")),
+    text.split("\n").filter((line) => line.length > 80 && !line.includes("npx --no -- trial")),
   ).toEqual([]);
   return text.replaceAll("\u00a0", " ");
 }
@@ -141,9 +141,9 @@ test("failures come first, then known bugs, losses, totals and commands", () => 
       Records      800 acknowledged: 87 lost; not counted for 3 trials
       Reran        1 stored failure, of which 1 failed again
 
-      Replay       npx trial replay store/swarm/8/failure.json
-      Shrink       npx trial shrink store/swarm/8/failure.json
-      Reproduce    npx trial run ./swarm.yaml --seed 8"
+      Replay       npx --no -- trial replay store/swarm/8/failure.json
+      Shrink       npx --no -- trial shrink store/swarm/8/failure.json
+      Reproduce    npx --no -- trial run ./swarm.yaml --seed 8"
   `);
 });
 
@@ -192,9 +192,9 @@ test("a large campaign fits on one screen, and its losses still add up", () => {
       Campaign     seeds 1..
       Trials       30 with expected damage, 30 passed
 
-      Reproduce    npx trial run scenario-1 --seed 1234567890 --fingerprint 0123456789abcdef
-      Explain      npx trial explain scenario-1 --seed 1234567890 --why
-      Shrink       npx trial shrink scenario-1 --seed 1234567890"
+      Reproduce    npx --no -- trial run scenario-1 --seed 1234567890 --fingerprint 0123456789abcdef
+      Explain      npx --no -- trial explain scenario-1 --seed 1234567890 --why
+      Shrink       npx --no -- trial shrink scenario-1 --seed 1234567890"
   `);
   expect(text.split("\n").length).toBeLessThan(28);
   expect(sum(lossColumn(text))).toBe(30 * 34);

@@ -16,6 +16,7 @@ import { RECORD_FIGURES } from "../../../trial/outcome/harm-names.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { STATUSES, type Status, worstStatus } from "../../../trial/status.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { type CampaignOutcome, campaignOutcome, headlineBesideRows } from "../campaign-outcome.ts";
 import {
   type DistinctFailure,
@@ -181,9 +182,9 @@ function tourRows({ summary, historical = [], verbose }: CampaignScreen): Summar
 }
 
 const FIRST_STEPS: Commands = [
-  ["Experiment", "npx trial play"],
-  ["Your cluster", "npx trial audit compose.yaml"],
-  ["Watch a loss", "npx trial run jepsen-2013 --seed 1 --log short"],
+  ["Experiment", `${TRIAL_COMMAND} play`],
+  ["Your cluster", `${TRIAL_COMMAND} audit compose.yaml`],
+  ["Watch a loss", `${TRIAL_COMMAND} run jepsen-2013 --seed 1 --log short`],
 ];
 
 function scenarioRows({ scenarios }: CampaignSummary): SummaryRow[] {
@@ -287,7 +288,7 @@ function nextCommands(
   const examples =
     failures.length + failedCommands.length > 0 ? [] : exampleCommands(screen, outcome);
   return [
-    ...(isResumable ? [["Resume", "npx trial campaign --resume"] as const] : []),
+    ...(isResumable ? [["Resume", `${TRIAL_COMMAND} campaign --resume`] as const] : []),
     ...failures.flatMap((failure) => failureCommands(screen, failure)),
     ...failedCommands,
     ...filesToReplay(summary).map((file) => ["Replay", replayCommand(file)] as const),
@@ -309,7 +310,7 @@ function failureCommands(
   if (file === null) return [reproduce];
   const shrink = needs
     ? (["Minimal", needs.command] as const)
-    : (["Shrink", `npx trial shrink ${shellWord(file)}`] as const);
+    : (["Shrink", `${TRIAL_COMMAND} shrink ${shellWord(file)}`] as const);
   // The seed of a stored failure may no longer give the trial that is in its file.
   const isStored = screen.summary.reruns.some((rerun) => rerun.isExtra && rerun.file === file);
   return [

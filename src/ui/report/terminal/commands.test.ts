@@ -23,6 +23,6 @@ test.each([
   const scenario = { cluster: { brokers: 3, zookeeper: 3 } };
   const result = { verdict: "violated", violations: [], scenario, real: "3.3.2", ...changes };
   expect(newestCommands(result, "f.json", changes).map(([, command]) => command)).toEqual(
-    flags.map((one) => `npx trial replay f.json ${one} --variations 0`),
+    flags.map((one) => `npx --no -- trial replay f.json ${one} --variations 0`),
   );
 });

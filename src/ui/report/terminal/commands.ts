@@ -8,6 +8,7 @@ import { findingsOf } from "../../../trial/failure/findings.ts";
 import { tierOf } from "../../../trial/failure/ranking.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { groupBy } from "../../../util/group-by.ts";
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { isOlder } from "../../../util/versions.ts";
 import { INDENT } from "./fields.ts";
 
@@ -31,7 +32,7 @@ export function runCommand(trial: TrialName): string {
 
 export function commandFor(command: string, trial: TrialName): string {
   const words = [
-    `npx trial ${command}`,
+    `${TRIAL_COMMAND} ${command}`,
     shellWord(trial.scenario),
     "--seed",
     shellWord(trial.seed),
@@ -79,7 +80,7 @@ export function overrideArguments(overrides: readonly Override[]): string[] {
 }
 
 export function replayCommand(file: string, changes: ReplayChanges = {}): string {
-  return ["npx trial replay", shellWord(file), ...replayArguments(changes)].join(" ");
+  return [`${TRIAL_COMMAND} replay`, shellWord(file), ...replayArguments(changes)].join(" ");
 }
 
 /** Commands to paste. A screen shows a `spare` one only if it has room, and a `verbose` one only on request. */
@@ -132,7 +133,7 @@ export function lossCommands(trial: TrialName, file: string | null): Commands {
   const line = (command: string): string =>
     file === null
       ? commandFor(command, { ...trial, fingerprint: undefined })
-      : `npx trial ${command} ${shellWord(file)}`;
+      : `${TRIAL_COMMAND} ${command} ${shellWord(file)}`;
   return [
     ["Explain", `${line("explain")} --why`],
     ["Shrink", line("shrink"), "spare"],
@@ -141,7 +142,7 @@ export function lossCommands(trial: TrialName, file: string | null): Commands {
 }
 
 function shrinkCommand(file: string): Commands[number] {
-  return ["Shrink", `npx trial shrink ${shellWord(file)}`];
+  return ["Shrink", `${TRIAL_COMMAND} shrink ${shellWord(file)}`];
 }
 
 const MOST_COMMANDS = 3;
@@ -203,7 +204,7 @@ export function replayCommands(file: string, changes: ReplayChanges = {}): Comma
   if (replayArguments(changes).length > 0) return [["Replay", replay]];
   return [
     ["Replay", replay],
-    ["View", `npx trial view ${shellWord(file)}`, "spare"],
+    ["View", `${TRIAL_COMMAND} view ${shellWord(file)}`, "spare"],
     ["Log", `${replay} --log short`, "verbose"],
   ];
 }

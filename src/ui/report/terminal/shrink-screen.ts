@@ -13,6 +13,7 @@ import { formatFault } from "../../../faults/schema.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { formatTime } from "../../../sim/index.ts";
 import { groupBy } from "../../../util/group-by.ts";
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { type Commands, commandLines } from "./commands.ts";
 import { formatChanges } from "./shrink-changes.ts";
 import { rowLines } from "./summary-lines.ts";
@@ -166,7 +167,7 @@ function caveatsOf({ result, isOfProperty }: ShrinkScreen): string[] {
 
 function commandsOf({ file, command, isOfProperty }: Shrunk, verbose: boolean): Commands {
   return [
-    ...(file === null ? [] : [["Replay", `npx trial replay ${shellWord(file)}`] as const]),
+    ...(file === null ? [] : [["Replay", `${TRIAL_COMMAND} replay ${shellWord(file)}`] as const]),
     [isOfProperty ? "Trial only" : "Keep", command],
     ...(verbose ? [["Log", `${command} --log short`] as const] : []),
   ];

@@ -32,6 +32,6 @@ test("commands can be pasted into a shell", () => {
     overrides: [{ key: "min.insync.replicas", value: "2" }],
   };
   expect(runCommand(name)).toBe(
-    'npx trial run "./my scenario.yaml" --seed "a b" --set min.insync.replicas=2 --variant no-truncation',
+    'npx --no -- trial run "./my scenario.yaml" --seed "a b" --set min.insync.replicas=2 --variant no-truncation',
   );
 });

@@ -2,6 +2,7 @@
 import { createColors } from "picocolors";
 import type { Micros } from "../../../sim/index.ts";
 import { grouped } from "../../../util/numbers.ts";
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { ESCAPE, visible } from "./safe-output.ts";
 
 export { grouped, plural } from "../../../util/numbers.ts";
@@ -54,7 +55,7 @@ export function wrap(text: string, width: number, indent: number): string {
 
 /** Wraps a line that is too wide for the screen, unless it contains a command to paste. */
 export function fitted(line: string): string {
-  if (line.length <= screenWidth() || line.includes("npx trial ")) return line;
+  if (line.length <= screenWidth() || line.includes(`${TRIAL_COMMAND} `)) return line;
   const margin = /^ */.exec(line)?.[0] ?? "";
   return `${margin}${wrap(line, screenWidth(), margin.length + 2)}`;
 }

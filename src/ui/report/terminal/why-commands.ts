@@ -6,6 +6,7 @@ import type { Explanation } from "../../../advice/why.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import { type Override, settled } from "../../../scenario/overrides.ts";
 import { orElse } from "../../../util/or-else.ts";
+import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import {
   type Commands,
   commandFor,
@@ -39,7 +40,7 @@ const FIELD = /^(brokers|zookeeper|controllers|voters|replicationFactor|replicas
 export function whyCommands(found: Explanation, { trial, why, budgetMs }: WhyRequest): Commands {
   const explain = [
     typeof trial === "string"
-      ? `npx trial explain ${shellWord(trial)}`
+      ? `${TRIAL_COMMAND} explain ${shellWord(trial)}`
       : commandFor("explain", { ...trial, fingerprint: undefined }),
     why === true ? "--why" : `--why ${shellWord(why)}`,
   ].join(" ");
