@@ -4,6 +4,7 @@ import type { Finding } from "../checks/finding.ts";
 import type { Outside } from "../checks/waivers/outside.ts";
 import type { ConsumerRecord } from "../model/clients/api.ts";
 import type { SessionHistory } from "../observe/history/znodes.ts";
+import type { Requirement } from "../scenario/requirement.ts";
 import type { SimNode } from "../sim/index.ts";
 import type { TimelineEvent, TrialResult } from "./result.ts";
 import type { Unrecovered } from "./settle/stuck.ts";
@@ -53,6 +54,8 @@ export type UnreadInput = Required<Pick<Unrecovered, "client" | "place" | "offse
 
 /** What a participant adds to the result. */
 export interface Contribution {
+  /** What its part of the input required, and what became of that. */
+  readonly requirements?: readonly Requirement[];
   readonly notes?: readonly string[];
   /** What it did, in time order, for the story. */
   readonly events?: readonly TimelineEvent[];

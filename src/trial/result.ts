@@ -12,6 +12,7 @@ import type { Runbook } from "../cluster/runbook.ts";
 import type { FaultPlan } from "../faults/plan.ts";
 import type { Op } from "../observe/history/history.ts";
 import type { Drawn } from "../scenario/random/draw.ts";
+import type { Requirement } from "../scenario/requirement.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Micros } from "../sim/index.ts";
 import type { WithFormerNames } from "../util/former-names.ts";
@@ -89,6 +90,8 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly verdict: Verdict;
   /** Which checks were evaluated, and how much of the run was exempt from them. */
   readonly coverage: Coverage;
+  /** The written faults, actions and settings, and whether each was tested. A pass needs them all. */
+  readonly requirements: readonly Requirement[];
   /** Facts that limit what the result shows: `notes`, and any planned faults that never fired. */
   readonly warnings: readonly string[];
   /**

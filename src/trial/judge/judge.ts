@@ -39,6 +39,7 @@ import { damagedRecordsOf, firstHarmed, lostRecordsOf } from "./losses.ts";
 import type { HarmedRecords } from "./lost-records.ts";
 import { UNREACHED, whyUnreached } from "./overlap-proof.ts";
 import { type Damage, RecordAccount } from "./record-account.ts";
+import { requirementsOfTrial } from "./requirements.ts";
 import { statusOf } from "./status-rules.ts";
 import { judgeStuckClients } from "./stuck-clients.ts";
 import { unscaledReconnects, warningsOf } from "./warnings.ts";
@@ -366,7 +367,7 @@ export class Judge {
   }
 
   /** The fields that say how much a result shows. */
-  #limits(notes: readonly string[]): Pick<TrialResult, "coverage" | "warnings"> {
+  #limits(notes: readonly string[]): Pick<TrialResult, "coverage" | "requirements" | "warnings"> {
     const parts = this.#parts;
     const { coverage, found, livelock, stopped, why } = parts.reporter;
     const ended = {
@@ -376,6 +377,7 @@ export class Judge {
     };
     return {
       coverage: finalCoverage(coverage, ended, found.counts.keys(), stopped || why !== null),
+      requirements: requirementsOfTrial(parts, this.#contributions),
       warnings: warningsOf(parts, [
         ...notes,
         // An inconclusive result already has its reason in the headline.
