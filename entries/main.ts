@@ -2,6 +2,7 @@
 
 import { runCli } from "../src/cli/cli.ts";
 import { ExitCode } from "../src/cli/exit-code.ts";
+import { OutputFiles } from "../src/cli/output-files.ts";
 import { exitAfterOutput, releaseWorkers } from "../src/cli/quit.ts";
 import { processTerminal } from "../src/cli/terminal.ts";
 import { setScreenWidth } from "../src/ui/report/terminal/text.ts";
@@ -21,10 +22,10 @@ export function main(): Promise<ExitCode> {
 /** Runs `npm start`. */
 export async function start(): Promise<ExitCode> {
   prepareOutput();
-  return (await import("../src/cli/start.ts")).start({
-    ...processTerminal(),
-    extensions: COMMAND_EXTENSIONS,
-  });
+  const { start: run } = await import("../src/cli/start.ts");
+  const terminal = processTerminal();
+  const outputs = new OutputFiles(terminal);
+  return outputs.exitCode(run({ ...terminal, extensions: COMMAND_EXTENSIONS, outputs }));
 }
 
 function prepareOutput(): void {

@@ -40,13 +40,13 @@ test("an unwritable store does not change the verdict, and shrink then prints it
   const { code, out, err } = await other.trial(...VIOLATED.split(" "));
   expect(code).toBe(1);
   expect(out).toMatch(/^VIOLATED/m);
-  expect(err).toMatch(/^warning: not everything was saved in store/m);
+  expect(err).toMatch(/^error: not everything was saved in store/m);
   const line = "campaign jepsen-2013 --variant acknowledge-before-commit --seeds 7 --workers 0";
   const campaign = await other.trial(...line.split(" "));
   expect(campaign).toMatchObject({ code: 1, out: expect.stringMatching(/1 violated/) });
   const shrink = `shrink${VIOLATED.slice(3)} --budget 1s`;
   const shrunk = await other.trial(...shrink.split(" "));
-  expect(shrunk.code).toBe(0);
+  expect(shrunk.code).toBe(64);
   expect(shrunk.out).toMatch(/^SCENARIO {2}\(could not be saved\)\n[\s\S]*^name: /m);
   other.remove();
 });
@@ -57,13 +57,13 @@ test("Ctrl-C stops the checking of claims", async () => {
   expect(out).toMatch(/^\d+ claims not checked: interrupted$/m);
 });
 
-test("a served cluster warns if its recording cannot be stored", async () => {
+test("a served cluster fails if its recording cannot be stored", async () => {
   const other = new TestFolder();
   other.write("store", "no folder");
   const { code, err } = await other.interrupted("serve", "--port", "0", "--control-port", "0");
   other.remove();
-  expect(code).toBe(0);
-  expect(err).toMatch(/^warning: not everything was saved in store/m);
+  expect(code).toBe(64);
+  expect(err).toMatch(/^error: not everything was saved in store/m);
 });
 
 test("a folder named .env next to a settings file is ignored", async () => {

@@ -115,10 +115,14 @@ test.each([
   ["--junit", 0, symlinkSync],
   ["--report", 1, symlinkSync],
 ])("%s keeps the old file if there is no room for the new one", (flag, blocks, link) => {
-  folder.write("old", "precious");
+  shell(`run ${flag} old`);
+  // The new file must be longer than the old one, and the old one must still show its kind.
+  const old =
+    flag === "--report" ? '<script type="text/plain" id="recording">' : read("old").slice(0, 200);
+  folder.write("old", old);
   link(at("old"), at("output"));
   expect(shell(`ulimit -f ${blocks}; run ${flag} output`).stderr).toContain("EFBIG");
-  expect(read("output")).toBe("precious");
+  expect(read("output")).toBe(old);
   expect(readdirSync(folder.path).sort()).toEqual(["old", "output", "s.yaml"]);
 });
 

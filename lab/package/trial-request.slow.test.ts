@@ -41,8 +41,6 @@ type Command = keyof typeof COMMANDS;
 /** Released builds ran these, so they get a warning instead of an error. */
 const TOLERATED: Record<string, string> = {
   "serve --set duration=10h --set rate=10000": TOO_LARGE,
-  "sweep --cold": "warning: --cold has no effect",
-  "view --real --variant no-truncation": "real Kafka's servers run unchanged",
 };
 
 let folder: TestFolder;

@@ -17,6 +17,8 @@ import { registerLooking } from "./inspect/inspect-commands.ts";
 import type { Io } from "./io.ts";
 import { addNoCode, gateOf, OPEN_STORED_FILES, printWithheld } from "./no-code.ts";
 import { outputOf } from "./output.ts";
+import { OutputFiles } from "./output-files.ts";
+import { checkOutputFlags, explainTakenArgument } from "./output-flags.ts";
 import { withPlainPaths } from "./path-arguments.ts";
 import { registrarOf, TrialCommand } from "./program.ts";
 import { reportError } from "./report-error.ts";
@@ -36,8 +38,9 @@ export async function runCli(
       wrapCommandLine ? (words, io) => wrapCommandLine(words, io, inner) : inner,
     runCommand,
   );
+  const outputs = new OutputFiles(terminal);
   try {
-    return await run(argv, { ...terminal, extensions });
+    return outputs.exitCode(await run(argv, { ...terminal, extensions, outputs }));
   } catch (error) {
     return reportError(error, argv, terminal);
   }
@@ -72,7 +75,8 @@ export function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
     .option("--no-color", "disable colors (or set NO_COLOR)")
     .exitOverride()
     .configureOutput({ writeOut: io.out, writeErr: io.err })
-    .showSuggestionAfterError(true);
+    .showSuggestionAfterError(true)
+    .hook("preAction", (_, command) => checkOutputFlags(command, io));
   program.helpInformation = () => programHelp(program);
   const registrar = registrarOf(program, io, end);
 
@@ -98,5 +102,6 @@ export function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
   for (const command of program.commands)
     if (OPEN_STORED_FILES.includes(command.name())) addNoCode(command, io);
   program.commands.forEach(groupFlags);
+  for (const command of program.commands) explainTakenArgument(command, io);
   return program;
 }

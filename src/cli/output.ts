@@ -28,7 +28,7 @@ export function outputOf(
   return { io, say: printerOf(io, json), colors: paint(io.color && !json), verbose };
 }
 
-/** A result still counts if it could not be saved, so this is only a warning. */
+/** A result still counts if it could not be saved, so the command goes on. It cannot exit with 0. */
 export function warnAboutStore({ problem }: Store, io: Io): void {
-  if (problem !== null) io.err(`warning: not everything was saved in store/: ${problem}\n`);
+  if (problem !== null) io.outputs.fail(`not everything was saved in store/: ${problem}`);
 }

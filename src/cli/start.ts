@@ -73,6 +73,7 @@ function counterexampleLines(io: Io, colors: Paint): string[] {
   Array.from(exploration.run());
   const [answer] = exploration.answers() as [Answer];
   const main = mainCounterexample(answer);
+  store.offer(main?.file);
   warnAboutStore(store, io);
   return [
     colors.bold("Is acks=all safe with min.insync.replicas=1 and unclean elections?"),

@@ -1,9 +1,9 @@
 /** `trial audit FILES...`: runs common incidents against a model of the user's cluster. */
 
-import { mkdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { dirname, resolve } from "node:path";
-import { writeOutput } from "../../../src/campaign/files/output-file.ts";
+import { resolve } from "node:path";
+import { NEW_FILE, REPORT } from "../../../src/campaign/files/output-kinds.ts";
+import { checkFolder } from "../../../src/campaign/files/output-place.ts";
 import { joinPath } from "../../../src/campaign/files/paths.ts";
 import { textDigest } from "../../../src/campaign/files/scenario-digest.ts";
 import {
@@ -25,7 +25,7 @@ import {
 } from "../../../src/cli/request/settings-option.ts";
 import { runningLibrary } from "../../../src/scenario/clients/library-overrides.ts";
 import { isWarning, settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
-import { reportHtml, writeReport } from "../../../src/ui/report/files/html-report.ts";
+import { reportHtml } from "../../../src/ui/report/files/html-report.ts";
 import { commandLines } from "../../../src/ui/report/terminal/commands.ts";
 import { settingLines } from "../../../src/ui/report/terminal/setting-lines.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
@@ -56,6 +56,7 @@ import { toolCommands } from "../state/tool-commands.ts";
 import type { System } from "../system.ts";
 import { scenarioText } from "../trials.ts";
 import { auditDiskAt } from "./audit-disk.ts";
+import { DEFAULT_PAGE, INCIDENT_SCENARIO, SNAPSHOT } from "./audit-outputs.ts";
 import { type LiveOptions, readLiveCluster } from "./live-cluster.ts";
 
 export interface AuditCommandOptions extends Omit<SettingsOptions, "config">, LiveOptions {
@@ -94,8 +95,7 @@ export async function auditCommandLine(
     return ExitCode.HELD;
   }
   const { safe: system, unsafe } = bounds;
-  // A folder that cannot be written should not be noticed only after all the trials.
-  write(options.write ?? "store", null, options, io);
+  checkScenarioFolder(options.write, io);
   const about = {
     tool: TOOL,
     files,
@@ -122,23 +122,24 @@ export async function auditCommandLine(
   const { fileOf, commands } = writeFiles(audit, options, io);
   const found = auditReport(about, audit, fileOf, commands);
   const report = isOpen && failures.length === 0 ? asUndecided(found) : found;
-  const page = options.report === true ? "audit.html" : options.report;
+  const page = options.report === true ? DEFAULT_PAGE : options.report;
   const closing = commandLines(page === undefined ? [] : [["Report", page]]);
   // The table shows the other incidents that fail.
   const failed = failedLines(verbose ? failures : failures.slice(0, 1), colors);
   const room = SCREEN_LINES - heightOf([...opening, ...failed, ...closing]);
   say([...failed, ...(verbose ? auditLines(report, colors) : briefAudit(report, colors, room))]);
   if (verbose) say(["", ...settingLines(system.notes.filter((note) => !isWarning(note)))]);
+  let isSaved = false;
   if (page !== undefined) {
     const content = {
       title: `audit · ${files.join(", ")}`,
       extension: { slot: "audit", data: report },
     };
-    writeReport(resolve(io.cwd, page), page, reportHtml(content));
-    say(closing);
+    isSaved = io.outputs.tryWrite(page, reportHtml(content), REPORT);
+    if (isSaved) say(closing);
   }
   if (options.json === true)
-    io.out(jsonLine({ ...report, demandsNotMet: failures, ...(page && { report: page }) }));
+    io.out(jsonLine({ ...report, demandsNotMet: failures, ...(isSaved && { report: page }) }));
   if (report.status === "violated" || failures.length > 0) return ExitCode.VIOLATED;
   return report.status === "inconclusive" ? ExitCode.UNKNOWN : ExitCode.HELD;
 }
@@ -200,8 +201,7 @@ async function readInputs(
   const files = live === undefined ? paths : [...paths, live.file];
   if (files.length === 0) throw new UsageError("expected files, a folder or --bootstrap-server");
   const { snapshot } = options;
-  if (live && snapshot !== undefined)
-    write(snapshot, live.text, { ...options, write: snapshot }, io);
+  if (live && snapshot !== undefined) io.outputs.tryWrite(snapshot, live.text, SNAPSHOT);
   return { files, readings: readFiles(files, { ...auditDiskAt(io.cwd, live), context }) };
 }
 
@@ -242,13 +242,16 @@ function writeFiles(
   );
   const digest = textDigest(scenarios.map(({ text }) => text).join("")).slice(0, 6);
   const root = options.write ?? joinPath("store", `audit-${digest}`);
-  for (const { path, text } of scenarios) write(joinPath(root, path), text, options, io);
+  // One error is enough if the disk is full.
+  scenarios.every(({ path, text }) =>
+    io.outputs.tryWrite(joinPath(root, path), text, INCIDENT_SCENARIO),
+  );
   const files = new Map<Run, string>(
     scenarios.flatMap(({ runs, path }) => runs.map((run) => [run, joinPath(root, path)] as const)),
   );
   const save = (plan: string): string => {
     const path = joinPath(root, `reassignment-${textDigest(plan).slice(0, 6)}.json`);
-    write(path, plan, options, io);
+    io.outputs.tryWrite(path, plan, NEW_FILE);
     return path;
   };
   return {
@@ -260,16 +263,12 @@ function writeFiles(
   };
 }
 
-/** Writes a file, or creates a folder if `text` is null. */
-function write(path: string, text: string | null, options: AuditCommandOptions, io: Io): void {
-  const place = resolve(io.cwd, path);
-  try {
-    mkdirSync(text === null ? place : dirname(place), { recursive: true });
-    if (text !== null) writeOutput(place, text);
-  } catch (error) {
-    const hint = options.write === undefined ? ". Choose another folder with --write" : "";
-    throw new UsageError(`${path}: cannot be written: ${(error as Error).message}${hint}`);
-  }
+/** A place that cannot be written should not be noticed only after all the trials. */
+function checkScenarioFolder(folder: string | undefined, io: Io): void {
+  if (folder === undefined) checkFolder(resolve(io.cwd, "store"), "store (see --write)");
+  else
+    for (const { name } of INCIDENTS)
+      io.outputs.check(joinPath(folder, `${name}.yaml`), INCIDENT_SCENARIO);
 }
 
 function readSeeds(options: AuditCommandOptions): SeedRange {

@@ -2,6 +2,7 @@
 
 import type { CliExtension } from "../../../src/cli/extension.ts";
 import { addNoCode } from "../../../src/cli/no-code.ts";
+import { OutputOption, reportOption } from "../../../src/cli/output-flags.ts";
 import {
   FAIL_ON_HELP,
   JSON_HELP,
@@ -13,6 +14,7 @@ import {
   SET_HELP,
 } from "../../../src/cli/registrar.ts";
 import type { AuditCommandOptions } from "./audit-command.ts";
+import { DEFAULT_PAGE, SNAPSHOT } from "./audit-outputs.ts";
 
 export const AUDIT_CLI: CliExtension = {
   register,
@@ -53,9 +55,12 @@ function register({ command, end, io }: Registrar): void {
       "--command-config <file>",
       "the properties file with the TLS and SASL settings, as for Kafka's tools",
     )
-    .option(
-      "--snapshot <file>",
-      "save what the cluster reported, without secrets, for audit or --config to read later",
+    .addOption(
+      new OutputOption(
+        "--snapshot <file>",
+        "save what the cluster reported, without secrets, for audit or --config to read later",
+        SNAPSHOT,
+      ),
     )
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
@@ -66,8 +71,14 @@ function register({ command, end, io }: Registrar): void {
     )
     .option("--seeds <range>", "the seeds to run for each incident", "1..3")
     .option("--workers <count>", "the number of worker threads (default: one per core)")
-    .option("--write <folder>", "save the scenarios here instead of in the store")
-    .option("--report [file]", "write an HTML report")
+    .addOption(
+      new OutputOption(
+        "--write <folder>",
+        "save the scenarios here instead of in the store",
+        "folder",
+      ),
+    )
+    .addOption(reportOption("write an HTML report", () => DEFAULT_PAGE))
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
     .option("--strict", "with --fail-on, exit with 2 if an unread resource refers to Kafka")
     .option("--dry-run", "show the exposed topics and what was read, and run nothing")

@@ -120,7 +120,7 @@ async function compareOn(
     const code = await installStoryCode(version, installing);
     return scripts.map((script) => {
       const comparison = compareStory(script, { version, code, logs, say });
-      if (options.write === true) keep(comparison);
+      if (options.write === true) io.outputs.attempt(() => keep(comparison));
       print(format(comparison, io.color));
       return comparison;
     });

@@ -146,9 +146,9 @@ function portableFormOf(file: FailureFile, failure: ModelFailure, io: Io): Porta
 function writeScenario({ scenario }: Case, name: string, failure: string, { cwd }: Io): string {
   const path = join(dirname(realpathSync(resolve(cwd, failure))), name);
   const { expect: _, ...withoutExpectations } = scenario;
-  if (new Store(cwd).write(path, scenarioText(withoutExpectations as Case["scenario"]))) {
-    return relativePath(realpathSync(cwd), path);
-  }
+  const text = scenarioText(withoutExpectations as Case["scenario"]);
+  const written = new Store(cwd).writeScenario(path, () => text);
+  if (written !== null) return relativePath(realpathSync(cwd), written);
   throw new UsageError(`${failure}: its scenario cannot be written to ${path}`);
 }
 

@@ -1,5 +1,6 @@
 /** Adds the flags for real Kafka to the commands that run trials. */
 import { Option } from "commander";
+import { OutputOption } from "../../../src/cli/output-flags.ts";
 import { type Registrar, repeated } from "../../../src/cli/registrar.ts";
 
 const HEADING = "Real Kafka:";
@@ -20,13 +21,21 @@ export function registerFlags({ flags }: Registrar): void {
     "--real [folder]",
     "after the search, take its paths on real Kafka, optionally from a folder of jars",
   );
-  add(["compare"], "--logs <folder>", "keep the servers' files in this folder");
+  flags(["compare"], HEADING, () => [
+    new OutputOption("--logs <folder>", "keep the servers' files in this folder", "whole folder"),
+  ]);
   add(
     [...WITH_SCENARIO, "explore", "compare"],
     "--cold",
     "start fresh JVMs for Kafka instead of restoring a warm one",
   );
-  add(["run"], "--logs <folder>", "with --real: keep the servers' logs and files in this folder");
+  flags(["run"], HEADING, () => [
+    new OutputOption(
+      "--logs <folder>",
+      "with --real: keep the servers' logs and files in this folder",
+      "whole folder",
+    ),
+  ]);
   flags(["run", "campaign", "explore"], HEADING, changeFlags);
   add(
     ["campaign"],

@@ -1,5 +1,10 @@
 /** Registers `trial compare`, which is imported on demand. */
+
+import { OWN_FILE } from "../../../src/campaign/files/output-kinds.ts";
+import { packageRoot } from "../../../src/campaign/library.ts";
+import { OutputOption } from "../../../src/cli/output-flags.ts";
 import { JSON_HELP, type Listing, type Registrar } from "../../../src/cli/registrar.ts";
+import { comparedPath } from "../../../src/validate/claims/compared.ts";
 import type { CompareOptions } from "./compare-command.ts";
 import type { RandomOptions } from "./compare-random.ts";
 
@@ -32,7 +37,11 @@ export function registerCompare({ command, end, io }: Registrar): void {
     )
     .option("--mode <mode>", "metadata mode: zookeeper or kraft (default: the story's)")
     .option("--protocol <version>", "inter-broker protocol version: 2.6 or 0.11.0-IV0")
-    .option("--write", "save the results in claims/compared.json")
+    .addOption(
+      new OutputOption("--write", "save the results in claims/compared.json", OWN_FILE, () =>
+        comparedPath(packageRoot()),
+      ),
+    )
     .option(
       "--random [part]",
       "instead of stories, send random requests to Kafka's classes and to the model: controller, groups, log, assignors, partitioner or quorum (default: all)",

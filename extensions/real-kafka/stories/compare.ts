@@ -2,8 +2,10 @@
  * Runs a story on real Kafka, command by command, and reports where the output differs from the
  * model's and which checks were violated.
  */
-import { rmSync } from "node:fs";
+import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { OutputError } from "../../../src/campaign/files/output-place.ts";
+import { isFolder } from "../../../src/campaign/files/paths.ts";
 import type { KnownBug } from "../../../src/checks/bugs/catalog.ts";
 import type { PublicFinding } from "../../../src/checks/finding.ts";
 import { ClusterError } from "../../../src/cluster/cluster.ts";
@@ -81,13 +83,20 @@ export interface Options {
   readonly say: (text: string) => void;
 }
 
+/** The files of two runs must not be mixed. Throws OutputError if the folder has no server's disk. */
+function removeEarlierLogs(logs: string): void {
+  const names = isFolder(logs) ? readdirSync(logs) : null;
+  const isOurs = names?.length === 0 || names?.some((name) => existsSync(join(logs, name, "disk")));
+  if (!isOurs) throw new OutputError(logs, "it exists and is not a folder of servers' files");
+  rmSync(logs, { recursive: true });
+}
+
 /** The cluster runs in virtual time. No process outlives this call. */
 export function compareStory(script: Script, options: Options): Comparison {
   const { version, code, say } = options;
   const began = performance.now();
   const logs = options.logs && join(options.logs, script.name.replaceAll(/[^\w.-]/g, "_"));
-  // Remove the files of an earlier run, so that they are not mixed with these.
-  if (logs !== null) rmSync(logs, { recursive: true, force: true });
+  if (logs !== null && existsSync(logs)) removeEarlierLogs(logs);
   const found = runSteps(script, (step) => driverOf(step, options, logs), say);
   const seconds = Math.round((performance.now() - began) / 1000);
   return { story: script.name, kafka: version.name, zooKeeper: code.zooKeeper, ...found, seconds };

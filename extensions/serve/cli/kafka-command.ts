@@ -2,11 +2,12 @@
  * `trial kafka`: runs one of Kafka's command-line tools, or installs wrapper scripts for all of
  * them.
  */
-import { chmodSync, existsSync, mkdirSync } from "node:fs";
+import { chmodSync, existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { closest } from "fastest-levenshtein";
 import { writeOutput } from "../../../src/campaign/files/output-file.ts";
+import { NEW_FILE } from "../../../src/campaign/files/output-kinds.ts";
 import { shellWord } from "../../../src/campaign/shell-word.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
@@ -68,12 +69,11 @@ function install([folder]: readonly string[], { cwd, out }: Io): ExitCode {
   );
   const taken = names.find((name) => existsSync(join(target, name)));
   if (taken !== undefined) throw new UsageError(`${join(target, taken)} already exists`);
-  mkdirSync(target, { recursive: true });
   for (const name of names) {
     const words = [process.execPath, program, "kafka", name.replace(/\.bat$/, "")];
     const command = words.map(shellWord).join(" ");
     const script = isWindows ? `@${command} %*\r\n` : `#!/bin/sh\nexec ${command} "$@"\n`;
-    writeOutput(join(target, name), script);
+    writeOutput(join(target, name), script, NEW_FILE);
     chmodSync(join(target, name), 0o755);
   }
   out(`installed ${names.length} scripts in ${target}\n`);

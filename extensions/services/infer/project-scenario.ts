@@ -1,8 +1,9 @@
 /** The scenario for a project's folder. It is inferred again whenever one of its inputs changes. */
-import { mkdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { parseDocument } from "yaml";
 import { writeOutput } from "../../../src/campaign/files/output-file.ts";
+import { OWN_FILE } from "../../../src/campaign/files/output-kinds.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import type { ScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { cacheFolder, isCached, publish } from "../../runtime/cache-folder.ts";
@@ -65,9 +66,8 @@ function withTrialFields(text: string, saved: ScenarioFile): string {
 /** An incomplete scenario is not cached, because installing something may complete it. */
 function cached({ text, missing, isPartial }: Draft, path: string): string {
   if (missing.length > 0 || isPartial) return text;
-  mkdirSync(dirname(path), { recursive: true });
   const partial = `${path}.${process.pid}`;
-  writeOutput(partial, text);
+  writeOutput(partial, text, OWN_FILE);
   publish(partial, path);
   return text;
 }

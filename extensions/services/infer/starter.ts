@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { writeOutput } from "../../../src/campaign/files/output-file.ts";
+import { NEW_FILE, OWN_FILE } from "../../../src/campaign/files/output-kinds.ts";
 import { scenarioJsonSchema } from "../../../src/scenario/schema/scenario-schema.ts";
 import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
@@ -143,10 +144,10 @@ export function writeStarter(survey: Survey, found: Json = {}): void {
   const { root } = survey.files;
   const text = starterText(survey, found);
   refuseToOverwrite(root, ".");
-  try {
-    writeOutput(join(root, PROJECT_SCENARIO), text);
-    writeOutput(join(ownFolder(root), SCHEMA), JSON.stringify(scenarioJsonSchema(), null, 2));
-  } catch (error) {
-    throw new UsageError(`${PROJECT_SCENARIO} cannot be written: ${(error as Error).message}`);
-  }
+  writeOutput(join(root, PROJECT_SCENARIO), text, NEW_FILE, PROJECT_SCENARIO);
+  writeOutput(
+    join(ownFolder(root), SCHEMA),
+    JSON.stringify(scenarioJsonSchema(), null, 2),
+    OWN_FILE,
+  );
 }

@@ -12,7 +12,7 @@ import {
   summarize,
 } from "../../analysis/summary/summary.ts";
 import { joinPath } from "../../campaign/files/paths.ts";
-import { propertyPathOf, propertyText } from "../../campaign/files/property-file.ts";
+import { propertyText } from "../../campaign/files/property-file.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
@@ -78,12 +78,12 @@ export function saveCounterexample(
     folder,
     text,
     formatFailureFile({ ...failureFile(result, TOOL), ...(property && { property }), generated }),
+    code && propertyText(code),
   );
   if (file === null) {
     const report = `${formatSummary(summary)}\nThe counterexample could not be saved: ${store.problem}`;
     return { report, file };
   }
-  if (code !== undefined) store.replace(propertyPathOf(file), propertyText(code));
   const run = [
     `${TRIAL_COMMAND} run ${shellWord(joinPath(dirname(file), "scenario.yaml"))} --seed ${shellWord(result.seed)}`,
     result.variant === null ? [] : `--variant ${shellWord(result.variant)}`,

@@ -15,7 +15,6 @@ import {
   VerifiableReader,
 } from "../../observe/history/verifiable.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import { writeOutput } from "./output-file.ts";
 import { eachLine } from "./text-file.ts";
 
 /** Histories are written in chunks, because a long one exceeds the maximum string length. */
@@ -99,22 +98,15 @@ function ednList(): Form {
   return { line: (text) => void lines.push(text), end: () => readEdnList(lines.join("\n")) };
 }
 
-/** Throws UsageError when the file cannot be written. */
-export function writeHistoryFile(argument: string, cwd: string, ops: readonly Op[]): void {
-  const write = argument.endsWith(".edn") ? writeEdnOp : writeOp;
-  function* parts(): Generator<string> {
-    let part = "";
-    for (const op of ops) {
-      part += `${write(op)}\n`;
-      if (part.length < CHARACTERS_PER_PART) continue;
-      yield part;
-      part = "";
-    }
+/** Yields the text of a history file in parts. The file's name selects the format. */
+export function* historyParts(name: string, ops: readonly Op[]): Generator<string> {
+  const write = name.endsWith(".edn") ? writeEdnOp : writeOp;
+  let part = "";
+  for (const op of ops) {
+    part += `${write(op)}\n`;
+    if (part.length < CHARACTERS_PER_PART) continue;
     yield part;
+    part = "";
   }
-  try {
-    writeOutput(resolve(cwd, argument), parts());
-  } catch (error) {
-    throw new UsageError(`--history ${argument}: cannot be written: ${(error as Error).message}`);
-  }
+  yield part;
 }

@@ -17,6 +17,7 @@ import {
 import { basename, dirname, join, resolve } from "node:path";
 import { orElse } from "../../util/or-else.ts";
 import { writeOutput } from "./output-file.ts";
+import { OWN_FILE } from "./output-kinds.ts";
 import { isFolder, joinPath, relativePath } from "./paths.ts";
 import { textDigest } from "./scenario-digest.ts";
 
@@ -36,13 +37,13 @@ export function pointLatest(store: string, folder: string): void {
   const target = relativePath(store, resolve(folder));
   // A scenario with this name keeps its folder.
   if (target.startsWith("latest/")) return;
-  if (lstatSync(latest, { throwIfNoEntry: false })?.isDirectory()) clearAway(latest);
+  if (lstatSync(latest, { throwIfNoEntry: false })?.isSymbolicLink() === false) clearAway(latest);
   if (link(latest, target, "dir") || link(latest, resolve(folder), "junction")) return;
   mkdirSync(latest);
   const names = readdirSync(folder).filter((name) => !isFolder(join(folder, name)));
   for (const name of names) copyFileSync(join(folder, name), join(latest, name));
   const digests = Object.fromEntries(names.map((name) => [name, digestOf(join(latest, name))]));
-  writeOutput(join(latest, ORIGIN), JSON.stringify({ folder: target, digests }));
+  writeOutput(join(latest, ORIGIN), JSON.stringify({ folder: target, digests }), OWN_FILE);
 }
 
 /** Some file systems report success without making a link. */
@@ -52,10 +53,10 @@ function link(path: string, target: string, type: "dir" | "junction"): boolean {
   return existsSync(path);
 }
 
-/** Removes an untouched copy. Any other folder may have the user's work, and becomes `latest.2` or the like. */
+/** Removes an untouched copy. Any other folder or file may have the user's work, and becomes `latest.2` or the like. */
 function clearAway(latest: string): void {
   const origin = originOf(latest);
-  const names = readdirSync(latest).filter((name) => name !== ORIGIN);
+  const names = origin === null ? [] : readdirSync(latest).filter((name) => name !== ORIGIN);
   if (origin !== null && !names.some((name) => isEdited(latest, name, origin))) {
     rmSync(latest, { recursive: true });
     return;

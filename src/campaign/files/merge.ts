@@ -1,5 +1,5 @@
 /** Merges the journals of a campaign's shards into one, as if a single machine had run every trial. */
-import { appendFileSync, existsSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { UsageError } from "../../util/usage-error.ts";
 import { formatShard, parseShard } from "../planning/shard.ts";
@@ -9,6 +9,8 @@ import {
   readJournalTrials,
   type WrittenHeader,
 } from "./journal.ts";
+import { appendOutput, writeOutput } from "./output-file.ts";
+import { NEW_FILE } from "./output-kinds.ts";
 import { eachLine } from "./text-file.ts";
 
 export interface Merged {
@@ -53,12 +55,12 @@ export function mergeJournals(names: readonly string[], cwd: string, path: strin
   if (first === undefined) throw new UsageError("expected journals: store/campaigns/*.ndjson");
   for (const { name, header } of parts) checkSame(header, name, first.header, first.name);
   const { shard, ...header } = first.header;
-  writeFileSync(path, `${JSON.stringify(header)}\n`);
+  writeOutput(path, `${JSON.stringify(header)}\n`, NEW_FILE);
   // The slowest shard goes last, so that its elapsed time becomes the campaign's.
   for (const { file, name } of [...parts].sort((a, b) => a.elapsedMs - b.elapsedMs)) {
     let lines: string[] = [];
     const flush = () => {
-      appendFileSync(path, lines.join(""));
+      appendOutput(path, lines.join(""));
       lines = [];
     };
     eachLine(file, name, (line) => {

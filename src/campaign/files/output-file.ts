@@ -1,4 +1,4 @@
-/** Writes the files that users keep, so that a failed write leaves the previous contents. */
+/** Writes every file that users keep. A failed write leaves the previous contents. */
 import { randomUUID } from "node:crypto";
 import {
   accessSync,
@@ -7,11 +7,9 @@ import {
   fchmodSync,
   fstatSync,
   ftruncateSync,
-  lstatSync,
+  mkdirSync,
   openSync,
   readFileSync,
-  readlinkSync,
-  realpathSync,
   renameSync,
   rmSync,
   type Stats,
@@ -19,35 +17,48 @@ import {
   writeFileSync,
   writeSync,
 } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { dirname, join } from "node:path";
 import { orElse } from "../../util/or-else.ts";
-
-/** The folders through which a path such as /dev/stdout names a file that is already open. */
-const DESCRIPTORS = /^\/(dev|proc\/.+)\/fd$/;
+import type { OutputKind } from "./output-kinds.ts";
+import { asOutput, checkPlace, targetOf } from "./output-place.ts";
 
 /**
- * Writes a text, or its parts if it may exceed the maximum string length. Symbolic links are followed, and
- * devices and pipes are written directly. Throws the file system's error.
+ * Writes a text, or its parts if it may exceed the maximum string length. It replaces only a file of the same
+ * kind, and creates missing folders. Symbolic links are followed, and devices and pipes are written directly.
+ * Throws OutputError, which names the file as `shown`.
  */
-export function writeOutput(path: string, text: string | Iterable<string>): void {
-  const parts = typeof text === "string" ? [text] : text;
+export function writeOutput(
+  path: string,
+  text: string | Iterable<string>,
+  kind: OutputKind,
+  shown = path,
+): void {
+  const isWhole = typeof text === "string";
+  checkPlace(path, kind, shown, isWhole ? text : undefined);
+  asOutput(shown, () => put(path, isWhole ? [text] : text));
+}
+
+/** Adds lines to one of the store's logs, such as a journal. Throws OutputError. */
+export function appendOutput(path: string, lines: string): void {
+  asOutput(path, () => withFile(path, "a", (file) => writeParts(file, [lines])));
+}
+
+/** Removes a file that the command has written itself, if it exists. Throws OutputError. */
+export function removeOutput(path: string): void {
+  asOutput(path, () => rmSync(path, { force: true }));
+}
+
+function put(path: string, parts: Iterable<string>): void {
   const existing = statSync(path, { throwIfNoEntry: false });
-  const target = existing?.isFile() === false ? null : linkTarget(path);
+  const target = targetOf(path);
   if (target === null) {
     withFile(path, "a", (file) => writeParts(file, parts));
   } else if (existing === undefined || isReplaceable(target, existing)) {
+    mkdirSync(dirname(target), { recursive: true });
     replace(target, parts, existing);
   } else {
     overwrite(target, Buffer.concat(Array.from(parts, (part) => Buffer.from(part))));
   }
-}
-
-/** The end of a chain of links, which need not exist. Null if the chain leads through a descriptor. */
-function linkTarget(path: string): string | null {
-  const folder = realpathSync(dirname(path));
-  if (DESCRIPTORS.test(folder)) return null;
-  const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink();
-  return isLink ? linkTarget(resolve(folder, readlinkSync(path))) : join(folder, basename(path));
 }
 
 /** Renaming needs a writable folder. It also splits hard links, and ignores owners and permissions. */

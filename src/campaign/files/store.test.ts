@@ -32,7 +32,17 @@ describe("failure files", () => {
     expect(folders).toEqual([first, other, first]);
   });
 
-  test("an unwritable store causes only a warning", () => {
+  test("an edited predicate or a foreign file keeps its folder", () => {
+    const write = () => store.writeFailure("edited", "1", null, text("1", null), "the copy");
+    expect([write(), write()]).toEqual(Array(2).fill("store/edited/1/failure.json"));
+    writeFileSync(join(cwd, "store/edited/1/failure.property.mjs"), "edited");
+    expect(write()).toBe("store/edited/1.2/failure.json");
+    writeFileSync(join(cwd, "store/edited/1.2/failure.json"), "notes");
+    expect(write()).toBe("store/edited/1.3/failure.json");
+    expect(readFileSync(join(cwd, "store/edited/1/failure.property.mjs"), "utf8")).toBe("edited");
+  });
+
+  test("an unwritable store notes its problem instead of throwing", () => {
     writeFileSync(join(cwd, "file"), "");
     const blocked = new Store(join(cwd, "file"));
     expect(blocked.writeFailure("a", "1", null, "{}")).toBeNull();

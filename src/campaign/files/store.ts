@@ -6,62 +6,77 @@
  * synchronous, so results survive if the process is killed.
  */
 
-import {
-  appendFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  utimesSync,
-} from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync } from "node:fs";
+import { dirname, join, resolve, sep } from "node:path";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { orElse } from "../../util/or-else.ts";
 import { noteQuiet } from "../planning/known-failures.ts";
 import { TOOL } from "../version.ts";
 import type { TrialSummary } from "../workers/task.ts";
+import { InputFiles } from "./input-files.ts";
 import { type JournalHeader, trialLine } from "./journal.ts";
 import { pointLatest } from "./latest.ts";
-import { writeOutput } from "./output-file.ts";
+import { appendOutput, removeOutput, writeOutput } from "./output-file.ts";
+import { FAILURE_FILE, NEW_FILE, OWN_FILE } from "./output-kinds.ts";
+import { isOfKind } from "./output-place.ts";
 import { legalName, relativePath } from "./paths.ts";
+import { propertyPathOf } from "./property-file.ts";
 import { thisProcess } from "./running.ts";
+import { saveFailure } from "./save-failure.ts";
 
 export class Store {
   readonly #cwd: string;
   readonly #root: string;
+  readonly #inputs: InputFiles;
   /** The first write error, if any. Results are still printed when the store is not writable. */
   problem: string | null = null;
   #journal: string | null = null;
 
-  constructor(cwd: string) {
+  /** No failure file among the `inputs` is changed. */
+  constructor(cwd: string, inputs = new InputFiles()) {
+    this.#inputs = inputs;
     this.#cwd = cwd;
     this.#root = join(cwd, "store");
   }
 
   /**
    * Writes a failure file and points `store/latest` at its folder. Returns the relative path, or
-   * null on a write error. Another trial with the same seed gets a separate folder.
+   * null on a write error. It uses a separate folder rather than replace another trial with the same seed, an
+   * input, or a predicate that the user has edited.
    */
   writeFailure(
     scenario: string,
     seed: string,
     variant: string | null,
     text: string,
+    predicate?: string | null,
   ): string | null {
     return this.#trying(() => {
       const name = folderName(seed, variant);
       let folder = join(this.#folderOf(scenario), name);
-      for (let i = 2; isOfAnother(join(folder, "failure.json"), text); i++) {
+      for (let i = 2; this.#isTaken(join(folder, "failure.json"), text, predicate); i++) {
         folder = join(this.#folderOf(scenario), `${name}.${i}`);
       }
       const path = join(folder, "failure.json");
-      mkdirSync(folder, { recursive: true });
-      writeOutput(path, text);
+      saveFailure(path, { text, predicate });
       this.#pointLatest(folder);
       return relativePath(this.#cwd, path);
     });
+  }
+
+  #isTaken(path: string, text: string, predicate: string | null | undefined): boolean {
+    if (predicate !== undefined && hasOtherText(propertyPathOf(path), predicate)) return true;
+    if (!hasOtherText(path, text)) return false;
+    const isInput = this.#inputs.has(path) || this.#inputs.hasFolderOf(path);
+    return isInput || !isOfKind(path, FAILURE_FILE) || isOfAnother(path, text);
+  }
+
+  /** Points `store/latest` at the failure that a screen leads with, if its file is in this store. */
+  offer(file: string | null | undefined): void {
+    if (file == null) return;
+    const path = resolve(this.#cwd, file);
+    if (path.startsWith(this.#root + sep) && existsSync(path)) this.#pointLatest(dirname(path));
   }
 
   /** Makes a stored failure that has failed again the newest one, without changing it. Returns `file`. */
@@ -90,18 +105,18 @@ export class Store {
     return reserved ?? name;
   }
 
-  /** Writes a property's scenario and failure file into `store/<scenario>/<name>`, like `writeFailure`. */
+  /** Writes a property's scenario and failure file into a folder from `reserveFolder`, like `writeFailure`. */
   writeCounterexample(
     scenario: string,
     name: string,
     yaml: string | null,
     text: string,
+    predicate?: string | null,
   ): string | null {
     return this.#trying(() => {
       const folder = join(this.#folderOf(scenario), name);
-      mkdirSync(folder, { recursive: true });
-      if (yaml !== null) writeOutput(join(folder, "scenario.yaml"), yaml);
-      writeOutput(join(folder, "failure.json"), text);
+      if (yaml !== null) writeOutput(join(folder, "scenario.yaml"), yaml, OWN_FILE);
+      saveFailure(join(folder, "failure.json"), { text, predicate });
       this.#pointLatest(folder);
       return relativePath(this.#cwd, join(folder, "failure.json"));
     });
@@ -115,9 +130,8 @@ export class Store {
         this.reserveFolder(scenario, folderName(seed, null)),
       );
       const path = join(folder, "failure.json");
-      mkdirSync(folder, { recursive: true });
       try {
-        writeOutput(path, parts);
+        saveFailure(path, { text: parts });
       } catch (error) {
         rmSync(folder, { recursive: true, force: true });
         throw error;
@@ -127,21 +141,33 @@ export class Store {
     });
   }
 
-  /** Replaces a file in one step, or removes it if `text` is null. Returns false on a write error. */
+  /** Replaces a file that only kafka-trial changes, or removes it for null. Returns false on an error. */
   replace(path: string, text: string | null): boolean {
     const file = resolve(this.#cwd, path);
     const isDone = this.#trying(() => {
-      mkdirSync(dirname(file), { recursive: true });
-      if (text === null) rmSync(file, { force: true });
-      else writeOutput(file, text);
+      if (text === null) removeOutput(file);
+      else writeOutput(file, text, OWN_FILE);
       return true;
     });
     return isDone ?? false;
   }
 
-  /** Writes an auxiliary file. Returns false on a write error. */
-  write(path: string, text: string): boolean {
-    return this.#trying(() => writeOutput(path, text) ?? true) ?? false;
+  /**
+   * Writes a scenario, and returns its path, or null on a write error. If the file there differs, the user
+   * may have edited it, so the new one gets a name such as `scenario.2.yaml`. `textAt` gives the text for
+   * a path.
+   */
+  writeScenario(path: string, textAt: (path: string) => string): string | null {
+    return this.#trying(() => {
+      const free = scenarioPath(path, (one) => hasOtherText(resolve(this.#cwd, one), textAt(one)));
+      writeOutput(resolve(this.#cwd, free), textAt(free), NEW_FILE, free);
+      return free;
+    });
+  }
+
+  /** Returns `path`, or a numbered one if a file is there. */
+  unusedScenarioPath(path: string): string {
+    return scenarioPath(path, (one) => existsSync(resolve(this.#cwd, one)));
   }
 
   #trying<Result>(write: () => Result): Result | null {
@@ -177,7 +203,7 @@ export class Store {
   /** Reopens a journal for appending. Its last line may be incomplete. */
   continueJournal(path: string, now: Date): void {
     this.#journal = path;
-    this.#trying(() => appendFileSync(path, "\n"));
+    this.#trying(() => appendOutput(path, "\n"));
     const process = thisProcess();
     this.#append({ kind: "resumed", tool: TOOL, at: now.toISOString(), process });
   }
@@ -200,7 +226,7 @@ export class Store {
     const journal = this.#journal;
     if (journal === null) return;
     const done = this.#trying(() => {
-      appendFileSync(journal, `${JSON.stringify(line)}\n`);
+      appendOutput(journal, `${JSON.stringify(line)}\n`);
       return true;
     });
     if (done === null) this.#journal = null;
@@ -233,9 +259,18 @@ function journalName(folder: string, now: Date): string {
 
 const JOURNAL = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)-(\d{3})Z\.ndjson$/;
 
+function scenarioPath(path: string, isTaken: (path: string) => boolean): string {
+  let free = path;
+  for (let i = 2; isTaken(free); i++) free = `${path.replace(/\.yaml$/, "")}.${i}.yaml`;
+  return free;
+}
+
+function hasOtherText(path: string, text: string | null): boolean {
+  return existsSync(path) && orElse(() => readFileSync(path, "utf8") !== text, true);
+}
+
 /** True if `path` holds the failure file of another trial, or of another way to fail. */
 function isOfAnother(path: string, text: string): boolean {
-  if (!existsSync(path)) return false;
   const trialOf = (file: string) => {
     const recorded = JSON.parse(file) as Partial<FailureFile>;
     const { scenario, plan, fingerprint, verdict, failOn } = recorded;

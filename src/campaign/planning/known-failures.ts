@@ -3,13 +3,14 @@
  * required faults, and the newest few of each group are selected. One that has passed many times
  * since is no longer selected, but its file is kept.
  */
-import { appendFileSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { changesOf, type RealKafka } from "../../cluster/backend.ts";
 import { areEquivalent, type Override } from "../../scenario/overrides.ts";
 import { conditionsIn, hasDemands } from "../../trial/failure/requirements.ts";
 import { jsonOf, orElse } from "../../util/or-else.ts";
+import { appendOutput } from "../files/output-file.ts";
 import { joinPath, legalName } from "../files/paths.ts";
 
 /** Maximum number of selected failures per scenario. */
@@ -74,7 +75,7 @@ export function knownFailures(
 
 /** Records that the trial in a failure file has passed. */
 export function noteQuiet(cwd: string, file: string, at: number): void {
-  appendFileSync(join(cwd, QUIET_FILE), `${JSON.stringify({ file, at })}\n`);
+  appendOutput(join(cwd, QUIET_FILE), `${JSON.stringify({ file, at })}\n`);
 }
 
 /** Returns the times at which each file passed. Earlier releases noted seeds, which do not count. */

@@ -1,6 +1,6 @@
 /** Background jobs that share a campaign's workers: the canary, and shrinking new kinds of failures. */
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { relativePath } from "../../campaign/files/paths.ts";
 import type { Store } from "../../campaign/files/store.ts";
 import { NEEDS_FILE, type Needs } from "../../campaign/planning/known-failures.ts";
@@ -19,6 +19,8 @@ const CUTS_MOST = 5;
 
 /** The contents of `needs.json`. It is only reused by the same build. */
 interface KeptNeeds extends Needs {
+  /** The name of the shrunk scenario, if it is recorded. */
+  readonly scenario?: string;
   readonly seed: string;
   readonly build: string;
 }
@@ -67,22 +69,30 @@ export class BackgroundJobs {
     const budgetMs = Math.min(CUT_MS_MOST, Math.max(CUT_MS_LEAST, wallMs * CUT_TRIALS));
     const cutting = cut({ failure: failureFile, budgetMs }).then((result) => {
       if (result === null) return;
-      const needs = { ...result.needs, seed: result.seed, build: TOOL.build };
-      const text = `# ${this.#command(folder, needs.seed)}\n${result.scenario}`;
-      if (!this.#store.write(join(folder, SMALLEST), text)) return;
-      this.#store.write(join(folder, NEEDS_FILE), `${JSON.stringify(needs)}\n`);
+      const path = this.#store.writeScenario(
+        join(folder, SMALLEST),
+        (at) => `# ${this.#command(at, result.seed)}\n${result.scenario}`,
+      );
+      if (path === null) return;
+      const needs = {
+        ...result.needs,
+        seed: result.seed,
+        build: TOOL.build,
+        scenario: basename(path),
+      };
+      this.#store.replace(join(folder, NEEDS_FILE), `${JSON.stringify(needs)}\n`);
       this.#tell(file, folder, needs);
     });
     this.shrinking++;
     this.#work.push(cutting.finally(() => this.shrinking--));
   }
 
-  #tell(file: string, folder: string, { faults, seed }: KeptNeeds): void {
-    this.#summary.needs.set(file, { faults, command: this.#command(folder, seed) });
+  #tell(file: string, folder: string, { faults, seed, scenario = SMALLEST }: KeptNeeds): void {
+    this.#summary.needs.set(file, { faults, command: this.#command(join(folder, scenario), seed) });
   }
 
-  #command(folder: string, seed: string): string {
-    const scenario = relativePath(this.#io.cwd, join(folder, SMALLEST));
+  #command(path: string, seed: string): string {
+    const scenario = relativePath(this.#io.cwd, path);
     return runCommand({ scenario, seed, variant: null, overrides: [] });
   }
 

@@ -10,9 +10,9 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type FailureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
 import { propertyCopy } from "../../campaign/code/named-code.ts";
-import { writeOutput } from "../../campaign/files/output-file.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
+import { saveFailure } from "../../campaign/files/save-failure.ts";
 import { rateOf } from "../../campaign/results/odds.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
@@ -65,7 +65,7 @@ export async function bisectCommandLine(
   git("worktree", "add", "--detach", "--quiet", tree, options.bad);
   const moved = withJarsIn(tree, file, git("rev-parse", "--show-toplevel"));
   const path = moved === null ? resolve(io.cwd, argument) : join(folder, "failure.json");
-  if (moved !== null) writeOutput(path, formatFailureFile(moved));
+  if (moved !== null) saveFailure(path, { text: formatFailureFile(moved) });
   const test = (commit: Commit): boolean | null => {
     git("-C", tree, "checkout", "--quiet", "--force", commit.id);
     const shown = shows({

@@ -25,6 +25,7 @@ import { isVacuous } from "../../trial/failure/requirements.ts";
 import { describeVariant } from "../../trial/variant/names.ts";
 import { type CampaignTrial, campaignTrial } from "../../ui/report/files/campaign-trial.ts";
 import { campaignJson } from "../../ui/report/files/json.ts";
+import { distinctFailures, leadingFile } from "../../ui/report/terminal/campaign-findings.ts";
 import { commandLines } from "../../ui/report/terminal/commands.ts";
 import { formatEngine } from "../../ui/report/terminal/setup-lines.ts";
 import { plural, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
@@ -227,6 +228,8 @@ async function runTrials(
   }
   if (summary.end !== null) summary.end = { ...summary.end, wallMs: summary.end.wallMs + before };
   store.endJournal({ reason: summary.end?.reason, trials: summary.trials });
+  const failures = distinctFailures(summary, options.verbose === true);
+  store.offer(leadingFile(failures) ?? requirements.offeredFiles()[0]);
   warnAboutStore(store, io);
   return journal;
 }

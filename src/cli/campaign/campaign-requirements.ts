@@ -101,12 +101,17 @@ export class CampaignRequirements {
 
   /** The commands that repeat the first trials that failed a demand, from their files if they have any. */
   commands(): Commands {
-    const files = [...this.#files].sort((a, b) => compareSeeds(a.seed, b.seed));
     const first = this.cases.find(({ failures }) => failures.length > 0);
-    const replays = this.#scenarios
-      .flatMap(({ name }) => files.find(({ scenario }) => scenario === name) ?? [])
-      .map(({ file }) => ["Replay", replayCommand(file)] as const);
+    const replays = this.offeredFiles().map((file) => ["Replay", replayCommand(file)] as const);
     return first === undefined ? [] : [["Reproduce", first.command], ...replays];
+  }
+
+  /** For each scenario, the file of the lowest seed that only failed a demand. */
+  offeredFiles(): string[] {
+    const files = [...this.#files].sort((a, b) => compareSeeds(a.seed, b.seed));
+    return this.#scenarios.flatMap(
+      ({ name }) => files.find(({ scenario }) => scenario === name)?.file ?? [],
+    );
   }
 
   unmetBy(trial: TrialSummary): Unmet[] {

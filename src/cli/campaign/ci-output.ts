@@ -1,7 +1,7 @@
 /** Output for CI pipelines: unmet requirements, JUnit XML and GitHub annotations. */
 
 import { resolve } from "node:path";
-import { writeOutput } from "../../campaign/files/output-file.ts";
+import { JUNIT } from "../../campaign/files/output-kinds.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
 import { areOfZooKeeper } from "../../checks/bugs/releases.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -112,13 +112,7 @@ export function reportFailures(
   say: Printer,
   io: Io,
 ): void {
-  if (junit !== undefined) {
-    try {
-      writeOutput(resolve(io.cwd, junit), junitXml(cases));
-    } catch (error) {
-      throw new UsageError(`--junit ${junit}: cannot be written: ${(error as Error).message}`);
-    }
-  }
+  if (junit !== undefined) io.outputs.tryWrite(junit, junitXml(cases), JUNIT);
   if (io.github === undefined) return;
   const workspace = resolve(io.cwd, io.github);
   const annotate = (level: string, one: Case, messages: readonly string[]) => {

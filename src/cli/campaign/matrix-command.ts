@@ -55,8 +55,8 @@ export async function showMatrix(
     const { value, interrupted } = await measure(matrixCells(kafka), seeds, workers, io);
     if (interrupted) return ExitCode.INTERRUPTED;
     matrix = { build: TOOL.build, seeds, cells: value };
-    if (options.write === true)
-      writeMeasured({ ...stored, matrices: { ...stored.matrices, [kafka]: matrix } });
+    const matrices = { ...stored.matrices, [kafka]: matrix };
+    if (options.write === true) io.outputs.attempt(() => writeMeasured({ ...stored, matrices }));
   }
   checkMeasured(matrix, `--matrix --kafka ${kafka}`);
   say(matrixLines(matrix, kafka, paint(io.color && options.json !== true)));
@@ -101,7 +101,7 @@ export async function showPlanes(
     const { value, interrupted } = await measure(cells, seeds, workers, io);
     if (interrupted) return ExitCode.INTERRUPTED;
     planes = { build: TOOL.build, seeds, cells: value };
-    if (options.write === true) writeMeasured({ ...stored, planes });
+    if (options.write === true) io.outputs.attempt(() => writeMeasured({ ...stored, planes }));
   }
   checkMeasured(planes, "--planes");
   say(planesLines(planes, paint(io.color && options.json !== true)));

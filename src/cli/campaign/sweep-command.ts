@@ -6,6 +6,7 @@
 import { availableParallelism } from "node:os";
 import { formatCoverage, formatExemptions } from "../../analysis/summary/format-coverage.ts";
 import { Campaign } from "../../campaign/campaign.ts";
+import { REPORT } from "../../campaign/files/output-kinds.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { parseOnce } from "../../campaign/library.ts";
 import { describeSeeds } from "../../campaign/planning/seeds.ts";
@@ -24,7 +25,7 @@ import { isWarning } from "../../scenario/settings/names/relevance.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
 import { campaignJson } from "../../ui/report/files/json.ts";
 import { sweepTables } from "../../ui/report/sweep-table.ts";
-import { distinctFailures } from "../../ui/report/terminal/campaign-findings.ts";
+import { distinctFailures, leadingFile } from "../../ui/report/terminal/campaign-findings.ts";
 import { commandLines, overrideArguments } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
 import { settingLines } from "../../ui/report/terminal/setting-lines.ts";
@@ -37,7 +38,6 @@ import { jsonLine } from "../json.ts";
 import { readCount, readWorkers } from "../options.ts";
 import { printerOf, warnAboutStore } from "../output.ts";
 import { Progress } from "../progress.ts";
-import { hasJavaClients } from "../request/settings-option.ts";
 import { readWith } from "../request/with-option.ts";
 import { type CampaignCommandOptions, conduct, exitCodeOf } from "./campaign-command.ts";
 import { type CampaignPlan, planCampaign } from "./campaign-plan.ts";
@@ -57,11 +57,10 @@ export async function sweepCommandLine(
   if (names.length === 0) {
     throw new UsageError("--with: expected a scenario, as in trial campaign leader-crash --with");
   }
-  // The other commands reject this. Here it stays valid, for compatibility.
-  const isColdUnused = options.cold === true && !hasJavaClients(options);
-  if (isColdUnused) io.err("warning: --cold has no effect without --clients java\n");
+  const page = options.report === true ? "settings.html" : options.report;
+  if (page !== undefined) io.outputs.check(page, REPORT);
   const store = new Store(io.cwd);
-  const plan = planCampaign(names, isColdUnused ? { ...options, cold: false } : options, store, io);
+  const plan = planCampaign(names, options, store, io);
   const { range, variant, budgetMs } = plan;
   const alternatives = alternativesOf(plan, combinations, io);
   const say = printerOf(io, options.json === true);
@@ -96,7 +95,6 @@ export async function sweepCommandLine(
   });
   const progress = new Progress({ io, summary, requirements, total: schedule.total, budgetMs });
   await conduct(campaign, summary, progress, runner, io);
-  warnAboutStore(store, io);
   const tables = sweepTables(alternatives, sums, variant, ({ source, overrides }) =>
     scenarioOfSeed({ source, overrides, variant }, String(range.from), io),
   );
@@ -112,19 +110,17 @@ export async function sweepCommandLine(
     ...(checked === "" ? [] : [field("Checked", checked)]),
   ];
   const failed = distinctFailures(summary, verbose);
+  store.offer(leadingFile(failed));
+  warnAboutStore(store, io);
   const screen = { outcome, tables, failed, warnings, setup, verbose };
   say(sweepLines({ ...screen, failures: requirements.summed() }, colors));
   const cases = withExitCode(requirements.cases, exitCodeOf(summary, requirements), failures);
   reportFailures(cases, options.junit, say, io);
   let report: string | null = null;
-  if (options.report !== undefined) {
+  if (page !== undefined) {
     const { writeSweepReport } = await import("../run/report-option.ts");
-    report = writeSweepReport(
-      options.report,
-      { title: describeSeeds(range), warnings, tables },
-      io,
-    );
-    say(commandLines([["Report", report]]));
+    report = writeSweepReport(page, { title: describeSeeds(range), warnings, tables }, io);
+    if (report !== null) say(commandLines([["Report", report]]));
   }
   if (options.json === true) {
     const json = {

@@ -1,7 +1,6 @@
 /** `trial list`: lists named things, each with a description. */
 
-import { resolve } from "node:path";
-import { writeOutput } from "../../campaign/files/output-file.ts";
+import { REFERENCE_PAGE } from "../../campaign/files/output-kinds.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { referencePage } from "../../ui/report/files/reference-page.ts";
 import { type Paint, paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
@@ -25,7 +24,7 @@ export function listCommandLine(
   const sections = section === undefined ? SECTIONS : [readSection(section)];
   const found = Object.fromEntries(sections.map((name) => [name, LISTED[name]?.(io.cwd) ?? []]));
   if (options.html !== undefined) {
-    writeOutput(resolve(io.cwd, options.html), referencePage(found, TOOL.version));
+    io.outputs.write(options.html, referencePage(found, TOOL.version), REFERENCE_PAGE);
     io.out(`${options.html}\n`);
   } else if (options.json === true) {
     io.out(jsonLine(section === undefined ? found : found[section]));

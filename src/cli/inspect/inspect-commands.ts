@@ -1,5 +1,7 @@
 /** Registers the inspection commands: play, view, explain, stories, list and schema. */
 
+import { PLAYGROUND, REFERENCE_PAGE, REPORT, TRACE } from "../../campaign/files/output-kinds.ts";
+import { OutputOption, reportOption } from "../output-flags.ts";
 import { JSON_HELP, type Registrar, withSettings } from "../registrar.ts";
 import type { StoriesOptions } from "../validate/stories-command.ts";
 import type { ExplainOptions } from "./explain-command.ts";
@@ -12,7 +14,9 @@ export function registerLooking({ command, end, io }: Registrar): void {
     "trial play second-broker --out play.html",
     "trial play --list",
   ])
-    .option("--out <file>", "the file to write (default: play.html)")
+    .addOption(
+      new OutputOption("--out <file>", "the file to write (default: play.html)", PLAYGROUND),
+    )
     .option("--reports", "also write the reports that the lessons link to")
     .option("--list", "list the lessons")
     .option("--json", "print JSON to stdout")
@@ -27,7 +31,13 @@ export function registerLooking({ command, end, io }: Registrar): void {
     "trial view jepsen-2013 --seed 1 --compare 2",
   ]).option("--seed <seed>", "the seed, if <trial> is a scenario");
   withSettings(view)
-    .option("--out <file>", "the file to write (default: named after the scenario and seed)")
+    .addOption(
+      new OutputOption(
+        "--out <file>",
+        "the file to write (default: named after the scenario and seed)",
+        ({ perfetto }) => (perfetto ? TRACE : REPORT),
+      ),
+    )
     .option("--compare <other>", "compare with another failure file or seed")
     .option("--perfetto", "write a trace for ui.perfetto.dev instead")
     .option("--json", "print JSON to stdout")
@@ -54,7 +64,7 @@ export function registerLooking({ command, end, io }: Registrar): void {
     )
     .option("--budget <duration>", "with --why: the time limit (default: 10m)")
     .option("--workers <count>", "with --why: worker threads (default: one per core)")
-    .option("--report [file]", "with --why: write the trial's HTML report with the answers")
+    .addOption(reportOption("with --why: write the trial's HTML report with the answers"))
     .option("--verbose", "with --why: show every figure of every experiment")
     .option("--record <record>", "trace the record at topic-partition@offset, as in orders-0@17")
     .option("--at <time>", "show the cluster at this virtual time, such as 12.3s")
@@ -92,7 +102,13 @@ export function registerLooking({ command, end, io }: Registrar): void {
     "trial list --html reference.html",
   ])
     .option("--json", "print JSON to stdout")
-    .option("--html <file>", "write a reference page with every name and its description")
+    .addOption(
+      new OutputOption(
+        "--html <file>",
+        "write a reference page with every name and its description",
+        REFERENCE_PAGE,
+      ),
+    )
     .action(async (section: string | undefined, options: { json?: boolean; html?: string }) => {
       const { listCommandLine } = await import("../help/list-command.ts");
       end(listCommandLine(section, options, io));

@@ -1,7 +1,7 @@
 /** Writes the reports of the trials that a campaign's page links to. */
 
-import { existsSync, mkdirSync } from "node:fs";
-import { dirname, resolve, sep } from "node:path";
+import { dirname, resolve } from "node:path";
+import { REPORT } from "../../campaign/files/output-kinds.ts";
 import { joinPath, relativePath } from "../../campaign/files/paths.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import type { CampaignScenario } from "../../campaign/planning/schedule.ts";
@@ -13,7 +13,6 @@ import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { expectedOfEach } from "../../trial/failure/requirements.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
 import { type CampaignTrial, findTrial, worstFirst } from "../../ui/report/files/campaign-trial.ts";
-import { writeReport } from "../../ui/report/files/html-report.ts";
 import { trialCommands } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
@@ -41,26 +40,16 @@ export function writeLinkedReports(
   const folder = page.replace(/\.html?$/, "-trials");
   for (const trial of campaign.kafka === null ? notableTrials(campaign) : []) {
     const { file, scenario, seed } = trial;
-    if (file === null && (folder === page || !makeFolder(resolve(io.cwd, folder)))) continue;
+    if (file === null && folder === page) continue;
     const html = file === null ? seedReport(trial, campaign, io) : failureReport(file, io);
     if (html === null) continue;
     const name = `${encodeURIComponent(scenario)}-${folderName(seed, campaign.variant)}.html`;
     const path = file === null ? joinPath(folder, name) : joinPath(dirname(file), "report.html");
-    writeReport(resolve(io.cwd, path), path, html);
+    if (!io.outputs.tryWrite(path, html, REPORT)) continue;
     const link = relativePath(dirname(resolve(io.cwd, page)), resolve(io.cwd, path));
     links.set(trial, link.split("/").map(encodeURIComponent).join("/"));
   }
   return links;
-}
-
-/** Returns false if it cannot be created. The page then has commands in place of links. */
-function makeFolder(path: string): boolean {
-  try {
-    mkdirSync(path);
-    return true;
-  } catch {
-    return existsSync(`${path}${sep}`);
-  }
 }
 
 /** Every kind of failure, bug and loss comes before any kind repeats. */

@@ -1,10 +1,11 @@
 /** `trial play`: writes the playground, a page that opens from disk and needs no network. */
-import { dirname, join, resolve } from "node:path";
+import { dirname, join } from "node:path";
+import { PLAYGROUND } from "../../campaign/files/output-kinds.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { LESSONS } from "../../ui/playground/lessons/lessons.ts";
 import { STORIES } from "../../ui/playground/lessons/stories.ts";
 import en from "../../ui/playground/texts/en.json" with { type: "json" };
-import { builtPage, writeReport } from "../../ui/report/files/html-report.ts";
+import { builtPage } from "../../ui/report/files/html-report.ts";
 import { grouped } from "../../ui/report/terminal/text.ts";
 import { nearest } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -39,7 +40,7 @@ export async function playCommandLine(
     ...(options.reports === true ? ["data-reports"] : []),
   ];
   const text = builtPage("play").replace("<html", ["<html", ...attributes].join(" "));
-  writeReport(resolve(io.cwd, name), name, text);
+  io.outputs.write(name, text, PLAYGROUND);
   if (options.reports === true) await writeReports(dirname(name), io);
   const bytes = Buffer.byteLength(text);
   if (options.json === true) {

@@ -1,6 +1,5 @@
 /** `trial view`: writes a trial's report as a self-contained HTML page. */
 
-import { resolve } from "node:path";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
 import { repetitionOf } from "../../analysis/replay/recorded-property.ts";
@@ -9,21 +8,20 @@ import { type Summary, summarize } from "../../analysis/summary/summary.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { CodeWithheld, whyMissing } from "../../campaign/code/code-gate.ts";
 import { onOneLine } from "../../campaign/code/named-code.ts";
+import { REPORT, TRACE } from "../../campaign/files/output-kinds.ts";
 import { type FailureUse, readFailureFile } from "../../campaign/files/read-failure.ts";
 import { recordedTrial } from "../../campaign/files/recorded-trial.ts";
-import { folderName } from "../../campaign/files/store.ts";
 import { findScenario, shippedScenarios } from "../../campaign/library.ts";
 import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
-import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { findingsOf, type TrialFinding } from "../../trial/failure/findings.ts";
 import { type Demands, unmetDemands } from "../../trial/failure/requirements.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { variantName } from "../../trial/variant/names.ts";
-import { reportHtml, writeReport } from "../../ui/report/files/html-report.ts";
+import { reportHtml } from "../../ui/report/files/html-report.ts";
 import type { WhyReport } from "../../ui/report/files/why-report.ts";
 import type { Moment, Recording, ScenarioSource } from "../../ui/report/recording/format.ts";
 import { momentOfResult, recordTrial } from "../../ui/report/recording/recorder.ts";
@@ -34,17 +32,18 @@ import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { gateOf, guardScenario } from "../no-code.ts";
-import { readSeed, readVariant } from "../options.ts";
+import { readSeed } from "../options.ts";
 import { viewCallFile } from "../replay/replay-calls.ts";
 import {
   type NamedTrial,
   type NamingOptions,
   printWarnings,
+  rejectScenarioFlags,
+  trialFileName,
   trialOfFile,
   trialOfRequest,
 } from "../request/named-trial.ts";
 import { realOverrides } from "../request/real-option.ts";
-import type { RequestFlags } from "../request/request-options.ts";
 import { forScenarios, readRequest } from "../request/request-options.ts";
 
 export interface ViewOptions extends NamingOptions {
@@ -81,12 +80,17 @@ export async function viewCommandLine(
 ): Promise<ExitCode> {
   const calls = readCallFile(argument, io.cwd);
   if (calls !== null) return viewCallFile(calls, argument, options, io);
-  const recording = record(await find(argument, options, io));
+  const { compare, perfetto } = options;
+  if (perfetto === true && compare !== undefined)
+    throw new UsageError("--compare: cannot be combined with --perfetto, which traces one trial");
+  if ([argument, compare ?? argument].every((one) => one.endsWith(".json")))
+    rejectScenarioFlags(options);
+  const viewed = await find(argument, options, io);
+  const [kind, ending] = perfetto === true ? [TRACE, "perfetto.json"] : [REPORT, "html"];
+  const name = options.out ?? `${trialFileName(viewed.options)}.${ending}`;
+  io.outputs.check(name, kind);
+  const recording = record(viewed);
   const { trial } = recording;
-  const kind = options.perfetto === true ? "perfetto.json" : "html";
-  const name =
-    options.out ?? `${trial.scenario.name}-${folderName(trial.seed, trial.variant)}.${kind}`;
-  const path = resolve(io.cwd, name);
   let text: string;
   if (options.perfetto === true) {
     const { perfettoTrace } = await import("../../ui/report/files/perfetto.ts");
@@ -106,7 +110,7 @@ export async function viewCommandLine(
       ...(other === undefined ? {} : { other }),
     });
   }
-  writeReport(path, name, text);
+  io.outputs.write(name, text, kind);
   const bytes = Buffer.byteLength(text);
   if (options.json === true) {
     const { status, verdict, fingerprint, seed } = trial;
@@ -133,12 +137,12 @@ export async function viewCommandLine(
 /** Resolves a failure file, or a scenario with a seed. */
 async function find(argument: string, options: ViewOptions, io: Io): Promise<Viewed> {
   if (argument.endsWith(".json")) {
-    const viewed = fromFailure(argument, options, io, { acceptsFewerChecks: true });
+    const viewed = fromFailure(argument, io, { acceptsFewerChecks: true });
     return { ...viewed, options: await trialOfFile(viewed.file, io) };
   }
   guardScenario(argument, io);
   const source = findScenario(argument, io.cwd, io.extensions);
-  const flags = readFlags(options, io, source);
+  const flags = readRequest(options, io, [source]);
   const request = { ...forScenarios(flags, [source], options, io), source };
   if (options.seed === undefined) {
     throw new UsageError(`view ${argument}: a scenario needs --seed, as in --seed 1`);
@@ -155,37 +159,7 @@ export function viewedScenario({ trial, request, file, name }: NamedTrial): View
   };
 }
 
-/** The other commands reject a variant on real Kafka. Here it stays valid, for compatibility. */
-function readFlags(
-  { variant: name, ...options }: ViewOptions,
-  io: Io,
-  source: NamedTrial["request"]["source"],
-): RequestFlags {
-  const flags = { ...readRequest(options, io, [source]), variant: readVariant(name, io.cwd) };
-  if (flags.kafka === null || flags.variant === null) return flags;
-  const warning = `--variant ${name} changes only the model, so real Kafka's servers run unchanged`;
-  return { ...flags, notes: [...flags.notes, warningNote("variant", warning)] };
-}
-
-function fromFailure(
-  path: string,
-  options: ViewOptions,
-  io: Io,
-  use: FailureUse,
-): Viewed & { file: FailureFile } {
-  for (const [option, value] of [
-    ["--seed", options.seed],
-    ["--variant", options.variant],
-    ["--clients", options.clients],
-    ["--real", options.real],
-    ["--cold", options.cold],
-  ] as const) {
-    if (value !== undefined && options.compare === undefined) {
-      throw new UsageError(
-        `${option} ${value}: only applies to a scenario; the failure file ${path} already specifies it`,
-      );
-    }
-  }
+function fromFailure(path: string, io: Io, use: FailureUse): Viewed & { file: FailureFile } {
   return viewedFailure(readFailureFile(path, io.cwd, gateOf(io), use), path, io);
 }
 
@@ -225,7 +199,7 @@ function findOther(
 /** Returns a failure file's report, or null if it needs withheld code, or real Kafka, which is too slow. */
 export function failureReport(path: string, io: Io): string | null {
   try {
-    const viewed = fromFailure(path, {}, io, { ignores: ["real"] });
+    const viewed = fromFailure(path, io, { ignores: ["real"] });
     if (realKafkaOf(viewed.file) !== null) return null;
     const recording = record(viewed);
     return reportHtml({ title: reportTitle(recording), recording });

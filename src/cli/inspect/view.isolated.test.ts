@@ -62,7 +62,7 @@ describe("trial view", () => {
     [["view", "none.json"], "no such failure file"],
     [["view", "failure.json", "--seed", "1"], "already specifies it"],
     [["view", "failure.json", "--compare", "2"], "expected a second failure file"],
-    [["view", "leader-crash", "--seed", "1", "--out", "no/such/folder.html"], "cannot be written"],
+    [["view", "leader-crash", "--seed", "1", "--out", "."], "cannot be written"],
     [["view", "leader-crash", "--seed", "1", "--set", "x"], "expected key=value"],
   ])("%j: %s", async (args, message) => {
     const { code, err } = await folder.trial(...args);

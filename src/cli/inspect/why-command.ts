@@ -1,11 +1,10 @@
 /** `trial explain --why`: reruns a trial to find the faults, the time and the settings that decide its harm. */
 
-import { resolve } from "node:path";
 import { remediesInJson } from "../../advice/remedies/prevention.ts";
 import { type Explanation, explainHarm, type Question } from "../../advice/why.ts";
 import { formatLoad } from "../../analysis/summary/format-load.ts";
 import { disturbancesOf } from "../../analysis/twins/disturbances.ts";
-import { folderName } from "../../campaign/files/store.ts";
+import { REPORT } from "../../campaign/files/output-kinds.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
@@ -19,7 +18,6 @@ import { mainWaitOf } from "../../trial/outcome/outages/outages.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { Trial } from "../../trial/trial.ts";
-import { writeReport } from "../../ui/report/files/html-report.ts";
 import { whyReport } from "../../ui/report/files/why-report.ts";
 import { commandLines } from "../../ui/report/terminal/commands.ts";
 import { landmarksOf, watchLandmarks } from "../../ui/report/terminal/landmarks.ts";
@@ -42,6 +40,7 @@ import {
   type NamingOptions,
   readFailureArgument,
   readScenarioArgument,
+  trialFileName,
   trialOfFile,
 } from "../request/named-trial.ts";
 import {
@@ -87,6 +86,8 @@ export async function whyCommand(
   const { why = true } = options;
   const limits = readTwinLimits(options);
   checkQuestion(why, viewed.options);
+  const page = options.report === true ? `${trialFileName(viewed.options)}.html` : options.report;
+  if (page !== undefined) io.outputs.check(page, REPORT);
   const failure = readFailure(
     viewed.options,
     why === true ? file : withoutProperty(file),
@@ -113,16 +114,17 @@ export async function whyCommand(
     "",
     ...commandLines(whyCommands(explanation, { trial, why, budgetMs: limits.budgetMs })),
   ]);
-  const report =
-    options.report === true ? `${scenario.name}-${folderName(seed, variant)}.html` : options.report;
-  if (report !== undefined) {
+  let report: string | undefined;
+  if (page !== undefined) {
     const html = trialReport(
       why === true ? viewed : { ...viewed, finding },
       result,
       whyReport(explanation, reruns),
     );
-    writeReport(resolve(io.cwd, report), report, html);
-    say(commandLines([["Report", report]]));
+    if (io.outputs.tryWrite(page, html, REPORT)) {
+      report = page;
+      say(commandLines([["Report", page]]));
+    }
   }
   if (options.json === true) {
     io.out(

@@ -1,10 +1,9 @@
 /** `trial replay` and `trial view` for the failure file of a test that operated a `SimulatedCluster`. */
-import { resolve } from "node:path";
 import type { Summary } from "../../analysis/summary/summary.ts";
 import { type Call, type CallFile, callLines } from "../../api/fast-check/call-file.ts";
 import { SimulatedCluster } from "../../api/fast-check/simulated-cluster.ts";
+import { REPORT } from "../../campaign/files/output-kinds.ts";
 import { callReportHtml } from "../../ui/report/files/call-report.ts";
-import { writeReport } from "../../ui/report/files/html-report.ts";
 import { headlineLine, rowLines } from "../../ui/report/terminal/summary-lines.ts";
 import { paint } from "../../ui/report/terminal/text.ts";
 import { firstLineOf } from "../../util/first-line.ts";
@@ -57,7 +56,7 @@ export function viewCallFile(
   const { summary, calls, fingerprint } = replay(file, path);
   const name = options.out ?? `commands-${fingerprint.slice(0, 8)}.html`;
   const html = callReportHtml(summary, calls);
-  writeReport(resolve(io.cwd, name), name, html);
+  io.outputs.write(name, html, REPORT);
   if (options.json === true) {
     io.out(
       jsonLine({ file: name, bytes: Buffer.byteLength(html), status: summary.status, fingerprint }),

@@ -1,5 +1,6 @@
 /** `trial replay FOLDER`: replays every failure file in and below a folder, as a regression suite. */
 import { failureFilesIn } from "../../campaign/files/failure-folder.ts";
+import { Store } from "../../campaign/files/store.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { plural, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -7,13 +8,13 @@ import { readFailOn } from "../campaign/ci-output.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
-import { outputOf } from "../output.ts";
+import { outputOf, warnAboutStore } from "../output.ts";
 import { ProgressLine } from "../progress-line.ts";
 import { readSettingsOptions } from "../request/settings-option.ts";
 import { type ReplayOptions, replayFile } from "./replay-command.ts";
 import { type ReplayReport, reportToCi } from "./replay-report.ts";
 import { readReplayVariant } from "./replay-request.ts";
-import { readVariationLimits } from "./replay-variations.ts";
+import { readVariationLimits, type Variations } from "./replay-variations.ts";
 
 /** Worst first. */
 const OUTCOMES = [
@@ -64,6 +65,9 @@ export async function replayFolder(
     for (const { file, summary } of own)
       say([`  ${file}: ${name}`, ...summary.map((line) => `    ${wrap(line, screenWidth(), 4)}`)]);
   }
+  const store = new Store(io.cwd);
+  store.offer(groups.flatMap(({ own }) => own.flatMap(variedFile))[0]);
+  warnAboutStore(store, io);
   reportToCi(replays, options, output);
   if (options.json === true) io.out(jsonLine({ replays }));
   return worst.code;
@@ -92,4 +96,9 @@ async function replayQuietly(file: string, options: ReplayOptions, io: Io): Prom
       wallMs: 0,
     };
   }
+}
+
+/** The failure file of a variation that still fails, if the replay has saved one. */
+function variedFile({ result }: ReplayReport): string | [] {
+  return (result as { readonly variations?: Variations }).variations?.failed?.file ?? [];
 }

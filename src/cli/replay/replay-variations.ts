@@ -3,7 +3,6 @@
 import { readFileSync } from "node:fs";
 import { formatFailureFile } from "../../analysis/replay/failure-file.ts";
 import type { RecordTimes } from "../../analysis/replay/record-times.ts";
-import { propertyPathOf } from "../../campaign/files/property-file.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { rateOf } from "../../campaign/results/odds.ts";
 import type { TwinResult } from "../../campaign/twins/twin-job.ts";
@@ -120,13 +119,12 @@ function stored(
     ...(expected && { expected }),
     ...(isShipped && { isShipped }),
   });
-  const store = new Store(io.cwd);
-  const file = store.writeFailure(`${scenario.name}-varied`, fingerprint, variant, text);
-  if (file !== null && property && varied.property) {
-    const code = orElse(() => readFileSync(property.path, "utf8"), null);
-    store.replace(propertyPathOf(file), code);
-    store.reuseFailure(file);
-  }
+  const store = new Store(io.cwd, io.outputs.inputs);
+  const predicate =
+    property && varied.property
+      ? orElse(() => readFileSync(property.path, "utf8"), null)
+      : undefined;
+  const file = store.writeFailure(`${scenario.name}-varied`, fingerprint, variant, text, predicate);
   warnAboutStore(store, io);
   // A known bug by itself fails no command.
   const isRequired = varied.property || checks.length > 0 || hasDemands({ failOn, expected });

@@ -1,6 +1,6 @@
 /** `trial shrink`: minimizes a failing trial, then prints the required faults and a narrative. */
 
-import { dirname, join, resolve } from "node:path";
+import { dirname } from "node:path";
 import {
   type FailureFile,
   failureFile,
@@ -23,8 +23,7 @@ import {
   summarize,
 } from "../../analysis/summary/summary.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
-import { joinPath, legalName, relativePath } from "../../campaign/files/paths.ts";
-import { propertyPathOf } from "../../campaign/files/property-file.ts";
+import { joinPath, legalName } from "../../campaign/files/paths.ts";
 import { folderName, Store } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
@@ -186,10 +185,12 @@ function draftOf(
   io: Io,
 ): Draft {
   const store = new Store(io.cwd);
-  const path = joinPath(
-    "store",
-    legalName(shrinker.smallest.scenario.name),
-    `from-${folderName(seed, variant)}.yaml`,
+  const path = store.unusedScenarioPath(
+    joinPath(
+      "store",
+      legalName(shrinker.smallest.scenario.name),
+      `from-${folderName(seed, variant)}.yaml`,
+    ),
   );
   let saved = JSON.stringify(shrinker.smallest);
   io.err(`each improvement is saved in ${path}\n`);
@@ -264,17 +265,14 @@ function writeFiles(
     ...(property && { property }),
     ...(isShipped && { isShipped }),
   });
-  const store = new Store(io.cwd);
-  const file = store.writeFailure(scenario.name, seed, variant, text);
-  if (file !== null && choice.source !== undefined)
-    store.replace(propertyPathOf(file), choice.source);
-  const path = file === null ? null : join(dirname(resolve(io.cwd, file)), "scenario.yaml");
-  const named = path === null ? `${scenario.name}.yaml` : relativePath(io.cwd, path);
-  const command = commandFor(named, result, kafka);
-  const regression = regressionText(result, command);
-  const isKept = path !== null && store.write(path, regression);
+  const store = new Store(io.cwd, io.outputs.inputs);
+  const file = store.writeFailure(scenario.name, seed, variant, text, choice.source);
+  const textAt = (path: string): string => regressionText(result, commandFor(path, result, kafka));
+  const scenarioFile =
+    file && store.writeScenario(joinPath(dirname(file), "scenario.yaml"), textAt);
+  const named = scenarioFile ?? `${scenario.name}.yaml`;
   // Where `store/latest` is a copy, it lacks the files that came after the failure.
-  if (file !== null) store.reuseFailure(file);
+  store.offer(file);
   warnAboutStore(store, io);
   const found = findTarget(target, whole);
   const about = {
@@ -285,13 +283,12 @@ function writeFiles(
     because: found?.waived?.because ?? null,
   };
   const events = closeUpEvents(about);
-  const scenarioFile = isKept ? named : null;
   return {
     argument,
     file,
     scenarioFile,
-    text: regression,
-    command,
+    text: textAt(named),
+    command: commandFor(named, result, kafka),
     isOfProperty: Boolean(property),
     summary: shrunkSummary(
       whole,

@@ -13,7 +13,7 @@ import {
   readFailureFile,
 } from "../../campaign/files/read-failure.ts";
 import { recordedTrial } from "../../campaign/files/recorded-trial.ts";
-import { Store } from "../../campaign/files/store.ts";
+import { folderName, Store } from "../../campaign/files/store.ts";
 import { findScenario, shippedScenarios } from "../../campaign/library.ts";
 import { sizeWarnings } from "../../campaign/memory.ts";
 import type { SeededTrial, TrialRequest } from "../../campaign/trial-request.ts";
@@ -25,6 +25,7 @@ import { whyFaultsNeedReal } from "../../trial/assemble/real-only.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
+import { variantName } from "../../trial/variant/names.ts";
 import type { TrialName } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
@@ -55,7 +56,15 @@ export function readFailureArgument(
   use: FailureUse = {},
 ): OpenedFailure | null {
   if (!argument.endsWith(".json")) return null;
-  for (const name of ["seed", "variant", "clients", "real", "cold"] as const) {
+  rejectScenarioFlags(options);
+  const file = readFailureFile(argument, io.cwd, gateOf(io), use);
+  printWarnings(file.warnings ?? [], io);
+  return file;
+}
+
+/** For a command that was given only failure files. Throws UsageError. */
+export function rejectScenarioFlags(options: NamingOptions): void {
+  for (const name of ["seed", "variant", "clients", "real", "cold", "kafka", "mode"] as const) {
     if (options[name] === undefined) continue;
     throw new UsageError(
       `--${name}: only applies to a scenario; a failure file already specifies it`,
@@ -65,9 +74,6 @@ export function readFailureArgument(
     if ((options[name] ?? []).length === 0) continue;
     throw new UsageError(`--${name}: only applies to a scenario; a failure file cannot be changed`);
   }
-  const file = readFailureFile(argument, io.cwd, gateOf(io), use);
-  printWarnings(file.warnings ?? [], io);
-  return file;
 }
 
 /**
@@ -130,6 +136,11 @@ export async function readScenarioArgument(
   return trialOfRequest(request, readSeed(options.seed).seed, io);
 }
 
+/** The default name of a trial's report or trace, without its ending. */
+export function trialFileName({ scenario, seed, variant }: TrialOptions): string {
+  return `${scenario.scenario.name}-${folderName(seed, variantName(variant))}`;
+}
+
 export function printWarnings(warnings: readonly string[], io: Io): void {
   for (const warning of warnings) io.err(`warning: ${warning}\n`);
 }
@@ -170,8 +181,8 @@ function findOrWriteScenario(file: FailureFile, argument: string, cwd: string): 
     return { scenario: scenario.name, overrides: [...missing, ...file.overrides] };
   }
   const path = join(dirname(realpathSync(resolve(cwd, argument))), `${file.fingerprint}.yaml`);
-  if (new Store(cwd).write(path, scenarioText(scenario))) {
-    return { scenario: relativePath(realpathSync(cwd), path), overrides: implied };
-  }
+  const written = new Store(cwd).writeScenario(path, () => scenarioText(scenario));
+  if (written !== null)
+    return { scenario: relativePath(realpathSync(cwd), written), overrides: implied };
   throw new UsageError(`${argument}: its scenario cannot be written to ${path}`);
 }

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ImpliedCluster } from "../../campaign/extension.ts";
+import { isFolder } from "../../campaign/files/paths.ts";
 import {
   changesOf,
   type JvmStart,
@@ -97,8 +98,10 @@ function codeOf(
 ): string {
   if (real === true) return fixable(() => releaseNamed(kafka ?? defaultRelease(mode)));
   const folder = resolve(cwd, real);
-  if (existsSync(folder)) return folder;
-  throw new UsageError(`--real ${real}: no such folder. Omit the folder to run a Kafka release`);
+  if (isFolder(folder)) return folder;
+  throw new UsageError(
+    `--real ${real}: no such folder. Omit the folder to run a Kafka release, and put the flag after the inputs`,
+  );
 }
 
 /** Printed commands write `--set kafka=4.1` as `--kafka 4.1`, so both must select the same jars. */

@@ -1,22 +1,22 @@
-/** Writes the HTML pages for `--report`. */
+/** Writes the HTML pages for `--report`. Each function returns null if the write fails. */
 
-import { dirname, resolve } from "node:path";
+import { dirname } from "node:path";
+import { REPORT } from "../../campaign/files/output-kinds.ts";
 import { joinPath } from "../../campaign/files/paths.ts";
-import { folderName } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
-import { variantName } from "../../trial/variant/names.ts";
 import { campaignReport } from "../../ui/report/files/campaign-report.ts";
-import { reportHtml, writeReport } from "../../ui/report/files/html-report.ts";
+import { reportHtml } from "../../ui/report/files/html-report.ts";
 import type { SweepReport } from "../../ui/report/sweep-table.ts";
 import type { Commands } from "../../ui/report/terminal/commands.ts";
 import { overrideArguments } from "../../ui/report/terminal/commands.ts";
 import { type LinkedCampaign, writeLinkedReports } from "../inspect/linked-reports.ts";
 import { trialReport } from "../inspect/view-command.ts";
 import type { Io } from "../io.ts";
+import { trialFileName } from "../request/named-trial.ts";
 import { realOverrides } from "../request/real-option.ts";
 
 export interface ReportedTrial {
@@ -30,19 +30,16 @@ export interface ReportedTrial {
 }
 
 /** Writes a trial's report and returns the path to print. */
-export function writeTrialReport(where: string | true, trial: ReportedTrial, io: Io): string {
+export function writeTrialReport(
+  where: string | true,
+  trial: ReportedTrial,
+  io: Io,
+): string | null {
   const { options, overrides, commands, file, result, failOn } = trial;
   const beside =
-    file === null
-      ? `${options.scenario.scenario.name}-${folderName(options.seed, variantName(options.variant))}.html`
-      : joinPath(dirname(file), "report.html");
+    file === null ? `${trialFileName(options)}.html` : joinPath(dirname(file), "report.html");
   const path = where === true ? beside : where;
-  writeReport(
-    resolve(io.cwd, path),
-    path,
-    trialReport({ options, overrides, commands, failOn }, result),
-  );
-  return path;
+  return save(path, trialReport({ options, overrides, commands, failOn }, result), io);
 }
 
 /**
@@ -58,7 +55,7 @@ export function writeCampaignReport(
     readonly runs?: boolean;
   },
   io: Io,
-): string {
+): string | null {
   const { title, summary, trials, journal, scenarios, variant, kafka, runs = false } = campaign;
   const path = where === true ? (journal ?? "campaign").replace(/(\.ndjson)?$/, ".html") : where;
   const links = runs ? new Map() : writeLinkedReports(campaign, path, io);
@@ -70,26 +67,19 @@ export function writeCampaignReport(
     }),
   );
   const report = campaignReport({ tool: TOOL, title, summary, trials, links, runArguments });
-  writeReport(
-    resolve(io.cwd, path),
-    path,
-    reportHtml({ title: `campaign · ${title}`, campaign: report }),
-  );
-  return path;
+  return save(path, reportHtml({ title: `campaign · ${title}`, campaign: report }), io);
 }
 
 /** Writes the page that compares settings and returns its path. */
 export function writeSweepReport(
-  where: string | true,
+  path: string,
   report: Omit<SweepReport, "tool">,
   io: Io,
-): string {
-  const path = where === true ? "settings.html" : where;
+): string | null {
   const content: SweepReport = { tool: TOOL, ...report };
-  writeReport(
-    resolve(io.cwd, path),
-    path,
-    reportHtml({ title: "settings side by side", sweep: content }),
-  );
-  return path;
+  return save(path, reportHtml({ title: "settings side by side", sweep: content }), io);
+}
+
+function save(path: string, html: string, io: Io): string | null {
+  return io.outputs.tryWrite(path, html, REPORT) ? path : null;
 }

@@ -4,8 +4,9 @@ import { resolve } from "node:path";
 import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
 import { headlineOf } from "../../analysis/summary/headline.ts";
 import { summarize } from "../../analysis/summary/summary.ts";
-import { writeHistoryFile } from "../../campaign/files/history-file.ts";
-import { writeOutput } from "../../campaign/files/output-file.ts";
+import { historyParts } from "../../campaign/files/history-file.ts";
+import { HISTORY, REPORT } from "../../campaign/files/output-kinds.ts";
+import { saveFailure } from "../../campaign/files/save-failure.ts";
 import { originOf } from "../../campaign/files/scenario-digest.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { findScenario, type ScenarioSource } from "../../campaign/library.ts";
@@ -48,6 +49,7 @@ import {
   type NamedTrial,
   type NamingOptions,
   printWarnings,
+  trialFileName,
   trialOfRequest,
 } from "../request/named-trial.ts";
 import { forScenarios, readRequest } from "../request/request-options.ts";
@@ -130,6 +132,7 @@ async function parse(argument: string, options: RunOptions, io: Io): Promise<Par
   const request = { ...forScenarios(flags, [source], options, io), source };
   const named = await trialOfRequest(request, seed, io, logs);
   refuseUnmeasured(options.failOn, [named.trial.scenario.scenario]);
+  if (options.report === true) io.outputs.check(`${trialFileName(named.trial)}.html`, REPORT);
   return { ...named, log, failOn, fingerprint };
 }
 
@@ -162,8 +165,8 @@ async function print(
   const failures = unmetDemands(demands, result).map(({ observed }) => observed);
   const above = sameTrial === false ? differentTrialLines(wanted, result.fingerprint, colors) : [];
   printResult({ ...executed, summary }, trial, commands, output, { failures, above });
-  // The result is on the screen before any of these writes can fail.
-  if (options.history !== undefined) writeHistoryFile(options.history, io.cwd, result.history);
+  if (options.history !== undefined)
+    io.outputs.tryWrite(options.history, historyParts(options.history, result.history), HISTORY);
   if (options.history !== undefined && result.znodes !== undefined)
     io.err("warning: --history leaves out the requests of zookeeperClients\n");
   const testCase = {
@@ -183,7 +186,7 @@ async function print(
     const { writeTrialReport } = await import("./report-option.ts");
     const reported = { options: trial, overrides: name.overrides, commands, file, result };
     report = writeTrialReport(options.report, { ...reported, failOn: options.failOn }, io);
-    say(commandLines([["Report", report]]));
+    if (report !== null) say(commandLines([["Report", report]]));
   }
   if (options.json === true) {
     const json = {
@@ -227,14 +230,9 @@ function writeFailureFile(
 ): string | null {
   const recorded = failureFile(result, TOOL, given, process.cwd(), failOn, trial.scenario.expected);
   const text = formatFailureFile({ ...recorded, ...originOf(source) });
-  if (out !== undefined) {
-    try {
-      writeOutput(resolve(io.cwd, out), text);
-    } catch (error) {
-      throw new UsageError(`--out ${out}: cannot be written: ${(error as Error).message}`);
-    }
-  }
-  if (result.verdict === "held" && !hasDemands(recorded)) return out ?? null;
+  const isSaved =
+    out !== undefined && io.outputs.attempt(() => saveFailure(resolve(io.cwd, out), { text }, out));
+  if (result.verdict === "held" && !hasDemands(recorded)) return isSaved ? out : null;
   const { scenario, seed, variant } = result;
   const store = new Store(io.cwd);
   const file = store.writeFailure(scenario.name, seed, variant, text);

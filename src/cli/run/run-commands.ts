@@ -4,6 +4,7 @@
  */
 import { resolve } from "node:path";
 import { Option } from "commander";
+import { FAILURE_FILE, HISTORY } from "../../campaign/files/output-kinds.ts";
 import { isFolder } from "../../campaign/files/paths.ts";
 import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -12,6 +13,7 @@ import type { CampaignCommandOptions } from "../campaign/campaign-command.ts";
 import type { MergeOptions } from "../campaign/merge-command.ts";
 import type { OddsOptions } from "../campaign/odds-command.ts";
 import type { WorkerCommandOptions } from "../campaign/worker-command.ts";
+import { junitOption, OutputOption, reportOption } from "../output-flags.ts";
 import {
   CONFIG_HELP,
   FAIL_ON_HELP,
@@ -42,11 +44,23 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .option("--verbose", "show every setting, fault, finding and check")
     .option("--verify", "run twice and report the first event that differs")
     .option("--json", JSON_HELP)
-    .option("--out <file>", "write the failure file here, even if the trial passes")
-    .option("--report [file]", "write an HTML report")
-    .option("--history <file>", "write the client history as NDJSON, or as Jepsen's EDN for *.edn")
+    .addOption(
+      new OutputOption(
+        "--out <file>",
+        "write the failure file here, even if the trial passes",
+        FAILURE_FILE,
+      ),
+    )
+    .addOption(reportOption("write an HTML report"))
+    .addOption(
+      new OutputOption(
+        "--history <file>",
+        "write the client history as NDJSON, or as Jepsen's EDN for *.edn",
+        HISTORY,
+      ),
+    )
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
-    .option("--junit <file>", "write the result as JUnit XML")
+    .addOption(junitOption("write the result as JUnit XML"))
     .option("--watch", "rerun whenever the scenario file changes")
     .action(
       async (
@@ -102,9 +116,9 @@ export function registerRunning({ command, end, io }: Registrar): void {
       repeated("--with <key=a,b>", "run the same seeds with each value and compare the results"),
     )
     .option("--json", JSON_HELP)
-    .option("--report [file]", "write HTML reports for the campaign and its notable trials")
+    .addOption(reportOption("write HTML reports for the campaign and its notable trials"))
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
-    .option("--junit <file>", "write the results as JUnit XML")
+    .addOption(junitOption("write the results as JUnit XML"))
     .action(async (scenarios: string[], options: CampaignCommandOptions) => {
       if ((options.with?.length ?? 0) > 0) {
         if (options.resume !== undefined) {
@@ -128,8 +142,8 @@ export function registerRunning({ command, end, io }: Registrar): void {
   ])
     .option("--verbose", "show every scenario, waiver, check and goal")
     .option("--json", JSON_HELP)
-    .option("--report [file]", "write HTML reports for the campaign and its notable trials")
-    .option("--junit <file>", "write the results as JUnit XML")
+    .addOption(reportOption("write HTML reports for the campaign and its notable trials"))
+    .addOption(junitOption("write the results as JUnit XML"))
     .action(async (journals: string[], options: MergeOptions) => {
       const { mergeCommandLine } = await import("../campaign/merge-command.ts");
       end(await mergeCommandLine(journals, options, io));
@@ -206,7 +220,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .option("--log [form]", "print each state transition (short) or every observation (full)")
     .option("--verbose", "show every setting, fault, finding and check")
     .option("--json", JSON_HELP)
-    .option("--junit <file>", "write the results as JUnit XML")
+    .addOption(junitOption("write the results as JUnit XML"))
     .action(async (file: string, options: ReplayOptions) => {
       if (isFolder(resolve(io.cwd, file))) {
         const { replayFolder } = await import("../replay/replay-folder.ts");

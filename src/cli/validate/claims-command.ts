@@ -126,13 +126,15 @@ async function trialOfClaims(
         done.map(({ search: _, outcome: __, ...measures }) => measures),
       ]),
     );
-    writeMeasured({
-      ...measured,
-      build: TOOL.build,
-      kafka,
-      seeds,
-      claims: { ...measured.claims, ...found },
-    });
+    io.outputs.attempt(() =>
+      writeMeasured({
+        ...measured,
+        build: TOOL.build,
+        kafka,
+        seeds,
+        claims: { ...measured.claims, ...found },
+      }),
+    );
   }
   return exitCodeOf(judged);
 }

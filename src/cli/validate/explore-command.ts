@@ -162,9 +162,6 @@ async function search(
   await runWithProgress(exploration, io);
   const answers = exploration.answers();
   const worst = answers[0] as AnyAnswer;
-  // This points `store/latest` at the counterexample that the screen leads with.
-  const file = mainFileOf(worst);
-  if (file != null) store.reuseFailure(file);
   const real =
     paths &&
     (exploration.isInterrupted
@@ -178,6 +175,8 @@ async function search(
     say(screenOf(answers, colors, options.verbose === true));
     if (real !== null) say(["", ...realLines(real, colors)]);
   }
+  const [ofModel, ofKafka] = [mainFileOf(worst), real?.finding?.file];
+  store.offer(verdict === worst.verdict ? (ofModel ?? ofKafka) : ofKafka);
   warnAboutStore(store, io);
   const shared = { file: source?.file ?? variant ?? "", wallMs: io.now() - from };
   reportSearches(casesOf(answers, real, shared), options, io);

@@ -1,5 +1,6 @@
 /** `trial stories` runs the data-driven protocol stories, shows one in full, or rewrites their expected output. */
 import { writeOutput } from "../../campaign/files/output-file.ts";
+import { OWN_FILE } from "../../campaign/files/output-kinds.ts";
 import { StoryError } from "../../stories/arguments.ts";
 import { DIVIDER, parseStory, storyTitle } from "../../stories/format.ts";
 import { runStory, type StoryDifference } from "../../stories/story.ts";
@@ -83,8 +84,8 @@ function runOne(story: StoryFile, options: StoriesOptions, io: Io): StoryReport 
     else if (options.rewrite === true ? text === story.text : differences.length === 0)
       say(`${story.name.padEnd(NAME_WIDTH)}${wrap(title, screenWidth(), NAME_WIDTH)}\n`);
     else if (options.rewrite === true) {
-      writeOutput(story.path, text);
-      say(`${story.name.padEnd(NAME_WIDTH)}rewritten\n`);
+      if (io.outputs.attempt(() => writeOutput(story.path, text, OWN_FILE, story.name)))
+        say(`${story.name.padEnd(NAME_WIDTH)}rewritten\n`);
     } else {
       say(`${colors.red(story.name)}\n`);
       for (const difference of differences) say(formatDifference(difference, colors));

@@ -1,6 +1,10 @@
 /** Registers the validation commands: claims, variants, explore and check. */
+import { join } from "node:path";
 import { Option } from "commander";
+import { OWN_FILE, VARIANT_TABLE } from "../../campaign/files/output-kinds.ts";
+import { packageRoot } from "../../campaign/library.ts";
 import type { CheckCommandOptions } from "../inspect/check-command.ts";
+import { junitOption, OutputOption } from "../output-flags.ts";
 import {
   JSON_HELP,
   KAFKA_HELP,
@@ -29,7 +33,11 @@ export function registerJudging(registrar: Registrar): void {
     )
     .option("--matrix", "show which settings survive which failure; --seeds measures it again")
     .option("--planes", "show the same table for ZooKeeper, KRaft and KRaft with ELR")
-    .option("--write", "save the measurements in claims/measured.json")
+    .addOption(
+      new OutputOption("--write", "save the measurements in claims/measured.json", OWN_FILE, () =>
+        join(packageRoot(), "claims", "measured.json"),
+      ),
+    )
     .option("--json", JSON_HELP)
     .action(async (claims: string[], options: ClaimsCommandOptions) => {
       const { claimsCommandLine } = await import("./claims-command.ts");
@@ -62,7 +70,9 @@ export function registerJudging(registrar: Registrar): void {
       "--workers <count>",
       "the number of worker threads, or 0 to use the main thread (default: one per core)",
     )
-    .option("--write <file>", "write the results as a Markdown table")
+    .addOption(
+      new OutputOption("--write <file>", "write the results as a Markdown table", VARIANT_TABLE),
+    )
     .option("--json", JSON_HELP)
     .action(async (options: VariantsCommandOptions) => {
       const { variantsCommandLine } = await import("./variants-command.ts");
@@ -167,7 +177,7 @@ function registerExplore({ command, flags, end, io }: Registrar): void {
       ),
     )
     .option("--json", JSON_HELP)
-    .option("--junit <file>", "write the answers as JUnit XML")
+    .addOption(junitOption("write the answers as JUnit XML"))
     .action(async (subjects: string[], options: ExploreCommandOptions) => {
       const { exploreCommandLine } = await import("./explore-command.ts");
       end(await exploreCommandLine(subjects, options, io));

@@ -1,9 +1,9 @@
 /** `trial variants`: measures whether the checks catch each planted bug, and how quickly. */
 
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { writeOutput } from "../../campaign/files/output-file.ts";
+import { VARIANT_TABLE } from "../../campaign/files/output-kinds.ts";
 import { findScenario } from "../../campaign/library.ts";
 import { prepare } from "../../campaign/trial-request.ts";
 import type { SearchName } from "../../campaign/variants/searches.ts";
@@ -100,9 +100,11 @@ export async function variantsCommandLine(
   say(lines(table, searches));
   if (options.write !== undefined) {
     const path = resolve(io.cwd, options.write);
-    const before = existsSync(path) ? readFileSync(path, "utf8") : "";
-    writeOutput(path, detectionPage(table, TOOL, before));
-    say([`written to ${options.write}`]);
+    const before = statSync(path, { throwIfNoEntry: false })?.isFile()
+      ? readFileSync(path, "utf8")
+      : "";
+    if (io.outputs.tryWrite(options.write, detectionPage(table, TOOL, before), VARIANT_TABLE))
+      say([`written to ${options.write}`]);
   }
   if (options.json === true) io.out(jsonLine(killTableJson(table)));
   if (stopped) return ExitCode.INTERRUPTED;

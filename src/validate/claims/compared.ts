@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeOutput } from "../../campaign/files/output-file.ts";
+import { OWN_FILE } from "../../campaign/files/output-kinds.ts";
 
 export interface Compared {
   readonly lines: number;
@@ -19,12 +20,12 @@ export interface AllCompared {
 }
 
 /** `root` is the package root. */
-const path = (root: string) => join(root, "claims", "compared.json");
+export const comparedPath = (root: string): string => join(root, "claims", "compared.json");
 
 export function readCompared(root: string): AllCompared {
-  return JSON.parse(readFileSync(path(root), "utf8"));
+  return JSON.parse(readFileSync(comparedPath(root), "utf8"));
 }
 
 export function writeCompared(root: string, all: AllCompared): void {
-  writeOutput(path(root), `${JSON.stringify(all, null, 2)}\n`);
+  writeOutput(comparedPath(root), `${JSON.stringify(all, null, 2)}\n`, OWN_FILE);
 }

@@ -5,6 +5,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeOutput } from "../../campaign/files/output-file.ts";
+import { OWN_FILE } from "../../campaign/files/output-kinds.ts";
 import { packageRoot } from "../../campaign/library.ts";
 
 export interface MeasuredExhibit {
@@ -82,5 +83,5 @@ export function readMeasured(): Measured {
 }
 
 export function writeMeasured(measured: Measured): void {
-  writeOutput(path(), `${JSON.stringify(measured, null, 2)}\n`);
+  writeOutput(path(), `${JSON.stringify(measured, null, 2)}\n`, OWN_FILE);
 }

@@ -1,8 +1,7 @@
-/** Writes HTML reports by embedding compressed data in the built page. */
+/** Builds HTML reports by embedding compressed data in the built page. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { deflateRawSync } from "node:zlib";
-import { writeOutput } from "../../../campaign/files/output-file.ts";
 import { packageRoot } from "../../../campaign/library.ts";
 import { UsageError } from "../../../util/usage-error.ts";
 import type { Recording } from "../recording/format.ts";
@@ -52,15 +51,6 @@ export function reportHtml(content: ReportContent): string {
   put("sweep", content.sweep);
   if (content.extension) put(content.extension.slot, content.extension.data);
   return html.replace("<title>kafka-trial</title>", `<title>${escaped(content.title)}</title>`);
-}
-
-/** Throws UsageError when the file cannot be written. */
-export function writeReport(path: string, argument: string, html: string): void {
-  try {
-    writeOutput(path, html);
-  } catch (error) {
-    throw new UsageError(`${argument}: cannot be written: ${(error as Error).message}`);
-  }
 }
 
 export function escaped(text: string): string {

@@ -36,6 +36,11 @@ export function distinctFailures(summary: CampaignSummary, verbose: boolean): Di
     }));
 }
 
+/** The first failure file that a screen shows. */
+export function leadingFile(failures: readonly DistinctFailure[]): string | undefined {
+  return failures.flatMap(({ trials: [{ file }] }) => file ?? [])[0];
+}
+
 export function failureRows(failures: readonly DistinctFailure[], verbose: boolean): SummaryRow[] {
   const described = verbose ? failures : failures.slice(0, DESCRIBED.failures);
   const others = failures.slice(described.length);

@@ -1,0 +1,17 @@
+/** The kinds of file that only an audit writes. */
+import type { OutputKind } from "../../../src/campaign/files/output-kinds.ts";
+
+export const DEFAULT_PAGE = "audit.html";
+
+export const SNAPSHOT: OutputKind = {
+  name: "a snapshot of a cluster",
+  endings: [".json"],
+  mark: /^\{\s*"clusterSnapshot":/,
+  isReadInFolders: true,
+};
+
+export const INCIDENT_SCENARIO: OutputKind = {
+  name: "a scenario from an audit",
+  endings: [],
+  mark: /^(#.*\r?\n)*name: .*\r?\ndescription: .* The target is /,
+};
