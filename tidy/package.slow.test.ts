@@ -4,6 +4,7 @@ import {
   cpSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   statSync,
@@ -126,26 +127,13 @@ it.each([
   expect(node(`--input-type=${type}`, "-e", script)).toBe("true\n");
 });
 
-it("has complete declarations, against which programs for earlier releases compile", () => {
+it("has complete declarations, with every name that the manual of 1.3.0 lists", () => {
   link("fast-check", "@types/node");
-  const programs = [
-    "programs/library.ts",
-    "programs/testing.ts",
-    "92f3d104/exports.ts",
-    "f60f75c6/exports.ts",
-    "c79291e0/exports.ts",
-    "8caa64f1/exports.ts",
-    "9590d62a/exports.ts",
-    "5d95ce3b/exports.ts",
-    "c6742e60/exports.ts",
-  ];
-  const files = programs.flatMap((program, i) =>
-    ["mts", "cts"].map((extension) => {
-      const file = join(project, `program${i}.${extension}`);
-      cpSync(join(ROOT, "lab/compatibility", program), file);
-      return file;
-    }),
-  );
+  const files = ["mts", "cts"].map((extension) => {
+    const file = join(project, `exports.${extension}`);
+    cpSync(join(ROOT, "lab/compatibility/manual/exports.ts"), file);
+    return file;
+  });
   const declarations = ENTRIES.map((entry) => join(installed, manifest.exports[entry].types));
   const options = "--noEmit --strict --module nodenext --target es2023 --types node".split(" ");
   const compiler = join(ROOT, "node_modules/typescript/bin/tsc");
@@ -161,6 +149,9 @@ it("contains the properties, which compile in a strict project like the manual's
   const samples = paths.filter((path) => /^(properties\/.*|examples\/[^/]+)\.ts$/.test(path));
   expect(samples).toContain("properties/commands.property.slow.test.ts");
   for (const path of samples) cpSync(join(installed, path), join(project, "pasted", path));
+  const released = join(ROOT, "lab/compatibility/manual/programs");
+  cpSync(released, join(project, "pasted/released"), { recursive: true });
+  samples.push(...readdirSync(released).map((name) => join("released", name)));
   writeFileSync(join(project, "pasted/package.json"), '{ "type": "module" }');
   const options = "--noEmit --strict --skipLibCheck --module nodenext --target es2023 --types node";
   const compiler = join(ROOT, "node_modules/typescript/bin/tsc");

@@ -1,18 +1,14 @@
 /**
- * Journals, failure files, histories, stories and exports of earlier releases still work. Each folder that is
- * named after a commit holds files that this release wrote. Never edit them.
+ * The journals, failure files, histories and snapshots of every release still open. Each folder that is named
+ * after a commit holds files that this release wrote, and `files` holds those of 3677d361. Never edit them.
  */
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import * as fastCheck from "../../entries/fast-check.ts";
 import * as library from "../../entries/index.ts";
-import * as sim from "../../entries/sim.ts";
 import { TestFolder } from "../../entries/testing/captured.ts";
-import * as testing from "../../entries/testing.ts";
 import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
 import { isMissing } from "../../extensions/services/databases/testing/scenarios.ts";
-import { runStory } from "../../src/stories/story.ts";
 
 const fixture = (name: string) => join(import.meta.dirname, name);
 const read = (name: string) => readFileSync(fixture(name), "utf8");
@@ -41,6 +37,7 @@ describe("journals", () => {
     [["9590d62a/journal.ndjson"], 3],
     [["5d95ce3b/journal.ndjson"], 3],
     [["c6742e60/journal.ndjson"], 3],
+    [["0e58c9090/journal.ndjson"], 3],
   ])("%j merge into a summary of %i trials", async (names, trials) => {
     const paths = names.map(fixture);
     expect(await json("merge", ...paths)).toMatchObject({ code: 0, trials, held: trials });
@@ -56,10 +53,18 @@ describe("journals", () => {
     ["9590d62a/journal.ndjson", 3],
     ["5d95ce3b/journal.ndjson", 3],
     ["c6742e60/journal.ndjson", 3],
+    ["0e58c9090/journal.ndjson", 3],
   ])("%s resumes although the scenarios were reworded", async (name, trials) => {
     folder.write("cut.ndjson", `${read(name).split("\n").slice(0, 2).join("\n")}\n`);
     const summary = await json("campaign", "--resume", "cut.ndjson", "--workers", "0");
     expect(summary).toMatchObject({ code: 0, trials, held: trials });
+  });
+
+  test("a journal of the first release resumes from the store", async () => {
+    mkdirSync(join(folder.path, "store/campaigns"), { recursive: true });
+    folder.write("store/campaigns/1.ndjson", read("files/journal.ndjson"));
+    const summary = await json("campaign", "--resume", "--workers", "0");
+    expect(summary).toMatchObject({ code: 0, trials: 6, held: 6 });
   });
 
   test("only a change that affects trials prevents --resume, and none prevents merge", async () => {
@@ -84,6 +89,8 @@ describe("journals", () => {
 
 describe("failure files and histories", () => {
   test.each([
+    ["files/lost.json", 0],
+    ["files/violated.json", 1],
     ["92f3d104/known-bug.json", 0],
     ["92f3d104/application.json", 1],
     ["f60f75c6/property.json", 0],
@@ -91,7 +98,10 @@ describe("failure files and histories", () => {
     ["8caa64f1/fail-on.json", 1],
     ["9590d62a/fail-on.json", 1],
     ["5d95ce3b/steps.json", 1],
+    ["c6742e60/claim.json", 1],
     ["c6742e60/shrunk.json", 1],
+    // Its scenario file had two settings with invalid values.
+    ["0e58c9090/failure.json", 1],
   ])("%s replays with the same verdict", async (name, code) => {
     const replayed = await json("replay", fixture(name));
     expect(replayed).toMatchObject({ code, replay: { sameVerdict: true } });
@@ -104,6 +114,7 @@ describe("failure files and histories", () => {
     ...["fail-on", "predicate/failure", "variant/failure"].map((name) => `9590d62a/${name}.json`),
     "5d95ce3b/steps.json",
     "c6742e60/claim.json",
+    ...["failure", "predicate/failure"].map((name) => `0e58c9090/${name}.json`),
   ])("%s opens whole", (name) => {
     const text = read(name);
     const reread = library.formatFailureFile(library.parseFailureFile(text, name));
@@ -136,6 +147,26 @@ describe("failure files and histories", () => {
     expect(finding.observed).toMatch(/The predicate returned false/);
     // The predicate allows one lost record, so both sends have to stay.
     expect([opsBefore, opsAfter]).toEqual([2, 2]);
+  });
+
+  test("a replay runs the copy of a predicate from 1.3.0", async () => {
+    cpSync(fixture("0e58c9090/predicate"), folder.path, { recursive: true });
+    expect(await json("replay", "failure.json")).toMatchObject({ code: 1 });
+    // The predicate asks for fewer than two acknowledged records, which no trial with this load has.
+    const { code, out } = await folder.trial("replay", "failure.json", "--set", "linger.ms=1");
+    expect([code, out]).toEqual([1, expect.stringContaining("predicate")]);
+  });
+
+  test("a failure file of the first release can be shrunk and explained", async () => {
+    const shrunk = await json("shrink", fixture("files/violated.json"), "--budget", "1s");
+    expect(shrunk).toMatchObject({ code: 0 });
+    const explained = await folder.trial("explain", fixture("files/lost.json"), "--at", "18s");
+    expect(explained).toMatchObject({ code: 0 });
+  });
+
+  test("a failure file keeps the values that its scenario drew", () => {
+    const text = read("files/drawn.json");
+    expect(library.parseFailureFile(text, "drawn.json").drawn).toEqual(JSON.parse(text).drawn);
   });
 
   test("a command sequence replays", async () => {
@@ -199,9 +230,12 @@ describe("failure files and histories", () => {
     });
   });
 
-  test("a history passes its check", async () => {
-    expect(await json("check", fixture("92f3d104/history.ndjson"))).toMatchObject({ code: 0 });
-  });
+  test.each(["files", "92f3d104", "0e58c9090"])(
+    "the history in %s passes its check",
+    async (name) => {
+      expect(await json("check", fixture(`${name}/history.ndjson`))).toMatchObject({ code: 0 });
+    },
+  );
 });
 
 test("an audit reads the release, nodes, replicas and settings in a cluster's snapshot", async () => {
@@ -213,27 +247,5 @@ test("an audit reads the release, nodes, replicas and settings in a cluster's sn
     "cluster.config.transaction.version": "2",
     "topics[orders].replicas": "[[2,3,1],[3,1,2]]",
     "topics[orders].config.min.insync.replicas": "2",
-  });
-});
-
-test.each(["92f3d104", "f60f75c6", "c79291e0", "8caa64f1", "9590d62a", "5d95ce3b", "c6742e60"])(
-  "every value that %s exported has the same kind",
-  (release) => {
-    const kinds = (module: object) =>
-      Object.fromEntries(Object.entries(module).map(([name, value]) => [name, typeof value]));
-    const now = {
-      "kafka-trial": kinds(library),
-      "kafka-trial/testing": kinds(testing),
-      "kafka-trial/fast-check": kinds(fastCheck),
-      "kafka-trial/sim": kinds(sim),
-    };
-    expect(now).toMatchObject(JSON.parse(read(`${release}/exports.json`)));
-  },
-);
-
-describe("stories in the wording of 92f3d104, without declared findings", () => {
-  const stories = read("92f3d104/stories.txt").split(/^== /m).slice(1);
-  test.each(stories.map((text) => [text.split("\n")[0], text]))("%s passes", (_, text) => {
-    expect(runStory(text as string).differences).toEqual([]);
   });
 });

@@ -309,3 +309,11 @@ test.each(["0.3.0", "1.0.0", "7.1"])("a private image's tag %s is not a release"
   const { guesses } = inFolder({ "compose.yaml": CLUSTER.replace(/apache.*/, `own/kafka:${tag}`) });
   expect(guesses.map(({ key }) => key)).toContain("kafka");
 });
+
+test.each([
+  "kind: PodChaos\nmetadata: { name: restart-kafka }\nspec: { selector: { namespaces: [kafka] } }",
+  "kind: Schedule\nmetadata: { name: topic-backup }\nspec: { template: { includedNamespaces: [kafka] } }",
+])("a resource of another tool that names Kafka's namespace holds no gate: %j", (text) => {
+  const { guesses } = inFolder({ ...STRIMZI, "other.yaml": `apiVersion: example.org/v1\n${text}` });
+  expect(guesses.filter(({ from, holdsGate }) => from === "other.yaml" && holdsGate)).toEqual([]);
+});

@@ -1,3 +1,0 @@
-releases:
-  - name: exporter
-    chart: prometheus-community/prometheus-kafka-exporter

@@ -1,9 +1,0 @@
-name: cache
-description: A correct service
-duration: 6s
-topics: [{ name: orders }, { name: invoices }]
-services: [{ mongodb: 7, engine: embedded }, { redis: 7, engine: embedded }]
-apps: [{ module: ./shop.cjs, name: shop, env: { HABIT: cache } }]
-producers: [{ topics: [orders], rate: 3, key: "{{id}}", value: '{"id":"{{id}}"}' }]
-effects: learn
-faults: [{ kill: shop1, at: 4500ms, for: 1s }]
