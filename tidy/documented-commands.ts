@@ -66,7 +66,7 @@ const EXPECTATIONS: { readonly [command: string]: (run: Invocation) => Promise<u
   async stories({ subjects, json }) {
     const { stories } = await json();
     for (const name of subjects) {
-      const story = { name: expect.stringContaining(name), differences: [], undeclared: [] };
+      const story = { name: expect.stringContaining(name), differences: [] };
       expect(stories).toContainEqual(expect.objectContaining(story));
     }
     expect(stories.length).toBeGreaterThan(0);

@@ -79,7 +79,7 @@ describe("findings", () => {
   it("passes a story that declares its loss", () => {
     const text = written(...setup, ...loss, "findings");
     expect(text.split("\n")).toContainEqual(LOST);
-    expect(runStory(text)).toMatchObject({ differences: [], undeclared: [] });
+    expect(runStory(text).differences).toEqual([]);
   });
 
   it("fails a story with an undeclared finding", () => {
@@ -99,9 +99,10 @@ describe("findings", () => {
     expect(runStory(result.text).differences).toEqual([]);
   });
 
-  it("only reports the findings of a story that has no findings command", () => {
-    const { differences, undeclared } = runStory(written(...setup, ...loss));
-    expect(differences).toEqual([]);
-    expect(undeclared).toContainEqual(LOST);
+  it("fails a story that has no findings command, until it is rewritten", () => {
+    const [text] = written(...setup, ...loss).split(/^findings$/m);
+    const result = runStory(text);
+    expect(result.differences.map(({ got }) => got)).toEqual([expect.arrayContaining([LOST])]);
+    expect(runStory(result.text).differences).toEqual([]);
   });
 });

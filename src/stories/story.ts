@@ -10,7 +10,6 @@ import { Arguments, noSuch, StoryError } from "./arguments.ts";
 import { boot, modelSession } from "./commands/cluster.ts";
 import { commandNamed, execute } from "./commands/index.ts";
 import { formatStory, parseStory, type StoryCommand, splitCommand } from "./format.ts";
-import { matchesExpected } from "./former-output.ts";
 import type { Session } from "./session.ts";
 
 /** A block whose output differs from the file. */
@@ -27,11 +26,6 @@ export interface StoryResult {
   /** The file, with the current output of the commands. */
   readonly text: string;
   readonly blocks: number;
-  /**
-   * The findings of a story that has no `findings` command. They do not fail it, because files that were
-   * written before that command existed have to keep passing.
-   */
-  readonly undeclared: readonly string[];
 }
 
 const FINAL_FINDINGS = { kind: "commands", lines: ["findings"], expected: [] } as const;
@@ -52,21 +46,19 @@ export function runStory(text: string): StoryResult {
       if (command === lastAction) interpreter.finish();
       return lines;
     });
-    const matches = got.every((one, i) => matchesExpected(one, expected[i] ?? ""));
+    const matches = got.every((one, i) => one === expected[i]);
     if (!matches || got.length !== expected.length) differences.push({ line, expected, got });
     return got;
   });
   const unseen = interpreter.takeFindings();
-  const declaresFindings = commands.some(isFindings);
-  if (declaresFindings && unseen.length > 0) {
-    // They occurred after the last `findings`. The rewritten file gets one more block for them.
+  if (unseen.length > 0) {
+    // No `findings` command has printed them. The rewritten file gets one more block for them.
     const line = text.trimEnd().split("\n").length;
     differences.push({ line, expected: [], got: unseen });
     parts.push({ ...FINAL_FINDINGS, commands: [], expectedLine: line });
     outputs.push(unseen);
   }
-  const undeclared = declaresFindings ? [] : unseen;
-  return { differences, text: formatStory(parts, outputs), blocks: blocks.length, undeclared };
+  return { differences, text: formatStory(parts, outputs), blocks: blocks.length };
 }
 
 /** The model clusters of one story. */

@@ -23,8 +23,6 @@ interface StoryReport {
   readonly title: string;
   readonly blocks: number;
   readonly differences: readonly StoryDifference[];
-  /** The findings of a story that has no `findings` command. */
-  readonly undeclared: readonly string[];
 }
 
 /** The longest name of a shipped story, plus two spaces. */
@@ -78,7 +76,7 @@ function runOne(story: StoryFile, options: StoriesOptions, io: Io): StoryReport 
   const say = options.json === true ? io.err : io.out;
   const colors = paint(io.color);
   try {
-    const { differences, text, blocks, undeclared } = runStory(story.text);
+    const { differences, text, blocks } = runStory(story.text);
     const title = storyTitle(parseStory(story.text));
     if (options.show === true) say(`${proseFitted(text)}\n`);
     else if (options.rewrite === true ? text === story.text : differences.length === 0)
@@ -90,19 +88,11 @@ function runOne(story: StoryFile, options: StoriesOptions, io: Io): StoryReport 
       say(`${colors.red(story.name)}\n`);
       for (const difference of differences) say(formatDifference(difference, colors));
     }
-    if (undeclared.length > 0) io.err(formatUndeclared(story.name, undeclared));
-    return { name: story.name, title, blocks, differences, undeclared };
+    return { name: story.name, title, blocks, differences };
   } catch (error) {
     if (error instanceof StoryError) throw new UsageError(`${story.name}: ${error.message}`);
     throw error;
   }
-}
-
-function formatUndeclared(name: string, findings: readonly string[]): string {
-  const warning =
-    `warning: invariants failed in ${name}. End the story with a "findings" command to declare ` +
-    "them. From then on, any other finding fails the story.";
-  return `${[wrap(warning, screenWidth(), 0), ...findings].join("\n  ")}\n`;
 }
 
 /** Wraps the commentary to the screen width. Commands and their output are left unchanged. */

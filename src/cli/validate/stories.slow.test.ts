@@ -51,9 +51,7 @@ describe("trial stories", () => {
     const { code, out } = await folder.trial("stories", "./mine.txt", "--json");
     expect(code).toBe(0);
     expect(JSON.parse(out)).toEqual({
-      stories: [
-        { name: "./mine.txt", title: "A story.", blocks: 1, differences: [], undeclared: [] },
-      ],
+      stories: [{ name: "./mine.txt", title: "A story.", blocks: 1, differences: [] }],
     });
   });
 

@@ -27,14 +27,7 @@ export const COMMANDS: { readonly [name: string]: Command } = {
   findings,
 };
 
-/** The names that commands had in earlier releases. */
-const ALIASES = new Map([
-  ["answers", "responses"],
-  ["news", "events"],
-]);
-
-export function commandNamed(written: string): Command {
-  const name = ALIASES.get(written) ?? written;
+export function commandNamed(name: string): Command {
   if (Object.hasOwn(COMMANDS, name)) return COMMANDS[name] as Command;
   throw noSuch("command", name, ["cluster", ...Object.keys(COMMANDS)]);
 }

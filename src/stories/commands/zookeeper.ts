@@ -35,7 +35,7 @@ export const ZOOKEEPER_COMMANDS: { readonly [name: string]: Command } = {
   zk(session, args) {
     session.model("zk");
     const zk = session.client<ZkClient>(args, "session");
-    if (args.flag("events") || args.flag("news")) return zk.takeEvents();
+    if (args.flag("events")) return zk.takeEvents();
     const limit = args.duration("within", 2 * SECOND);
     const name = args.word("an operation");
     const operation = readOperation(name, args, zk.client);
