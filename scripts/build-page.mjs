@@ -111,18 +111,14 @@ async function exportsOf(entry) {
   return module.exports;
 }
 
-/** The text of each shipped story, by its name and by the aliases of its bug. */
+/** The text of each shipped story, by its name. */
 async function stories() {
   const folder = join(root, "scenarios/stories");
   const nameOf = (file) => file.replace(/^\d+-|\.txt$/g, "");
   const texts = readdirSync(folder)
     .filter((file) => file.endsWith(".txt"))
     .map((file) => [nameOf(file), readFileSync(join(folder, file), "utf8")]);
-  const { findBug } = await exportsOf("src/checks/bugs/catalog.ts");
-  const aliased = texts.flatMap(([name, text]) =>
-    (findBug(name)?.aliases ?? []).map((alias) => [alias, text]),
-  );
-  return Object.fromEntries([...aliased, ...texts]);
+  return Object.fromEntries(texts);
 }
 
 /**

@@ -7,8 +7,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findBug, KNOWN_BUGS } from "../src/checks/bugs/catalog.ts";
-import { RETIRED_BUGS } from "../src/checks/bugs/retired.ts";
+import { KNOWN_BUGS } from "../src/checks/bugs/catalog.ts";
 import { findsTable } from "./finds-table.ts";
 
 const FOLDER = resolve(import.meta.dirname, "..", "docs", "finds");
@@ -130,8 +129,6 @@ describe("reports of docs/finds", () => {
       ...[...text.matchAll(/\]\(([^)#:]+)\)/g)].map((match) => match[1] as string),
     ];
     expect(named.filter((name) => !existsSync(join(FOLDER, name)))).toEqual([]);
-    const name = file.slice(0, -".md".length);
-    if (findBug(name)?.aliases?.includes(name) || name in RETIRED_BUGS) return;
     expect(readFileSync(INDEX, "utf8")).toContain(`(finds/${file})`);
   });
 });

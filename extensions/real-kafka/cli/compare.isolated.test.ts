@@ -55,7 +55,7 @@ describe("trial compare", () => {
       "--kafka 4.4: this version cannot be compared in zookeeper mode",
     ],
     [
-      ["last-change-only", "--mode", "zookeeper"],
+      ["missed-deposition", "--mode", "zookeeper"],
       "57-missed-deposition needs KRaft, which Kafka 3.9.2 does not use",
     ],
     [

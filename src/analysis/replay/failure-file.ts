@@ -29,6 +29,7 @@ import { STATUSES } from "../../trial/status.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { inPresentNames, withFormerNames } from "../../util/former-names.ts";
 import { suggestion } from "../../util/nearest.ts";
+import { withCurrentBugNames } from "./renamed.ts";
 
 /** The value of `format` in every failure file. */
 export const FAILURE_FORMAT = "kafka-trial failure";
@@ -485,6 +486,7 @@ export function parseFailureFile(text: string, name: string): FailureFile {
     );
   }
   const file = [
+    withCurrentBugNames,
     withEmbeddedDefault,
     withFormerZooKeeper,
     withLossOfRelease,

@@ -7,6 +7,7 @@
 
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { withCurrentHeaderNames, withCurrentWaiver } from "../../analysis/replay/renamed.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { type Outside, withKind } from "../../checks/waivers/outside.ts";
 import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
@@ -201,7 +202,9 @@ function trialOf(line: TrialLine): JournalTrial {
     goals: line.goals ?? [],
     outcome: line.outcome ?? null,
     violations: line.violations ?? (line.checks ?? []).map(finding),
-    outside: (line.outside ?? (line.clauses ?? []).map(waived)).map((one) => withKind(one)),
+    outside: (line.outside ?? (line.clauses ?? []).map(waived)).map((one) =>
+      withKind(withCurrentWaiver(one)),
+    ),
     failureFile: null,
     ...(line.harms && { harms: line.harms }),
     ...(line.flaws && { flaws: line.flaws }),
@@ -237,7 +240,7 @@ export function readJournalHeader(
     return false;
   });
   const header = first as { readonly kind?: unknown } | null;
-  if (header?.kind === "campaign") return header as WrittenHeader;
+  if (header?.kind === "campaign") return withCurrentHeaderNames(header as WrittenHeader);
   throw new UsageError(`${option}${argument}: expected the journal of a campaign`);
 }
 

@@ -4,18 +4,10 @@ import { withKind } from "../waivers/outside.ts";
 import { isUnder, WAIVERS, waiversOf } from "../waivers/table.ts";
 import { findBug, KNOWN_BUGS, knownBug } from "./catalog.ts";
 import { onModelOf } from "./releases.ts";
-import { RETIRED_BUGS } from "./retired.ts";
 
 const LOSS_CHECKS = [["NoAcknowledgedWriteLost"], ["lost-write", "unseen"]];
 
 describe("the catalog of known bugs", () => {
-  it("gives every name and alias to one bug", () => {
-    const names = KNOWN_BUGS.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
-    const all = [...names, ...Object.keys(RETIRED_BUGS)];
-    expect(new Set(all).size).toBe(all.length);
-    expect(findBug("lost-partition")?.name).toBe("former-replica-eligible");
-  });
-
   it.each(KNOWN_BUGS.filter(({ scenario }) => scenario))("has the scenario of $name", (bug) => {
     expect(existsSync(bug.scenario)).toBe(true);
   });

@@ -36,7 +36,7 @@ export interface KnownBug {
 }
 
 /** A known bug with the details that `trial list bugs` and docs/finds.md add. */
-export interface CatalogedBug extends KnownBug, Pick<BugEntry, "aliases" | "scenario"> {
+export interface CatalogedBug extends KnownBug, Pick<BugEntry, "scenario"> {
   /** The worst consequence, as a short phrase that starts with a verb, such as "skips records". */
   readonly harm: string;
   readonly command?: string;
@@ -90,11 +90,10 @@ export function knownBug(name: string): KnownBug {
 }
 
 function cataloged([name, entry]: [string, BugEntry]): CatalogedBug {
-  const { harm, aliases, scenario, command } = entry;
+  const { harm, scenario, command } = entry;
   return {
     ...knownBug(name),
     harm,
-    ...(aliases && { aliases }),
     ...(scenario && { scenario }),
     ...(command && { command }),
   };
@@ -102,7 +101,6 @@ function cataloged([name, entry]: [string, BugEntry]): CatalogedBug {
 
 export const KNOWN_BUGS: readonly CatalogedBug[] = Object.entries(BUGS).map(cataloged);
 
-/** Finds a bug by its name or by one of its aliases. */
 export function findBug(word: string): CatalogedBug | undefined {
-  return KNOWN_BUGS.find(({ name, aliases }) => name === word || aliases?.includes(word));
+  return KNOWN_BUGS.find(({ name }) => name === word);
 }

@@ -24,8 +24,6 @@ interface Description {
   readonly summary: string;
   /** The worst consequence, such as "skips records". */
   readonly harm: BugHarm;
-  /** Other names that the bug's page, story or scenario has had. */
-  readonly aliases?: readonly string[];
   /** The path of a scenario that shows the bug. `trial run NAME` runs it. */
   readonly scenario?: string;
   /** For a fixed bug without a waiver: the checks that it violates, from one release to another. */

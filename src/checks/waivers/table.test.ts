@@ -1,19 +1,16 @@
-/** Looking up waivers by name, by clause, and by the names of earlier releases. */
+/** Looking up waivers by name and by clause. */
 import { expect, it } from "vitest";
 import { isUnder, WAIVERS, waiversOf } from "./table.ts";
 
-it("knows a waiver by its name, its clause and its former name", () => {
-  const { clause } = WAIVERS["missed-deposition"];
+it("knows a waiver by its name and its clause", () => {
   const [own] = waiversOf("missed-deposition");
-  expect(waiversOf("deposed-unheard")).toEqual([own]);
-  expect(waiversOf(clause)).toContainEqual(own);
-  expect(waiversOf("deposed-unheart")).toEqual([]);
+  expect(own.id).toBe("missed-deposition");
+  expect(waiversOf(WAIVERS["missed-deposition"].clause)).toContainEqual(own);
+  expect(waiversOf("missed-depositions")).toEqual([]);
 });
 
-it("matches a finding stored under a former name by any of its names", () => {
-  const noted = { clause: "C-45", waiver: "log-begun-anew" };
-  for (const code of ["restarted-log", "log-begun-anew", "C-45"]) {
-    expect(isUnder(noted, code)).toBe(true);
-  }
-  expect(isUnder(noted, "stale-leadership")).toBe(false);
+it("matches a finding by its waiver or its clause", () => {
+  const finding = { clause: "C-45", waiver: "restarted-log" };
+  const codes = ["restarted-log", "C-45", "stale-leadership"];
+  expect(codes.map((code) => isUnder(finding, code))).toEqual([true, true, false]);
 });

@@ -7,7 +7,7 @@
  * replica that loses a record must fetch it again before it counts as in sync, and Kafka guarantees the
  * record for as long as another member of the ISR has it.
  */
-import { findBug, isBugName } from "../bugs/catalog.ts";
+import { isBugName } from "../bugs/catalog.ts";
 import { CAUSES } from "../causes/index.ts";
 import { bugsOf, type Description } from "./description.ts";
 
@@ -34,30 +34,16 @@ export const WAIVERS = Object.fromEntries(CAUSES.map((cause) => [cause.name, row
   readonly [Id in WaiverId]: WaiverRow;
 };
 
-/** Names from earlier releases, which stored files and command lines may still use. */
-const RENAMED: { readonly [former: string]: WaiverId } = {
-  "deposed-unheard": "missed-deposition",
-  "log-begun-anew": "restarted-log",
-  "former-office": "stale-leadership",
-};
-
-/** The current name of a waiver that may have been renamed. */
-export function presentWaiver(name: string): string {
-  return RENAMED[name] ?? name;
-}
-
 /** The rows that match a waiver such as `unclean-election`, a known bug, or a clause such as `C-8`. */
 export function waiversOf(code: string): readonly ({ readonly id: WaiverId } & WaiverRow)[] {
   const rows = Object.entries(WAIVERS) as [WaiverId, WaiverRow][];
   return rows
     .filter(
       ([id, { clause, bugs }]) =>
-        id === presentWaiver(code) ||
-        clause.toLowerCase() === code.toLowerCase() ||
-        bugs?.some((bug) => bug === findBug(code)?.name),
+        id === code || clause.toLowerCase() === code.toLowerCase() || bugs?.includes(code),
     )
     .map(([id, row]) => ({ id, ...row }))
-    .sort((a, b) => Number(b.id === presentWaiver(code)) - Number(a.id === presentWaiver(code)));
+    .sort((a, b) => Number(b.id === code) - Number(a.id === code));
 }
 
 /** True if a waived finding matches a waiver, a known bug or a clause. */
@@ -72,8 +58,8 @@ export function isUnder(
   if (finding.clause === code) return true;
   // Earlier releases stored some bugs under a waiver that has the name of another bug.
   const isOtherBug = finding.bug !== undefined && isBugName(code) && finding.bug.name !== code;
-  if (!isOtherBug && presentWaiver(finding.waiver) === presentWaiver(code)) return true;
+  if (!isOtherBug && finding.waiver === code) return true;
   // A failure file stores only the waiver.
   const bugs = finding.bug === undefined ? waiversOf(finding.waiver)[0]?.bugs : [finding.bug.name];
-  return bugs?.some((name) => name === findBug(code)?.name) ?? false;
+  return bugs?.includes(code) ?? false;
 }

@@ -1,6 +1,5 @@
 /** `trial explain NAME`: looks up a name or code and suggests where to go next. */
 
-import { presentWaiver } from "../../checks/waivers/table.ts";
 import { SEEN_IN } from "../../ui/playground/lessons/glossary.ts";
 import { paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { nearest } from "../../util/nearest.ts";
@@ -22,7 +21,6 @@ const FIELD_LABELS: { readonly [field: string]: string } = {
   evidence: "evidence",
   command: "shown by",
   report: "report",
-  aliases: "also called",
   fact: "in fact",
   reach: "reaches",
   leftOut: "not modeled",
@@ -46,7 +44,6 @@ const KINDS: { readonly [section: string]: string } = {
   settings: "Kafka setting",
   rules: "Kafka protocol rule",
   bugs: "known Kafka bug",
-  "retired bugs": "not a bug of Kafka, although earlier releases called it one",
   errors: "Kafka error code",
 };
 
@@ -64,7 +61,6 @@ const NEXT: { readonly [section: string]: (name: string) => string } = {
   goals: () => `${TRIAL_COMMAND} list goals`,
   statuses: () => "docs/reference/results.md",
   bugs: () => "docs/finds.md",
-  "retired bugs": () => "docs/finds.md",
   observations: () => "docs/reference/your-tests.md#a-custom-check",
   variants: (name) => `${TRIAL_COMMAND} run swarm --variant ${name}`,
   clauses: () => "docs/reference/guarantees.md",
@@ -78,7 +74,7 @@ const NEXT: { readonly [section: string]: (name: string) => string } = {
 
 const FEATURES_PAGE = "docs/reference/scenario-fields.md#broker-settings";
 
-/** Programs take the first entry of `--json`, and earlier releases had none from these sections. */
+/** Their names are everyday words, so their entries come after the others of the same name. */
 const LATE_SECTIONS: readonly string[] = ["fields", "conditions", "group causes"];
 
 interface Entry {
@@ -96,7 +92,7 @@ export function allEntries(cwd: string): Entry[] {
 export function entriesNamed(word: string, known: readonly Entry[]): Entry[] {
   // Accept `high-watermark` for "high watermark", so that no quotes are needed.
   const plain = (name: string) => name.toLowerCase().replaceAll("-", " ");
-  const wanted = plain(presentWaiver(word));
+  const wanted = plain(word);
   const named = (is: (name: string) => boolean) =>
     known.filter(({ item }) => namesOf(item).some((name) => is(plain(name))));
   const exact = named((name) => name === wanted).sort(
@@ -158,11 +154,8 @@ function headingOf(section: string, item: Item): string {
   return KINDS[section] ?? singular(section);
 }
 
-function namesOf({ name, clause, label, aliases }: Item): string[] {
-  const others: unknown[] = Array.isArray(aliases) ? aliases : [];
-  return [...new Set([name, clause, label, ...others])].filter(
-    (alias) => typeof alias === "string",
-  );
+function namesOf({ name, clause, label }: Item): string[] {
+  return [...new Set([name, clause, label])].filter((word) => typeof word === "string");
 }
 
 function memberLines(members: readonly Item[]): string[] {

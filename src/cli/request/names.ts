@@ -7,7 +7,6 @@ import {
   shippedScenarios,
 } from "../../campaign/library.ts";
 import { EVIDENCE_DESCRIPTIONS, KNOWN_BUGS } from "../../checks/bugs/catalog.ts";
-import { RETIRED_BUGS } from "../../checks/bugs/retired.ts";
 import { CATALOGUE } from "../../checks/catalogue.ts";
 import { GROUP_CAUSES } from "../../checks/group-causes.ts";
 import { WAIVERS } from "../../checks/waivers/table.ts";
@@ -181,8 +180,6 @@ export const NAMED: { readonly [section: string]: Section } = {
       description: `With --fail-on, a trial fails if this figure of its health exceeds the limit: ${label}.`,
     })),
   ],
-  "retired bugs": () =>
-    Object.entries(RETIRED_BUGS).map(([name, description]) => ({ name, description })),
   errors: () =>
     Object.entries(ErrorCode).map(([name, code]) => ({
       name,

@@ -2,7 +2,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot, placeOfFile, readText } from "../../campaign/library.ts";
-import { findBug } from "../../checks/bugs/catalog.ts";
 import { nearest } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";
 
@@ -28,7 +27,7 @@ export function shippedStories(): StoryFile[] {
   return shippedNames().map((name) => findStory(name, "."));
 }
 
-/** A shipped story by its name or its bug's alias, with or without the number, or any other by its path. */
+/** A shipped story by its name, with or without the number, or any other by its path. */
 export function findStory(argument: string, cwd: string): StoryFile {
   if (/[/\\]|\.txt$/.test(argument)) {
     const path = placeOfFile(argument, cwd);
@@ -36,9 +35,7 @@ export function findStory(argument: string, cwd: string): StoryFile {
   }
   const names = shippedNames();
   const [, number = "", word = ""] = /^(\d+-)?(.*)$/s.exec(argument) ?? [];
-  const named = (wanted: string | undefined): string | undefined =>
-    names.find((one) => one.startsWith(number) && one.replace(/^\d+-/, "") === wanted);
-  const name = named(word) ?? named(findBug(word)?.name);
+  const name = names.find((one) => one.startsWith(number) && one.replace(/^\d+-/, "") === word);
   if (name === undefined) {
     const plain = names.map((one) => one.replace(/^\d+-/, "")).sort();
     const near = nearest(argument, plain);

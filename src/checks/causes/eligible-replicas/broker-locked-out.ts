@@ -11,7 +11,6 @@ export const BROKER_LOCKED_OUT = defineCause({
       "A stale index of eligible leader replicas makes the controller resign each time a crashed broker tries to register.",
     versions: { from: "4.1", to: "4.4" },
     harm: "keeps a broker from registering",
-    aliases: ["locked-out-broker"],
     scenario: "scenarios/claims/K-31-locked-out.yaml",
     evidence: "real",
     command: "trial compare broker-locked-out --kafka 4.4",

@@ -11,7 +11,6 @@ export const FORMER_LEADER_NOT_A_REPLICA = defineCause({
       "After a canceled reassignment the last known leader may no longer be a replica, and the controller resigns each time it tries to elect it.",
     versions: { from: "4.1", to: "4.4" },
     harm: "keeps a broker from registering",
-    aliases: ["former-leader"],
     evidence: "real",
     command: "trial compare former-leader-not-a-replica --kafka 4.4",
     affects: hasEligibleReplicas,

@@ -32,7 +32,6 @@ export const FORMER_REPLICA_ELIGIBLE = defineCause({
       "A broker that is removed from a partition stays in its eligible leader replicas, and can be elected with an empty log once it is added back.",
     versions: { from: "4.1", to: "4.4" },
     harm: "loses a whole partition",
-    aliases: ["lost-partition", "reduced-and-grown"],
     scenario: "scenarios/claims/K-31-rebuilt.yaml",
     evidence: "real",
     command: "trial compare former-replica-eligible --kafka 4.4",

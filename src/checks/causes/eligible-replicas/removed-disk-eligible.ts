@@ -15,7 +15,6 @@ export const REMOVED_DISK_ELIGIBLE = defineCause({
       "A replica that restarts empty on another log directory stays eligible, and can be elected without its records.",
     versions: { from: "4.3", to: "4.4" },
     harm: "loses a whole partition",
-    aliases: ["removed-disk"],
     scenario: "scenarios/claims/K-31-removed-disk.yaml",
     evidence: "real",
     command: "trial compare removed-disk-eligible --kafka 4.4",

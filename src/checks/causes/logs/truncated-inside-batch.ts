@@ -16,7 +16,6 @@ export const TRUNCATED_INSIDE_BATCH = defineCause({
       "A follower that truncates inside a batch keeps its log end offset only in memory. If it restarts and is elected, it reuses the offsets of deleted records.",
     versions: { on: ["3.9", "4.4"] },
     harm: "reuses offsets",
-    aliases: ["truncated-inside-a-batch"],
     scenario: "docs/finds/truncated-inside-batch.yaml",
     evidence: "real",
     command: "trial run truncated-inside-batch --seed 1 --real --kafka 3.9",

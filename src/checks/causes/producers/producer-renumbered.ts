@@ -21,7 +21,6 @@ export const PRODUCER_RENUMBERED = defineCause({
       "A leader that has lost an idempotent producer's last batches cannot recognize a retry, so a record can be stored twice or out of order.",
     versions: { on: ["3.9", "4.4"] },
     harm: "duplicates or reorders records",
-    aliases: ["one-batch-remembered"],
     scenario: "docs/finds/producer-state-lost.yaml",
     evidence: "real",
     command:

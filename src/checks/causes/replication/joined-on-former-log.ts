@@ -8,7 +8,6 @@ const FOLLOWER_WITHOUT_BROKER_EPOCH: BugEntry = {
     "A follower that fetches before it has registered sends no broker epoch, so it can join the ISR after a restart in which it lost records.",
   versions: { from: "3.5", to: "4.4", with: "KRaft" },
   harm: "loses acknowledged records",
-  aliases: ["no-broker-epoch"],
   scenario: "scenarios/claims/K-36.yaml",
   evidence: "real",
   command: "trial compare follower-without-broker-epoch --kafka 4.4",

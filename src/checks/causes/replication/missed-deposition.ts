@@ -15,7 +15,6 @@ export const MISSED_DEPOSITION = defineCause({
       "A leader that is replaced and reelected without noticing commits records based on its followers' old log end offsets.",
     versions: { from: "0.10", to: "4.4" },
     harm: "loses acknowledged records",
-    aliases: ["lost-record", "last-change-only"],
     scenario: "scenarios/claims/C-1h-kraft.yaml",
     evidence: "real",
     command: "trial compare missed-deposition --kafka 4.4",

@@ -19,7 +19,6 @@ export const PROPOSAL_FORGOTTEN = defineCause({
       "A leader that replays a partition epoch it already knows forgets its pending ISR expansion, and commits without the new member.",
     versions: { from: "3.3", to: "4.4", with: "KRaft" },
     harm: "loses acknowledged records",
-    aliases: ["forgotten-proposal"],
     scenario: "scenarios/claims/K-20.yaml",
     evidence: "real",
     command: "trial compare proposal-forgotten --kafka 4.4",

@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findBug } from "../../../checks/bugs/catalog.ts";
 import { Live } from "../engine/live.ts";
 import { actsFor, actsOf, readStory } from "../state/story.ts";
 import { why } from "../state/why.ts";
@@ -45,9 +44,7 @@ describe("lessons", () => {
     const folder = join(import.meta.dirname, "../../../../scenarios/stories");
     const files = readdirSync(folder);
     for (const { id, block, right } of STORIES) {
-      const file = files.find((name) =>
-        [id, findBug(id)?.name].includes(name.replace(/^\d+-|\.txt$/g, "")),
-      );
+      const file = files.find((name) => name.replace(/^\d+-|\.txt$/g, "") === id);
       const { blocks } = readStory(id, readFileSync(join(folder, file ?? id), "utf8"));
       expect(blocks.length, id).toBeGreaterThan(block);
       for (const { stories } of Object.values(LANGUAGES)) {
