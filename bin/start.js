@@ -1,12 +1,15 @@
-// `npm start`. With arguments, it is the short campaign of earlier releases, so that their flags keep working.
+// Runs `npm start`.
 import { loadBundle } from "./bundle.js";
 import "./v8-flags.js";
 
-const bundle = process.argv.length === 2 ? loadBundle("campaign") : null;
-if (bundle !== null) {
+const bundle = loadBundle("campaign");
+if (process.argv.length > 2) {
+  process.stderr.write("error: npm start takes no arguments. For flags, use trial campaign\n");
+  process.exitCode = 64;
+} else if (bundle === null) {
+  process.stderr.write("trial is not built yet: run npm run build\n");
+  process.exitCode = 70;
+} else {
   process.exitCode = await bundle.parts.command().start();
   bundle.saveCodeCache();
-} else {
-  process.argv.splice(2, 0, "campaign", "--brief", "--budget", "28s", "--kafka", "4.4");
-  await import("./trial.js");
 }
