@@ -1,6 +1,6 @@
 /** Finds the kinds of targets that an incident can hit, and names them. */
+import { REPLICA_SELECTOR } from "../../src/model/kafka/config.ts";
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../src/model/protocol/internal-topics.ts";
-import { REPLICA_SELECTOR } from "../../src/scenario/settings/lenient-settings.ts";
 import type { Incident } from "../../src/scenario/situations/incident.ts";
 import { distinctBy, groupBy } from "../../src/util/group-by.ts";
 import {

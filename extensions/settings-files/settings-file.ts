@@ -14,12 +14,11 @@ import {
   misplacedInSpring,
 } from "../../src/scenario/settings/clients/frameworks.ts";
 import { splitLibrarySettings } from "../../src/scenario/settings/clients/library-settings.ts";
-import { isOfThrottles } from "../../src/scenario/settings/lenient-settings.ts";
 import {
   isSimulated,
   isVariable,
-  lenientKeyOf,
   meaningOf,
+  modelKeyOf,
   namesAt,
   properName,
   settingOf,
@@ -480,14 +479,12 @@ function withVariables(
     ? { text: entry.value, unset: [entry.value] }
     : interpolate(entry.value, variables, syntax);
   const [missing = isDeployed ? PLACEHOLDER.exec(value)?.[0] : undefined] = unset;
-  const lenient = lenientKeyOf(name, place);
-  if (lenient !== null && (missing !== undefined || isThrottledRate(lenient))) {
-    const why =
-      missing === undefined ? "it is a dynamic setting. Use --set" : `${missing} is not set`;
-    contents.warn(line, `${name} is not applied, because ${why}`, name);
+  const key = modelKeyOf(name, place);
+  if (key !== null && isThrottledRate(key)) {
+    contents.warn(line, `${name} is not applied, because it is a dynamic setting. Use --set`, name);
     return [];
   }
-  if (missing === undefined || !isSimulated(name, place)) return [{ ...entry, value }];
+  if (missing === undefined || key === null) return [{ ...entry, value }];
   // Any name or folder behaves like any other.
   if (/(^|\.)(id|dirs?)$/.test(settingOf(name).replace(/groupid$/, "id")))
     return [{ ...entry, value: value || missing }];
@@ -517,8 +514,7 @@ function problemOf(entry: Placed): Problem {
 /** Suggests the intended name, in the same spelling style as the given one. */
 function nearestOf({ name, place }: Placed): string | null {
   const other = counterpartOf(settingOf(name), place);
-  // A suggestion can reject a file, which earlier releases did not do for names like these.
-  const names = namesAt(place).filter((key) => place !== "broker" || !isOfThrottles(key));
+  const names = namesAt(place);
   if (!isVariable(name)) return other ?? nearest(name, names);
   const near = other ?? misspelt(settingOf(name), names);
   return near === null ? null : variableOf(near, name);

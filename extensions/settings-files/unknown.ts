@@ -1,6 +1,5 @@
 /** Describes the values that depend on something that is not read or not evaluated. */
 
-import { isLenient } from "../../src/scenario/settings/lenient-settings.ts";
 import { meaningOf } from "../../src/scenario/settings/names/spelling.ts";
 import type { SettingNote, Unknown } from "../../src/scenario/settings/read-settings.ts";
 import type { Placed } from "./names/owners.ts";
@@ -53,7 +52,7 @@ export function unknownSetting(
   owner: Pick<Placed, "place" | "topic"> = { place: "broker" },
 ): Unknown | undefined {
   const meaning = meaningOf(name, owner.place);
-  if (meaning === null || !("alias" in meaning) || isLenient(meaning.alias.key)) return undefined;
+  if (meaning === null || !("alias" in meaning)) return undefined;
   return { keys: [`${sectionOf(owner)}.${meaning.alias.key}`], holdsGate: true };
 }
 

@@ -159,8 +159,8 @@ it("gives no broker setting to real Kafka's topics", () => {
 });
 
 it.each(["leader.replication.throttled.replicas", "follower.replication.throttle.rate"])(
-  "accepts a broker's file with %s, as earlier releases did",
+  "rejects %s in a broker's file, like any other near miss",
   (key) => {
-    expect(() => readSettingsFile(`broker.id=1\n${key}=1\n`, "server.properties")).not.toThrow();
+    expect(() => readSettingsFile(`broker.id=1\n${key}=1\n`, "server.properties")).toThrow(key);
   },
 );

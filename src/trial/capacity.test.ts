@@ -174,13 +174,19 @@ describe("a consumer with a rack", () => {
 
 it.each([
   { cluster: { config: { "replica.selector.class": "com.example.Nearest" } } },
-  { cluster: { config: { "replication.quota.window.num": "many" } } },
-  { topics: [{ name: "orders", config: { "leader.replication.throttled.replicas": "all" } }] },
-  { topics: [{ name: "orders", config: { "leader.replication.throttled.replicas": ["0:1"] } }] },
   { consumers: [{ config: { "client.rack": 1 } }] },
-])("only warns about %j, which earlier releases accepted", (fields) => {
+])("warns that %j has no effect", (fields) => {
   expect(run({ ...fields, duration: "1s" })).toMatchObject({
     verdict: "held",
     warnings: [expect.any(String)],
   });
+});
+
+it.each([
+  { cluster: { config: { "replication.quota.window.num": "many" } } },
+  { cluster: { config: { "replication.quota.window.size.seconds": 0 } } },
+  { topics: [{ name: "orders", config: { "leader.replication.throttled.replicas": "all" } }] },
+  { topics: [{ name: "orders", config: { "follower.replication.throttled.replicas": "0-1" } }] },
+])("rejects the invalid value in %j", (fields) => {
+  expect(() => run({ ...fields, duration: "1s" })).toThrow(/replication\..*expected/s);
 });

@@ -263,7 +263,7 @@ function addClientDefaults(
   // A file that only says how to connect serves both clients. Confluent's also sets the session timeout.
   const isShared = !entries.some(
     ({ name }) =>
-      name !== "session.timeout.ms" &&
+      !["session.timeout.ms", "client.rack"].includes(name) &&
       isSimulated(name, "producer") !== isSimulated(name, "consumer"),
   );
   const configures = (key: string) =>

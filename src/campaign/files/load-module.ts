@@ -1,13 +1,12 @@
 /** Loads a user's TypeScript or JavaScript module. It is synchronous, and works in worker threads. */
 import { readFileSync, realpathSync } from "node:fs";
 import * as nodeModule from "node:module";
-import { dirname, isAbsolute } from "node:path";
+import { basename, dirname, isAbsolute } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { isModuleNamespaceObject } from "node:util/types";
 import { defineVariant } from "../../trial/variant/variant.ts";
 import { orElse } from "../../util/or-else.ts";
 import { CompiledModule } from "./compiled-module.ts";
-import { warnOfConflicts, warnOfDefault, warnOfUnused } from "./doubtful-imports.ts";
 import { checkImports, type Link } from "./missing-imports.ts";
 import { isEsModule, isOnlyTypes, resolveImport } from "./resolve-import.ts";
 import { effectImports, typeImports } from "./written-imports.ts";
@@ -129,17 +128,6 @@ export class ModuleLoader {
     }, nodeRequire);
   }
 
-  /** Runs a file from which `importer` uses no value. Before 1.2.0, such a file did not have to load. */
-  #attempt(require: (specifier: string) => unknown, specifier: string, importer: string): unknown {
-    try {
-      return require(specifier);
-    } catch (error) {
-      this.#links = this.#links.filter((link) => this.#modules.has(link.importer));
-      warnOfUnused(importer, specifier, error);
-      return {};
-    }
-  }
-
   #run(path: string, { text, uses }: Source, module: Module, scope?: object): void {
     const compiled = new CompiledModule(path, text);
     this.#compiled.push(compiled);
@@ -154,7 +142,10 @@ export class ModuleLoader {
       const found = resolveImport(specifier, { path, condition });
       return "own" in found ? found.own : nodeRequire.resolve(found.ofNode);
     };
+    // A compiled file defines its own exports before it imports anything.
+    let ownNames: string[] | undefined;
     const require = (specifier: string): unknown => {
+      ownNames ??= Object.keys(Object(module.exports));
       if (/^kafka-trial(\/|$)/.test(specifier)) return KAFKA_TRIAL;
       if (isOnlyTypes(specifier, { path, condition })) return {};
       const found = resolveImport(specifier, { path, condition });
@@ -167,17 +158,17 @@ export class ModuleLoader {
           : { exports: this.#ofNode(found.ofNode, nodeRequire), loaded: true };
       const isCommonJs = !("own" in found) || found.own.endsWith(".cjs");
       if (isCommonJs && names?.some(({ name }) => name === "default") && isEsModule(path))
-        target = { ...target, exports: withDefault(target.exports, path, specifier) };
+        target = { ...target, exports: withDefault(target.exports, specifier) };
       if (starred.has(specifier)) starred.set(specifier, Object(target.exports));
       if (names) this.#links.push({ importer: path, specifier, names, target });
       return names && !target.loaded && target.exports.__esModule
         ? inCycle(target)
         : target.exports;
     };
-    const requireUnused = (specifier: string): unknown => {
-      if (effects.includes(specifier)) return require(specifier);
-      return typeImports(text).includes(specifier) ? {} : this.#attempt(require, specifier, path);
-    };
+    const requireUnused = (specifier: string): unknown =>
+      typeImports(text).includes(specifier) && !effects.includes(specifier)
+        ? {}
+        : require(specifier);
     const meta = importMeta(realpathSync(path), resolve);
     Object.assign(require, { resolve, cache: nodeRequire.cache, main: nodeRequire.main });
     Object.assign(module, {
@@ -192,23 +183,39 @@ export class ModuleLoader {
     if (compiled.isStrict && module.exports !== exports && module.exports?.__esModule)
       for (const [name, value] of Object.entries(exports)) Reflect.set(module.exports, name, value);
     // In a cycle, an export may not be readable yet.
-    orElse(() => warnOfConflicts(path, module.exports, [...starred.values()]), undefined);
+    const conflict = orElse(() => conflictIn([...starred.values()], ownNames ?? []), undefined);
+    if (conflict !== undefined)
+      throw new SyntaxError(
+        `several "export *" in ${basename(path)} have ${conflict}. Export one by name`,
+      );
     // Otherwise the empty object would pass for the default export of a file that exports nothing.
     if (compiled.isStrict && module.exports === exports && Reflect.ownKeys(exports).length === 0)
       Object.defineProperty(exports, "__esModule", { value: true });
   }
 }
 
-/** For an ES module, the default export of a CommonJS module is the whole module, unless it has its own. */
-function withDefault(
-  exports: Module["exports"],
-  importer: string,
-  specifier: string,
-): Module["exports"] {
+/** Returns a name that has different values in a file's `export *` statements, unless the file has its own. */
+function conflictIn(
+  starred: readonly Record<string, unknown>[],
+  ownNames: readonly string[],
+): string | undefined {
+  const valuesOf = (name: string): unknown[] =>
+    starred.filter((exports) => name in exports).map((exports) => exports[name]);
+  return starred
+    .flatMap(Object.keys)
+    .find(
+      (name) => name !== "default" && !ownNames.includes(name) && new Set(valuesOf(name)).size > 1,
+    );
+}
+
+/** For an ES module, the default export of a CommonJS module is the whole module. */
+function withDefault(exports: Module["exports"], specifier: string): Module["exports"] {
   if (!exports?.__esModule || isModuleNamespaceObject(exports)) return exports;
+  if (exports.default === exports) return exports;
   if ("default" in exports) {
-    if (exports.default !== exports) warnOfDefault(importer, specifier);
-    return exports;
+    throw new SyntaxError(
+      `the default import of ${specifier} is ambiguous: it is exports.default in Vitest, and the whole module in Node. Use a named import`,
+    );
   }
   const own = Object.getOwnPropertyDescriptors(exports);
   return Object.defineProperties({ default: exports }, own);

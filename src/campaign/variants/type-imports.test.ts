@@ -39,11 +39,8 @@ it.each([
   ['import { T } from "./shared";', FAILING],
   ['import * as shared from "./shared"; let t: shared.T;', "export type T = 1; await 1;"],
   ['import T, { type U } from "./shared";', 'import { no } from "node:os"; export default no.x;'],
-])("warns if the file of %j does not load", (statement, shared) => {
-  expect(load(`${statement}\nexport const value = 5;`, shared)).toEqual({
-    value: 5,
-    printed: expect.stringContaining("no value of ./shared is used"),
-  });
+])("fails if the file of %j does not load", (statement, shared) => {
+  expect(() => load(`${statement}\nexport const value = 5;`, shared)).toThrow(/shared\.ts/);
 });
 
 it.each([

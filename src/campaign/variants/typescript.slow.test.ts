@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, describe, expect, it, vi } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import { loadVariant } from "./load-variant.ts";
 import { MISSPELLED, VALID, writeProject } from "./testing/awkward-files.ts";
 
@@ -136,7 +136,7 @@ describe("a variant that 1.1.0 ran", () => {
 
   it.each([
     [
-      "several of its",
+      'several "export *" in a.ts have value',
       {
         "a.ts": 'export * from "./b"; export * from "./c";',
         "b.ts": five,
@@ -150,14 +150,17 @@ describe("a variant that 1.1.0 ran", () => {
         "b.cjs": "exports.__esModule = true; exports.default = 5;",
       },
     ],
-  ])("keeps a result that differs from tsx's, and warns about %s", (words, files) => {
-    const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-    try {
-      expect(loadVariant(write([main, files])).variant.joinIsr()).toBe(5);
-      expect(stderr.mock.calls).toEqual([[expect.stringContaining(words)]]);
-    } finally {
-      stderr.mockRestore();
-    }
+  ])("is rejected if its meaning is ambiguous: %s", (words, files) => {
+    expect(() => loadVariant(write([main, files]))).toThrow(words);
+  });
+
+  it.each(["b", "c"])("may settle a conflict of two export * by naming the value of %s", (file) => {
+    const files = {
+      "a.ts": `export * from "./b"; export * from "./c"; export { value } from "./${file}";`,
+      "b.ts": five,
+      "c.ts": "export const value = 6;",
+    };
+    expect(loadVariant(write([main, files])).variant.joinIsr()).toBe(file === "b" ? 5 : 6);
   });
 
   it.skipIf(process.platform === "win32")("loads from a folder with a question mark", () => {

@@ -28,6 +28,7 @@ export function isThrottledRate(key: string): boolean {
   return key === THROTTLED_RATES.leader || key === THROTTLED_RATES.follower;
 }
 
+export const REPLICA_SELECTOR = "replica.selector.class";
 export const RACK_AWARE_SELECTOR = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
 export const BROKER_DEFAULTS = {

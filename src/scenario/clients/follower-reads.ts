@@ -1,7 +1,6 @@
 /** Makes the consumers of a generated scenario read from followers (KIP-392). */
-import { RACK_AWARE_SELECTOR } from "../../model/kafka/config.ts";
+import { RACK_AWARE_SELECTOR, REPLICA_SELECTOR } from "../../model/kafka/config.ts";
 import { type Fields, isFields } from "../fields.ts";
-import { REPLICA_SELECTOR } from "../settings/lenient-settings.ts";
 
 const RACKS = ["a", "b", "c"];
 

@@ -1,13 +1,13 @@
 /** Passes the broker and topic settings that the model does not know on to real Kafka, in `properties`. */
 
+import { REPLICA_SELECTOR } from "../../model/kafka/config.ts";
 import { type Fields, isFields } from "../fields.ts";
 import type { Override } from "../overrides.ts";
 import { authorizerSettings, withoutSecrets } from "../rollout/files.ts";
 import { controllerCount } from "../rollout/steps.ts";
 import { ScenarioError } from "../scenario-error.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
-import { REPLICA_SELECTOR } from "../settings/lenient-settings.ts";
-import { isSimulated, lenientKeyOf, meaningOf } from "../settings/names/spelling.ts";
+import { isSimulated, meaningOf, modelKeyOf } from "../settings/names/spelling.ts";
 import { whyWithheld } from "../settings/names/withheld.ts";
 import { type SettingNote, warningNote } from "../settings/read-settings.ts";
 
@@ -19,7 +19,7 @@ const OWNERS = ["broker", "topic", "producer", "consumer"] as const;
 export function propertyOf(name: string, owner: Owner): string | null {
   const meaning = meaningOf(name, owner);
   // The model knows only one of the classes that real Kafka can load.
-  if (lenientKeyOf(name, owner) === REPLICA_SELECTOR) return REPLICA_SELECTOR;
+  if (modelKeyOf(name, owner) === REPLICA_SELECTOR) return REPLICA_SELECTOR;
   return meaning !== null && "withoutEffect" in meaning ? meaning.withoutEffect : null;
 }
 
@@ -121,9 +121,7 @@ export function asProperty(override: Override): Override {
     /^(cluster\.(?:config|brokerConfig\.(\d+))\.|(topics\[[^\]]+\])\.config\.)?(.*)$/.exec(
       override.key,
     ) ?? [];
-  const isOfTopic = section
-    ? topic !== undefined
-    : (propertyOf(name, "broker") ?? lenientKeyOf(name, "broker")) === null;
+  const isOfTopic = section ? topic !== undefined : propertyOf(name, "broker") === null;
   const key = propertyOf(name, isOfTopic ? "topic" : "broker");
   if (key === null || (!section && OWNERS.some((owner) => isSimulated(name, owner))))
     return override;

@@ -7,7 +7,6 @@ import { THROTTLED_LIST } from "../../model/kafka/topic-settings.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import { bytesPerSecondSchema } from "../cluster/capacity.ts";
 import { ASSIGNORS } from "../settings/clients/assignors.ts";
-import { EXPECTED_REPLICAS } from "../settings/lenient-settings.ts";
 import { allowedValues } from "../settings/names/allowed-values.ts";
 import { BROKER_RANGES, type Range, TOPIC_RANGES } from "../settings/setting-ranges.ts";
 
@@ -38,7 +37,12 @@ function settingSchema(key: string, byDefault: unknown, range: Range | undefined
   }
   if (isThrottledRate(key)) return bytesPerSecondSchema;
   if (key.endsWith(".throttled.replicas"))
-    return z.string().regex(THROTTLED_LIST, `expected ${EXPECTED_REPLICAS}`);
+    return z
+      .string()
+      .regex(
+        THROTTLED_LIST,
+        'expected "*", or pairs of a partition and a broker such as "0:1,0:2"',
+      );
   if (words.length > 0) return z.enum([...words]);
   if (range !== undefined) return numberSchema(range);
   return typeof byDefault === "boolean" ? z.boolean() : z.string();

@@ -7,12 +7,16 @@
  */
 
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
-import { BROKER_DEFAULTS, topicDefaults } from "../../model/kafka/config.ts";
+import {
+  BROKER_DEFAULTS,
+  RACK_AWARE_SELECTOR,
+  REPLICA_SELECTOR,
+  topicDefaults,
+} from "../../model/kafka/config.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
 import { isBetween, isPick } from "../random/draw.ts";
 import { ASSIGNORS, assignorNames } from "./clients/assignors.ts";
 import { CHOOSES } from "./control-plane.ts";
-import { readLeniently } from "./lenient-settings.ts";
 import type { Alias, SettingOwner } from "./names/aliases.ts";
 import { allowedValues } from "./names/allowed-values.ts";
 import { meaningOf } from "./names/spelling.ts";
@@ -102,13 +106,12 @@ export function readSettings(
       continue;
     }
     const { key, rank = 0 } = meaning.alias;
-    const lenient = isPick(value) || isBetween(value) ? null : readLeniently(key, value);
-    if (lenient?.warning) {
-      notes.set(name, warningNote(name, lenient.warning));
+    const unsimulated = selectorWarning(key, value);
+    if (unsimulated !== null) {
+      notes.set(name, warningNote(name, unsimulated));
       continue;
     }
-    const written = lenient?.text ?? value;
-    const synonym = { name, rank, value: typed(written, meaning.alias, DEFAULTS[place][key]) };
+    const synonym = { name, rank, value: typed(value, meaning.alias, DEFAULTS[place][key]) };
     const before = winners.get(key);
     const [winner, loser] = before && before.rank <= rank ? [before, synonym] : [synonym, before];
     winners.set(key, winner);
@@ -119,6 +122,13 @@ export function readSettings(
     else names.set(key, winner.name);
   }
   return { config, notes: [...notes.values()], names };
+}
+
+/** Returns a warning if the setting names a replica selector that the model lacks, and otherwise null. */
+export function selectorWarning(key: string, value: unknown): string | null {
+  if (key !== REPLICA_SELECTOR || typeof value !== "string") return null;
+  const isKnown = ["", RACK_AWARE_SELECTOR].includes(value.trim());
+  return isKnown ? null : `not simulated, but could matter: ${key}`;
 }
 
 /** One of the names under which a section has a setting. */
@@ -153,6 +163,8 @@ function typed(value: unknown, alias: Alias, like: unknown): unknown {
   }
   const text = String(value).trim();
   if (key === ASSIGNORS) return assignorNames(text);
+  // YAML reads the name of a rack such as 1 as a number.
+  if (key === "client.rack") return text;
   const word = alias.values?.[text.toLowerCase()];
   if (word !== undefined) return word;
   if (typeof like === "number") {

@@ -2,9 +2,9 @@
 import { missingPart, type Override, overrideAt, settled } from "../overrides.ts";
 import { formatPath } from "../scenario-error.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
-import { readLeniently } from "../settings/lenient-settings.ts";
 import { isSimulated } from "../settings/names/spelling.ts";
 import { topicKeyOf } from "../settings/precedence.ts";
+import { selectorWarning } from "../settings/read-settings.ts";
 import { type Path, valueAt } from "./unapplied.ts";
 
 /** The fields of a topic that have a default among the brokers' settings. */
@@ -38,7 +38,7 @@ export function* unappliedFlags(
     // `hiddenSettings` reports the rest for a settings file.
     if (override.from !== undefined) continue;
     const isForRealKafka = path.includes("properties") || path.includes("brokerProperties");
-    const unusable = isForRealKafka ? null : readLeniently(key, value)?.warning;
+    const unusable = isForRealKafka ? null : selectorWarning(key, value);
     if (unusable) yield unusable;
     if (overrideAt(["cluster", "config", key], overrides) !== override) continue;
     const hiding = narrowerPlaces(scenario, key).filter(

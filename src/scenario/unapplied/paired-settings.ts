@@ -1,8 +1,7 @@
 /** Finds the halves of a throttle, or of fetching from followers, whose other half is missing. */
-import { THROTTLED_RATES, THROTTLED_REPLICAS } from "../../model/kafka/config.ts";
+import { REPLICA_SELECTOR, THROTTLED_RATES, THROTTLED_REPLICAS } from "../../model/kafka/config.ts";
 import type { Fields } from "../fields.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
-import { REPLICA_SELECTOR } from "../settings/lenient-settings.ts";
 import type { Path, Unapplied } from "./unapplied.ts";
 
 export function* unpairedSettings(scenario: ParsedScenario): Iterable<Unapplied> {

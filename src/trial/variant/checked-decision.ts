@@ -16,34 +16,21 @@ interface Call {
 const PASSES_INPUT =
   "passes another input to kafka(), which takes none and only returns Kafka's decision for the actual input";
 
-/** Release 1.0.0 ignored an input for `kafka()`, so a trial only warns about it. */
-type OnInputForKafka = "reject" | "warn";
-
 /** Returns one for each decision that a variant replaces. */
-export function checkedDecisions(
-  located: LocatedVariant,
-  onInputForKafka: OnInputForKafka = "reject",
-): CheckedDecision[] {
+export function checkedDecisions(located: LocatedVariant): CheckedDecision[] {
   const names = DECISION_NAMES.filter((name) => located.variant[name] !== undefined);
-  return names.map((name) => new CheckedDecision(located, name, onInputForKafka));
+  return names.map((name) => new CheckedDecision(located, name));
 }
 
 export class CheckedDecision {
   readonly decision: DecisionName;
   calls = 0;
   differed = 0;
-  warning: string | null = null;
-  readonly #onInputForKafka: OnInputForKafka;
   readonly #rule: Decision<object, unknown>;
   readonly #source: string;
   readonly #kept: Call[] = [];
 
-  constructor(
-    { variant, file }: LocatedVariant,
-    decision: DecisionName,
-    onInputForKafka: OnInputForKafka,
-  ) {
-    this.#onInputForKafka = onInputForKafka;
+  constructor({ variant, file }: LocatedVariant, decision: DecisionName) {
     this.decision = decision;
     this.#rule = variant[decision] as Decision<object, unknown>;
     this.#source = file?.path ?? `variant ${variant.name}`;
@@ -52,13 +39,13 @@ export class CheckedDecision {
   /** Returns the result that takes effect. Throws VariantError. */
   decide(input: object, ofKafka: unknown, possible: Possible): unknown {
     freeze(input);
+    let passesInput = false;
     const kafka = (other: unknown = input): unknown => {
-      if (other !== input) this.warning = `your variant's ${this.decision} ${PASSES_INPUT}`;
+      passesInput ||= other !== input;
       return ofKafka;
     };
     const call = { input, kafka, result: this.#call(input, kafka) };
-    if (this.warning !== null && this.#onInputForKafka === "reject")
-      throw this.#error(PASSES_INPUT, input);
+    if (passesInput) throw this.#error(PASSES_INPUT, input);
     const result = call.result === ofKafka ? ofKafka : this.#effectOf(call, possible);
     this.#repeat(call);
     this.calls++;

@@ -76,10 +76,7 @@ export class VariantParticipant implements Participant {
     const { hasDiffered, decisions, located } = this.running;
     for (const decision of decisions) decision.repeatEarlyCalls();
     return {
-      notes: [
-        ...decisions.flatMap(({ warning }) => warning ?? []),
-        ...(this.#isBugInDoubt ? [BUG_IN_DOUBT] : []),
-      ],
+      notes: this.#isBugInDoubt ? [BUG_IN_DOUBT] : [],
       coverage: new Map(
         hasDiffered ? [...PROTOCOL_RULES].map((check) => [check, CHANGED_PROTOCOL]) : [],
       ),

@@ -67,7 +67,7 @@ export class RunningVariant {
   private constructor(located: LocatedVariant, cluster: () => Cluster) {
     this.located = located;
     this.#cluster = cluster;
-    this.decisions = checkedDecisions(located, "warn");
+    this.decisions = checkedDecisions(located);
   }
 
   /** Until it has, the trial is Kafka's own. */

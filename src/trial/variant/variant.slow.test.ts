@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { DECISION_NAMES } from "../../model/variants/custom/adapters.ts";
 import { runTrial } from "../trial.ts";
-import { checkedDecisions } from "./checked-decision.ts";
 import { LAGGING_SUCCESSOR, shortTrial } from "./testing/trials.ts";
 import { defineVariant } from "./variant.ts";
 
@@ -36,20 +35,15 @@ describe("the decisions", () => {
   });
 
   it.each([
-    [1, { flush: (input, kafka) => kafka({ ...input, isLeader: true }) }],
-    [1, { highWatermark: ({ replicas }, kafka) => kafka(replicas) }],
-    [0, { flush: (input, kafka) => kafka(input) }],
-  ])(
-    "get %i warnings about an input for Kafka's rule, which a search rejects: %o",
-    (count, rules) => {
-      const warnings = run(rules).warnings.filter((text) => text.includes("input to kafka()"));
-      expect(warnings).toHaveLength(count);
-      const [decision] = checkedDecisions({ variant: { name: "mine", ...rules }, file: null });
-      const decide = expect(() => decision.decide({ replicas: [] }, true, [true]));
-      if (count === 0) decide.not.toThrow();
-      else decide.toThrow(/passes another input to kafka\(\)/);
-    },
-  );
+    { flush: (input, kafka) => kafka({ ...input, isLeader: true }) },
+    { highWatermark: ({ replicas }, kafka) => kafka(replicas) },
+  ])("may not pass another input to Kafka's rule: %o", (rules) => {
+    expect(() => run(rules)).toThrow(/passes another input to kafka\(\)/);
+  });
+
+  it("may pass the actual input to Kafka's rule", () => {
+    expect(() => run({ flush: (input, kafka) => kafka(input) })).not.toThrow();
+  });
 
   it.each([
     ["followerHighWatermark", () => 0, {}],

@@ -3,9 +3,8 @@
  * `minInsyncReplicas`, `MIN.INSYNC.REPLICAS`, or another client's name for it.
  */
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../../model/clients/config.ts";
-import { BROKER_DEFAULTS, topicDefaults } from "../../../model/kafka/config.ts";
+import { BROKER_DEFAULTS, REPLICA_SELECTOR, topicDefaults } from "../../../model/kafka/config.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../../model/zookeeper/config.ts";
-import { isLenient } from "../lenient-settings.ts";
 import { ALIASES, type Alias, type SettingOwner } from "./aliases.ts";
 import { FAMILIES, WITHOUT_EFFECT } from "./kafka-keys.ts";
 
@@ -78,17 +77,16 @@ export function meaningOf(name: string, place: SettingOwner): Meaning {
   return FAMILIES.some((family) => dotted.startsWith(family)) ? { withoutEffect: dotted } : null;
 }
 
-/** The readers of files are strict about these settings, so the lenient ones do not count. */
-export function isSimulated(name: string, place: SettingOwner): boolean {
+/** Returns Kafka's name for a setting that the model has, and null for any other. */
+export function modelKeyOf(name: string, place: SettingOwner): string | null {
   const meaning = meaningOf(name, place);
-  return meaning !== null && "alias" in meaning && !isLenient(meaning.alias.key);
+  return meaning !== null && "alias" in meaning ? meaning.alias.key : null;
 }
 
-/** Returns Kafka's name for a lenient setting, and null for any other. */
-export function lenientKeyOf(name: string, place: SettingOwner): string | null {
-  const meaning = meaningOf(name, place);
-  const key = meaning !== null && "alias" in meaning ? meaning.alias.key : "";
-  return isLenient(key) ? key : null;
+/** The replica selector does not count, because the model has only one of the classes that it can name. */
+export function isSimulated(name: string, place: SettingOwner): boolean {
+  const key = modelKeyOf(name, place);
+  return key !== null && key !== REPLICA_SELECTOR;
 }
 
 /** Returns Kafka's name for a simulated setting, if Kafka itself would not recognize the given one. */
