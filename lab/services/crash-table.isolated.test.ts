@@ -195,7 +195,7 @@ describe("the comparison with a twin", () => {
     );
     expect(status).toBe("passed");
     expect(warnings.join("\n")).toMatch(
-      /done got repeats.*\nNot decided: .*value.random.*\n.*value.at/,
+      /done got repeats.*\nTaken for harmless: .*value.random.*\n.*value.at/,
     );
   });
 
@@ -230,6 +230,22 @@ describe("the comparison with a twin", () => {
     if (status !== "inconclusive") return;
     expect(result.why).toContain("varies anyway");
     expect(result.why).not.toContain("ignore");
+  });
+
+  const SEVERAL_TIMES = `for (let n = Math.ceil(Math.random() * 7); n > 0; n--)
+    await db.collection("totals").updateOne({ _id: "all" }, { $inc: { owed: Math.random() } }, { upsert: true })`;
+  const ON_TIMER = `globalThis.beat ??= (async () => {
+    for (let n = 0; n < 1000; n++) {
+      await new Promise((done) => setTimeout(done, 200 + Math.random() * 600));
+      await db.collection("totals").updateOne({ _id: "load" }, { $inc: { sum: Math.random() } }, { upsert: true });
+    } })()`;
+
+  test.each([
+    ["inconclusive", SEVERAL_TIMES],
+    ["passed", ON_TIMER],
+  ])("is %s if the number of its writes varies in %s", (status, work) => {
+    const result = compare(`${work}; await send(id)`);
+    expect(result.status, result.why + result.warnings).toBe(status);
   });
 
   test.each([

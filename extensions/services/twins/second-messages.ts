@@ -24,6 +24,8 @@ const NAME_OF_ID = /^key$|(^|[._-])(id|ID|uuid)$|[a-z]I[dD]$/;
 /** Random IDs with few digits recur in other runs by chance, but no more than this share of them. */
 const RECURRING_IDS = 0.1;
 
+const NO_AMOUNT = "the value is a random ID or a measurement of time";
+
 /** A database may spell a number differently. */
 const isSame = (a: string, b: string): boolean => a === b || (a !== "" && Number(a) === Number(b));
 
@@ -83,7 +85,8 @@ export class SecondMessages {
       const text =
         `${label(name)} is ${quoted(value, mask)} for input ${field.owner}, but ${label(source)} ` +
         `is ${quoted(storedIn(source)[0], mask)}. Without faults, the two are equal`;
-      return { basis: fails ? "shown" : "suspected", field, text };
+      if (fails) return { basis: "shown", field, text };
+      return { basis: "harmless", field, text: `${text}, but ${NO_AMOUNT}` };
     }
     return null;
   }
@@ -105,9 +108,11 @@ export class SecondMessages {
     const { name, owner, actual } = field;
     const values = [...new Set(actual)].slice(0, 2).map((value) => quoted(value, mask));
     const example = owner === SHARED ? "" : ` (${values.join(" and ")} for input ${owner})`;
-    const text = `a repeat has another ${label(name)}${example}. That value varies anyway, so it does not show whether the repeat announces a second effect`;
-    const isDoubt = this.#mayAnnounce(field, withQuantity !== undefined);
-    return { basis: "suspected", ...(isDoubt && { doubt: "other-repeat" }), field, text };
+    const fact = `a repeat has another ${label(name)}${example}`;
+    if (!this.#mayAnnounce(field, withQuantity !== undefined))
+      return { basis: "harmless", field, text: `${fact}, but ${NO_AMOUNT}` };
+    const text = `${fact}. That value varies anyway, so it does not show whether the repeat announces a second effect`;
+    return { basis: "undecided", field, text };
   }
 
   /**

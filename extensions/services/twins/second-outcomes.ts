@@ -23,7 +23,7 @@ export function otherShapeIn([{ name }]: NoisyField, evidence: Evidence): Suspic
   );
   if (field === undefined) return null;
   const text = `a repeat for input ${field.owner} differs from the first in whether it has ${evidence.wording.label(field.name)}, or how often. That varies anyway, ${UNDECIDED}`;
-  return { basis: "suspected", doubt: "other-shape", field, text };
+  return { basis: "undecided", field, text };
 }
 
 /** True for the number of an input's rows, records or calls in one place. A cache may lack any key. */
@@ -51,5 +51,5 @@ export function furtherPlaceIn(evidence: Evidence): Suspicion | null {
   if (field === undefined) return null;
   const reached = placesOf(field.owner, state).map(wording.label).join(" and ");
   const text = `input ${field.owner} reached both ${reached}, and without faults each input reaches only one. Which one varies anyway, ${UNDECIDED}`;
-  return { basis: "suspected", doubt: "further-place", field, text };
+  return { basis: "undecided", field, text };
 }

@@ -10,9 +10,9 @@ import { writesFor } from "./run-inputs.ts";
 import { isStrict, type ServiceRun } from "./service-run.ts";
 import { SingleAttempts } from "./single-attempts.ts";
 import {
-  asWarning,
   type Evidence,
   entriesOf,
+  isHarmless,
   type NoisyField,
   type Suspicion,
 } from "./suspicion.ts";
@@ -45,8 +45,15 @@ export class SecondWrites {
     return `${this.#evidence.wording.label(field.name)} was ${verb} ${plural(own, "time")}, and ${usual} without faults`;
   }
 
-  /** The count proves nothing if it also varies without faults, as it does if a timer makes the writes. */
-  #ofCounts(field: Difference, change: Change, basis: Suspicion["basis"]): Suspicion | null {
+  /** A timer goes on writing in a twin that gets only one input. */
+  #comesFromTimer(field: Difference, change: Change, usual: number): boolean {
+    const { witness, witnesses } = this.#evidence;
+    if (witness.inputs.length <= 2) return false;
+    return countIn(witnesses.twin(witness.inputs.slice(0, 1)), field, change) > usual / 2;
+  }
+
+  /** A count that also varies without faults cannot show a second effect. */
+  #ofCounts(field: Difference, change: Change, basis: "shown" | "undecided"): Suspicion | null {
     const counts = this.#counts(field, change);
     if (counts === null) return null;
     const { own, usual } = counts;
@@ -54,26 +61,29 @@ export class SecondWrites {
       .controls()
       .every((run) => countIn(run, field, change) === usual);
     const fact = this.#fact(field, change);
-    if (!isSteady) return asWarning({ field, text: `${fact}, but that count varies too` });
-    if (basis === "shown") return { basis, field, text: fact };
+    if (!isSteady && this.#comesFromTimer(field, change, usual))
+      return {
+        basis: "harmless",
+        field,
+        text: `${fact}, but it is written regardless of the inputs`,
+      };
+    if (isSteady && basis === "shown") return { basis, field, text: fact };
     const question = own > usual ? "a repeat replaced it or added to it" : "an update was lost";
-    const text = `${fact}. Its value varies anyway, so it does not show whether ${question}`;
-    return { basis, doubt: "other-count", field, text };
+    const noise = isSteady ? "Its value" : "That count";
+    const text = `${fact}. ${noise} varies anyway, so it does not show whether ${question}`;
+    return { basis: "undecided", field, text };
   }
 
   /** Fewer additions may be those of a batch. A further one may add nothing, or only a correction. */
   #secondSum(all: NoisyField): Suspicion | null {
     const [field] = all;
     const { own = 0, usual = 0 } = this.#counts(field, "adds") ?? {};
-    const suspicion = this.#ofCounts(
-      field,
-      "adds",
-      own > usual && usual > 0 ? "shown" : "suspected",
-    );
-    if (suspicion?.basis !== "shown") return suspicion;
+    const hasFurther = own > usual && usual > 0;
+    const suspicion = this.#ofCounts(field, "adds", hasFurther ? "shown" : "undecided");
+    if (suspicion === null || isHarmless(suspicion) || !hasFurther) return suspicion;
     const excuse = this.#excuseFor(all, usual);
     if (excuse === null) return suspicion;
-    return asWarning({ field, text: `${suspicion.text}, but ${excuse}` });
+    return { basis: "harmless", field, text: `${this.#fact(field, "adds")}, but ${excuse}` };
   }
 
   /** Returns why a further addition may be harmless, or null. `usual` is their number without faults. */
@@ -147,8 +157,11 @@ export class SecondWrites {
     );
   }
 
-  /** The entries of a field are totals if other clocks regroup them, but leave their sum as it is. */
-  #otherSum(suspicion: Suspicion): Suspicion | null {
+  /**
+   * The entries of a field are totals if other clocks regroup them, but leave their sum as it is. That sum then
+   * shows whether a repeat was harmless. Returns null for any other field.
+   */
+  #ofSum(suspicion: Suspicion): Suspicion | null {
     const { actual, witness, witnesses } = this.#evidence;
     const { field } = suspicion;
     const states = witness.controls().map((run) => endStateOf(witnesses.entriesIn(run)));
@@ -156,7 +169,11 @@ export class SecondWrites {
     const [usual = Number.NaN, ...others] = lists.map(sumOf);
     const isRegrouped = new Set(lists.map(String)).size > 1;
     const own = sumOf(allValuesIn(endStateOf(actual), field));
-    if (!isRegrouped || others.some((sum) => sum !== usual) || own === usual) return null;
+    if (!isRegrouped || others.some((sum) => sum !== usual)) return null;
+    if (own === usual) {
+      const text = `${this.#fact(field, "writes")}, but the sum of its values is the same`;
+      return { basis: "harmless", field, text };
+    }
     const text = `${this.#fact(field, "writes")}. Its values vary anyway, but their sum is ${own}, and ${usual} in each run without faults`;
     return { ...suspicion, text };
   }
@@ -165,16 +182,23 @@ export class SecondWrites {
   #secondWrite(all: NoisyField): Suspicion | null {
     if (this.#counts(all[0], "writes") === null) return null;
     const fields = this.#suspects(all);
-    const suspicion = fields[0] && this.#ofCounts(fields[0], "writes", "suspected");
-    if (suspicion?.doubt === undefined) return suspicion ?? null;
+    const suspicion = fields[0] && this.#ofCounts(fields[0], "writes", "undecided");
+    if (suspicion?.basis !== "undecided") return suspicion ?? null;
     if (fields.some(({ owner }) => this.#lacksWrite(owner))) return suspicion;
     const attempts = new SingleAttempts(this.#evidence);
     const outcome = attempts.outcomeOf(fields);
     if (outcome === "once") return null;
-    if (outcome === "elsewhere") return this.#otherSum(suspicion) ?? asWarning(suspicion);
+    const ofSum = outcome === "elsewhere" ? this.#ofSum(suspicion) : null;
+    if (ofSum !== null) return ofSum;
+    const { field } = suspicion;
     // A duration changes with the path that an attempt takes, so no twin may have the same one.
-    if (isDuration(suspicion.field, this.#evidence)) return asWarning(suspicion);
-    if (outcome === "unknown") return suspicion;
+    if (isDuration(field, this.#evidence))
+      return {
+        basis: "harmless",
+        field,
+        text: `${this.#fact(field, "writes")}, but it is a duration`,
+      };
+    if (outcome === "unknown" || outcome === "elsewhere") return suspicion;
     const [both, first, last] = [outcome.both, outcome.first, outcome.last].map((value) =>
       quoted(value, this.#evidence.wording.mask),
     );

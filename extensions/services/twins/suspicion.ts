@@ -5,24 +5,21 @@ import { isPartOfTime } from "../host/comparison/quantities.ts";
 import type { ServiceRun } from "./service-run.ts";
 import type { Attempt, Witnesses } from "./witnesses.ts";
 
-/** The suspicions that made a trial inconclusive in 1.1.0. The list is closed, so a new kind only warns. */
-type ReleasedDoubt = "other-count" | "other-repeat" | "other-shape" | "further-place";
-
 export interface Suspicion {
-  /** `shown` if the twins leave no other explanation. Only that fails a trial. */
-  readonly basis: "shown" | "suspected";
-  /** Makes the trial inconclusive, although the second effect is only suspected. */
-  readonly doubt?: ReleasedDoubt;
+  /**
+   * What the twins have shown, which alone decides the result.
+   *
+   * - `shown`: a second effect is the only explanation, so the trial fails.
+   * - `undecided`: it may be a second effect or not, so the trial is inconclusive.
+   * - `harmless`: the difference has another explanation, which `text` gives.
+   */
+  readonly basis: "shown" | "undecided" | "harmless";
   readonly field: Difference;
   readonly text: string;
 }
 
-export function isWarning({ basis, doubt }: Suspicion): boolean {
-  return basis === "suspected" && doubt === undefined;
-}
-
-export function asWarning({ field, text }: Pick<Suspicion, "field" | "text">): Suspicion {
-  return { basis: "suspected", field, text };
+export function isHarmless({ basis }: Suspicion): boolean {
+  return basis === "harmless";
 }
 
 /** The name that users see, and the function that hides their private values. */

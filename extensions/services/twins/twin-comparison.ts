@@ -42,7 +42,7 @@ import {
 } from "./run-inputs.ts";
 import { secondEffectsIn } from "./second-effects.ts";
 import { isStrict, type RunTwin, type ServiceRun } from "./service-run.ts";
-import { isWarning, type Suspicion } from "./suspicion.ts";
+import { isHarmless, type Suspicion } from "./suspicion.ts";
 import { whyUnrepeatable } from "./twin-loads.ts";
 import { type Attempt, NotComparable, Witnesses, whyUnsettled } from "./witnesses.ts";
 
@@ -231,7 +231,7 @@ class Comparison {
   }
 
   #objectionsTo(witness: Attempt): Suspicion[] {
-    return this.#suspicionsOf(witness).filter((suspicion) => !isWarning(suspicion));
+    return this.#suspicionsOf(witness).filter((suspicion) => !isHarmless(suspicion));
   }
 
   /** Returns the witness, unless its noise may hide a second effect. */
@@ -349,7 +349,7 @@ class Comparison {
       else suspect.push(attempt);
     }
     const isOnlyDoubted = (attempt: Attempt): boolean =>
-      this.#objectionsTo(attempt).every(({ basis }) => basis === "suspected");
+      this.#objectionsTo(attempt).every(({ basis }) => basis === "undecided");
     return suspect.find(isOnlyDoubted) ?? suspect[0];
   }
 
@@ -484,7 +484,7 @@ class Comparison {
         (field) =>
           `Taken for bookkeeping: ${this.#format(field)}. To fail on that, set compare: { strict: true }`,
       ),
-      ...suspicions.filter(isWarning).map(({ text }) => `Not decided: ${text}`),
+      ...suspicions.filter(isHarmless).map(({ text }) => `Taken for harmless: ${text}`),
       ...listed(
         "they also vary without faults",
         noise.filter(({ name }) => !suspicions.some(({ field }) => field.name === name)),
