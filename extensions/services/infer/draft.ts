@@ -99,15 +99,12 @@ export class Draft {
     const nonEmpty = <T>(list: readonly T[]): readonly T[] | undefined =>
       list.length === 0 ? undefined : list;
     const hasHttp = "http" in saved || requests.length > 0 || schemaRegistry !== undefined;
-    // Earlier releases saved an incomplete scenario with this duration and without faults.
-    const isStub = saved["duration"] === "5s" && !("nemesis" in saved || "faults" in saved);
     const defaults = defaultsOf(this.#root);
     const value = {
       ...defaults,
       ...("faults" in saved && { nemesis: undefined }),
       ...(sparesBrokers(saved) && { cluster: UNDISTURBED_CLUSTER }),
       ...saved,
-      ...(isStub && { duration: defaults.duration }),
       topics,
       services: nonEmpty(services),
       apps,

@@ -23,7 +23,7 @@ const SCHEMA = "scenario.schema.json";
 const HEADING = "# Each run keeps what is written here, and infers the rest from the project.";
 const EXAMPLE_REQUEST = { post: "/orders", body: { id: "{{id}}" }, rate: 2 };
 
-/** True for a project's saved scenario that leaves something open, also if an earlier release saved it. */
+/** True for a project's saved scenario that leaves something open. */
 export function isOpenScenario(text: string): boolean {
   return text.includes(HEADING) || (text.startsWith("# Inferred from") && !/^effects:/m.test(text));
 }

@@ -18,8 +18,8 @@ export interface Verdict {
   readonly reason: string;
 }
 
-/** `folder` has the code of the services. */
-export function scenarioOf(choices: Choices, folder: string = resolve(FOLDER)): object {
+function scenarioOf(choices: Choices): object {
+  const folder = resolve(FOLDER);
   const isLedger = "store" in choices;
   const module = `${folder}/${isLedger ? "ledger.cjs" : "service.cjs"}`;
   const count = isLedger ? 1 : choices.instances;

@@ -40,7 +40,9 @@ it.each([
   ['import * as shared from "./shared"; let t: shared.T;', "export type T = 1; await 1;"],
   ['import T, { type U } from "./shared";', 'import { no } from "node:os"; export default no.x;'],
 ])("fails if the file of %j does not load", (statement, shared) => {
-  expect(() => load(`${statement}\nexport const value = 5;`, shared)).toThrow(/shared\.ts/);
+  expect(() => load(`${statement}\nexport const value = 5;`, shared)).toThrow(
+    /it ran|await|does not export/,
+  );
 });
 
 it.each([

@@ -66,7 +66,7 @@ export interface WhyOptions extends TwinOptions {
   readonly verbose?: boolean;
 }
 
-/** `finding` is the released name for a waived finding. */
+/** `finding` stands for a waived finding. */
 const CHOICES: readonly string[] = ["violation", "finding", ...HARM_NAMES];
 
 interface Experiments {

@@ -8,7 +8,7 @@ const OTHER_BYTES = 1_000;
 const LEAST_PADDING = 500;
 
 /**
- * True for the trials that are about moving data. Other trials keep the values of earlier releases, and so do
+ * True for the trials that are about moving data. The values stay as they are in other trials, and in
  * those in which a program reads the values, or a limit on their size could matter.
  */
 export function padsHeader(scenario: Scenario, padding: number): boolean {
