@@ -83,7 +83,8 @@ describe("findings", () => {
   });
 
   it("fails a story with an undeclared finding", () => {
-    const text = `${written(...setup, ...loss)}\n${commands("findings")}no findings\n`;
+    const [story] = written(...setup, ...loss).split(/^findings$/m);
+    const text = `${story}\n${commands("findings")}no findings\n`;
     expect(runStory(text).differences[0]?.got).toContainEqual(LOST);
   });
 

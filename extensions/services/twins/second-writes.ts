@@ -158,8 +158,8 @@ export class SecondWrites {
   }
 
   /**
-   * The entries of a field are totals if other clocks regroup them, but leave their sum as it is. That sum then
-   * shows whether a repeat was harmless. Returns null for any other field.
+   * The entries of a field are totals if other clocks regroup them, but leave their sum as it is.
+   * That sum then shows whether a repeat was harmless. Returns null for any other field.
    */
   #ofSum(suspicion: Suspicion): Suspicion | null {
     const { actual, witness, witnesses } = this.#evidence;
