@@ -5,7 +5,7 @@ import { parseScenarioFile } from "../../src/scenario/scenario-file.ts";
 import { readSettingsFile } from "./settings-file.ts";
 
 const SCENARIO = `name: t
-says: x
+description: x
 topics: [{ name: orders }]
 producers: [{ rate: 1 }]
 consumers: [{ count: 1, group: g }]`;

@@ -118,7 +118,8 @@ describe("failure files and histories", () => {
   ])("%s opens whole", (name) => {
     const text = read(name);
     const reread = library.formatFailureFile(library.parseFailureFile(text, name));
-    expect(JSON.parse(reread)).toMatchObject(JSON.parse(text));
+    const renamed = text.replaceAll('"says":', '"description":').replaceAll('"saw":', '"observed":');
+    expect(JSON.parse(reread)).toMatchObject(JSON.parse(renamed));
   });
 
   test("a failed predicate still fails, although the trial now runs longer", async () => {

@@ -1,7 +1,6 @@
 /** The exports of `kafka-trial`, without the extensions. The core's tests import this instead. */
 import type { VariantEntry } from "../model/variants/entry.ts";
 import { VARIANTS as ENTRIES, type VariantId } from "../model/variants/registry.ts";
-import { type WithFormerNames, withFormerNames } from "../util/former-names.ts";
 
 export {
   type FailureFile,
@@ -211,8 +210,4 @@ export type { VariantReport } from "../trial/variant/report.ts";
 export { defineVariant, type Variant } from "../trial/variant/variant.ts";
 
 /** The known-wrong behaviors that can be planted in the model, by id. */
-export const VARIANTS = Object.fromEntries(
-  Object.entries(ENTRIES).map(([id, entry]) => [id, withFormerNames(entry)]),
-) as { readonly [id: string]: unknown } as {
-  readonly [Id in VariantId]: WithFormerNames<VariantEntry>;
-};
+export const VARIANTS: { readonly [Id in VariantId]: VariantEntry } = ENTRIES;

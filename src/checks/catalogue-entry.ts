@@ -1,6 +1,5 @@
 /** The types of catalog entries. Each describes one checked property and when Kafka guarantees it. */
 import type { VariantId } from "../model/variants/registry.ts";
-import type { WithFormerNames } from "../util/former-names.ts";
 import type { Clause } from "./clauses.ts";
 
 /**
@@ -43,7 +42,7 @@ export interface Description extends Omit<Guarantee<string>, "harms"> {
 }
 
 /** One check or goal: its name, the property it states, and when Kafka guarantees that property. */
-export interface CatalogueEntry extends WithFormerNames<Description> {
+export interface CatalogueEntry extends Description {
   readonly name: string;
   readonly modality: Modality;
 }

@@ -7,7 +7,6 @@
  */
 
 import { VARIANT_IDS, VARIANTS, type VariantId } from "../model/variants/registry.ts";
-import { withFormerNames } from "../util/former-names.ts";
 import { groupBy } from "../util/group-by.ts";
 import type { CatalogueEntry, Guarantee, Harm, Modality } from "./catalogue-entry.ts";
 import { ANOMALIES, type AnomalyName } from "./checkers/anomaly.ts";
@@ -176,7 +175,7 @@ function entry<Name extends string>(
   { harms: _harms, ...guarantee }: Guarantee,
 ): CatalogueEntry & { readonly name: Name } {
   const breaks = CATCHES.get(name)?.map(({ id }) => id) ?? [];
-  return withFormerNames({ name, modality, ...guarantee, breaks });
+  return { name, modality, ...guarantee, breaks };
 }
 
 /**

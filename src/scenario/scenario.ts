@@ -7,7 +7,6 @@
  */
 
 import { RandomStreams } from "../sim/index.ts";
-import { inPresentNames, type WithFormerNames, withFormerNames } from "../util/former-names.ts";
 import { withCrash } from "./applications/crashes.ts";
 import { expandClients, withClients } from "./clients/clients-schema.ts";
 import {
@@ -65,7 +64,7 @@ import { contradictions } from "./validation/contradictions.ts";
 /**
  * A validated scenario with all defaults filled in and no random choices left. It is plain data.
  */
-export type Scenario = WithFormerNames<ParsedScenario>;
+export type Scenario = ParsedScenario;
 
 /** The result of `resolveScenario`: a runnable scenario and how it was derived from the file. */
 export interface ResolvedScenario {
@@ -154,7 +153,7 @@ function resolveFocused(
 ): ResolvedScenario {
   const { streams, drawn } = draw;
   const focused = withFit(given);
-  const own = steerProtocols(inPresentNames({ ...defaultsOf(file), ...focused.value }), variant);
+  const own = steerProtocols({ ...defaultsOf(file), ...focused.value }, variant);
   const { isShipped = false } = file;
   const isUsers = !isShipped && !drawn.some(({ path }) => path === "focus" || path === "cell");
   const isReal = fitsReal(file.value, overrides);
@@ -212,7 +211,7 @@ function resolveFocused(
   const extended = withExtras(whole, { ...origin, ...draw, notes: left });
   const leveled = isReal ? withFeatureLevels(extended, kafka, isWritten) : extended;
   const searched = withCrash(withRolloutFaults(leveled, streams, drawn), seed, drawn);
-  const scenario = withMaintenance(underLoad(withFormerNames(searched)), streams, drawn);
+  const scenario = withMaintenance(underLoad(searched), streams, drawn);
   const choice = { own, converted: meant, kafka, overrides: implied, seed, variant, isShipped };
   const expected = splitExpectations(writtenOf(resolved, scenario.expect), choice);
   return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], ...expected, isShipped };

@@ -33,7 +33,6 @@ import {
   type SimNode,
   type World,
 } from "../sim/index.ts";
-import { inPresentNames } from "../util/former-names.ts";
 import { messageShape } from "../util/message-shape.ts";
 import { suggestion } from "../util/nearest.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
@@ -83,8 +82,6 @@ export interface OwnCheck {
   readonly name: string;
   /** What must hold, in one sentence. */
   readonly description?: string;
-  /** The earlier name of `description`, which is still accepted. */
-  readonly says?: string;
   /** Subscribes to observations. It may return a function, which is called at the end of the trial. */
   // biome-ignore lint/suspicious/noConfusingVoidType: a function without a return statement returns void.
   readonly attach: (observers: CheckObservers, fail: CheckFail) => (() => void) | void;
@@ -238,7 +235,7 @@ export class OwnRuntime implements Participant {
   }
 
   #attach(check: OwnCheck): void {
-    const { name, description = name, attach } = inPresentNames(check);
+    const { name, description = name, attach } = check;
     const { cluster, report } = this.#surroundings;
     const { world } = cluster;
     const { workloads = [], faults = [] } = this.#parts;

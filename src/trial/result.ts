@@ -15,7 +15,6 @@ import type { Drawn } from "../scenario/random/draw.ts";
 import type { Requirement } from "../scenario/requirement.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Micros } from "../sim/index.ts";
-import type { WithFormerNames } from "../util/former-names.ts";
 import type { Followed } from "./applications/followed.ts";
 import type { Dependencies, HttpSeen, ServiceEngine } from "./applications/records.ts";
 import type { ApplicationWork } from "./applications/work.ts";
@@ -37,7 +36,7 @@ export type { NarratedEvent, StoryLine, TimelineEvent, Verdict };
 export type Narration = Required<Pick<TrialResult, "narrative" | "story" | "timeline">>;
 
 /** A finding as it appears in results. */
-export type ReportedFinding = WithFormerNames<PublicFinding>;
+export type ReportedFinding = PublicFinding;
 
 /** A finding that a waiver covers, with the waiver and the event that opened it. */
 export interface OutsideFinding extends ReportedFinding, Outside {}

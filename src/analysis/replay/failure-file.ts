@@ -27,8 +27,8 @@ import type { OutsideInput } from "../../trial/outside-clients.ts";
 import type { OutsideFinding, ReportedFinding, TrialResult, Verdict } from "../../trial/result.ts";
 import { STATUSES } from "../../trial/status.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
-import { inPresentNames, withFormerNames } from "../../util/former-names.ts";
 import { suggestion } from "../../util/nearest.ts";
+import { withRenamedFields } from "./former-fields.ts";
 import { withCurrentBugNames } from "./renamed.ts";
 
 /** The value of `format` in every failure file. */
@@ -164,9 +164,8 @@ const inputSchema = z.union([
   z.strictObject({ ...inputShape, refuse: z.string(), errorCode: z.int(), times: z.int() }),
 ]);
 
-/** Files of earlier releases have `says` for `description`, and `saw` for `observed`. */
 const byEitherName = <Shape extends z.ZodType<object>>(shape: Shape) =>
-  z.preprocess(inPresentNames, shape).transform((value) => withFormerNames(value));
+  z.preprocess(withRenamedFields, shape);
 
 /** In earlier releases, the load did not wait for applications, and their restart delay did not grow. */
 function withFormerSupervision(scenario: unknown): unknown {

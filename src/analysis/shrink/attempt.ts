@@ -18,7 +18,6 @@ import type { ReviewOption } from "../../trial/options.ts";
 import type { TrialPhase, TrialResult } from "../../trial/result.ts";
 import { Trial, type TrialOptions } from "../../trial/trial.ts";
 import { mayBeViolatedOnReview } from "../../trial/variant/participant.ts";
-import { withFormerNames } from "../../util/former-names.ts";
 import { applyTiming } from "../twins/twin.ts";
 import type { Case } from "./case.ts";
 import { type Leads, leadsOf } from "./leads.ts";
@@ -113,9 +112,9 @@ export function attemptInput(
   ended = true;
   const sought = options.sought ?? soughtByTarget(target, result);
   const atEnd = sought && isWhole ? findAtEnd(sought, target, result) : undefined;
-  const found = isWhole ? atEnd && labeled(atEnd, target) : first;
-  if (sought === undefined || found === undefined) return { outcome: null, events: result.events };
-  const finding = withFormerNames(found);
+  const finding = isWhole ? atEnd && labeled(atEnd, target) : first;
+  if (sought === undefined || finding === undefined)
+    return { outcome: null, events: result.events };
   const last = trial.phases[trial.phases.length - 1];
   const online = !isWhole && finding.at >= (last?.from ?? 0) && finding.at === trial.world.now;
   const phase = online && last !== undefined && last.name !== "final reads" ? last.name : null;
@@ -129,7 +128,7 @@ export function attemptInput(
     loadFrom: boot?.to ?? 0,
     operations: operationsOf(trial) + (result.znodes ? requestsIn(result.znodes) : 0),
     placement,
-    leads: () => leadsOf(result, atEnd ?? ofCheck(found)),
+    leads: () => leadsOf(result, atEnd ?? ofCheck(finding)),
   };
   return { outcome, events: result.events };
 }

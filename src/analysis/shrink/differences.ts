@@ -3,7 +3,6 @@
 import { toWritten } from "../../faults/schema.ts";
 import { type Fields, isFields } from "../../scenario/fields.ts";
 import { formatPath } from "../../scenario/scenario-error.ts";
-import { inPresentNames } from "../../util/former-names.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import type { Case } from "./case.ts";
 
@@ -25,7 +24,7 @@ export function differencesBetween(original: Compared, shrunk: Compared): Shrink
 }
 
 function fieldsOf({ scenario, seed }: Compared): Fields {
-  const { name: _name, description: _description, ...fields } = inPresentNames(scenario);
+  const { name: _name, description: _description, ...fields } = scenario;
   return { seed, ...fields, faults: scenario.faults.map(toWritten) };
 }
 

@@ -7,7 +7,6 @@ import { toWritten } from "../../faults/schema.ts";
 import { type Fields, isFields } from "../../scenario/fields.ts";
 import type { Expected } from "../../scenario/scenario.ts";
 import { scenarioSchema } from "../../scenario/schema/scenario-schema.ts";
-import { inPresentNames } from "../../util/former-names.ts";
 import { withoutReleaseDefaults } from "./settings.ts";
 import type { ShrinkResult } from "./shrink.ts";
 
@@ -21,8 +20,7 @@ export function regressionText(
 
 /** Returns a resolved scenario in the notation of scenario files. */
 export function writtenScenario(scenario: ShrinkResult["scenario"]): Fields {
-  const own = inPresentNames(withoutReleaseDefaults(scenario));
-  return { ...own, faults: scenario.faults.map(toWritten) };
+  return { ...withoutReleaseDefaults(scenario), faults: scenario.faults.map(toWritten) };
 }
 
 /** `expected` is written even if it is the default, because only a written expectation is enforced. */

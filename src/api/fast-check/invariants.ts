@@ -16,7 +16,7 @@ export function ownChecksOf(
 ): OwnCheck[] {
   if (!Array.isArray(invariants)) throw new TypeError("invariants: expected a list");
   return invariants.map((invariant: OwnCheck, i) => {
-    checkOptions("field of an invariant", invariant, ["name", "description", "says", "attach"]);
+    checkOptions("field of an invariant", invariant, ["name", "description", "attach"]);
     const { name, attach } = invariant;
     if (typeof name !== "string" || name === "" || typeof attach !== "function") {
       throw new TypeError(`invariants[${i}]: expected a name and an attach function`);

@@ -8,6 +8,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { withCurrentHeaderNames, withCurrentWaiver } from "../../analysis/replay/renamed.ts";
+import { withRenamedFields } from "../../analysis/replay/former-fields.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { type Outside, withKind } from "../../checks/waivers/outside.ts";
 import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
@@ -17,7 +18,6 @@ import type { Override } from "../../scenario/overrides.ts";
 import type { Expected } from "../../scenario/scenario.ts";
 import { statusOf } from "../../trial/judge/status-rules.ts";
 import type { Verdict } from "../../trial/result.ts";
-import { withFormerNames } from "../../util/former-names.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { isFailure, type TrialSummary } from "../workers/task.ts";
@@ -182,8 +182,7 @@ export interface JournalTrial {
 }
 
 function trialOf(line: TrialLine): JournalTrial {
-  const finding = (check: string) =>
-    withFormerNames({ check, at: 0, description: "", observed: line.why ?? "" });
+  const finding = (check: string) => ({ check, at: 0, description: "", observed: line.why ?? "" });
   const waived = (clause: string) => ({ ...finding(""), clause, waiver: "", because: "" });
   const { file = null, scenario, seed, verdict, fingerprint, events, wallMs } = line;
   const stored = {
@@ -201,8 +200,8 @@ function trialOf(line: TrialLine): JournalTrial {
     virtualMicros: line.virtualMicros ?? 0,
     goals: line.goals ?? [],
     outcome: line.outcome ?? null,
-    violations: line.violations ?? (line.checks ?? []).map(finding),
-    outside: (line.outside ?? (line.clauses ?? []).map(waived)).map((one) =>
+    violations: line.violations?.map(withRenamedFields) ?? (line.checks ?? []).map(finding),
+    outside: (line.outside?.map(withRenamedFields) ?? (line.clauses ?? []).map(waived)).map((one) =>
       withKind(withCurrentWaiver(one)),
     ),
     failureFile: null,

@@ -5,7 +5,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 
-import { inPresentNames } from "../../util/former-names.ts";
 import { packageRoot, parseText, type ScenarioSource } from "../library.ts";
 import type { JournalHeader } from "./journal.ts";
 
@@ -16,7 +15,7 @@ export function textDigest(text: string): string {
 /** A digest that ignores the description, comments and formatting. */
 export function contentDigest(source: Pick<ScenarioSource, "text" | "file">): string {
   const { value } = parseText(source);
-  const { description: _, ...content } = inPresentNames(value) as typeof value;
+  const { description: _, ...content } = value;
   return textDigest(JSON.stringify(content));
 }
 

@@ -7,7 +7,6 @@
 
 import type { Op } from "../../observe/history/history.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
-import { type WithFormerNames, withFormerNames } from "../../util/former-names.ts";
 import { type AnalysisOptions, analysis, type HistoryAnalysis } from "./analysis.ts";
 import { ANOMALIES, ANOMALY_NAMES, type AnomalyName } from "./anomaly.ts";
 import { type Finding, READS_UNCOMMITTED } from "./findings.ts";
@@ -29,11 +28,8 @@ export interface CheckOptions extends AnalysisOptions {
   readonly allow?: Readonly<Partial<Record<AnomalyName, string>>>;
 }
 
-/** An anomaly in the result of `checkHistory`. */
-export type JudgedAnomaly = WithFormerNames<Classified>;
-
 /** An anomaly that a history has, with its findings and whether it is allowed. */
-interface Classified {
+export interface JudgedAnomaly {
   readonly name: AnomalyName;
   /** The property that the anomaly violates. */
   readonly description: string;
@@ -45,7 +41,7 @@ interface Classified {
   /** The total number of findings. `outsideCount` of them are exempt. */
   readonly count: number;
   readonly outsideCount: number;
-  readonly findings: readonly WithFormerNames<Finding>[];
+  readonly findings: readonly Finding[];
 }
 
 /** The result of `checkHistory`. */
@@ -167,7 +163,7 @@ function classifyAnomalies(
     if (list === undefined) continue;
     const shown = list.kept.find((finding) => finding.outside === undefined) ?? list.kept[0];
     const exempt = list.outsideCount === list.count ? (list.kept[0]?.outside ?? null) : null;
-    const anomaly: Classified = {
+    judged.push({
       name,
       description: ANOMALIES[name].description,
       source: ANOMALIES[name].source,
@@ -175,9 +171,8 @@ function classifyAnomalies(
       allowed: allowed.get(name) ?? exempt,
       count: list.count,
       outsideCount: list.outsideCount,
-      findings: list.kept.map(withFormerNames),
-    };
-    judged.push(withFormerNames(anomaly));
+      findings: [...list.kept],
+    });
   }
   return judged.sort((a, b) => Number(a.allowed !== null) - Number(b.allowed !== null));
 }

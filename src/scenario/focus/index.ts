@@ -60,7 +60,7 @@ const RELEASES: { readonly [Plane in Mode]: readonly string[] } = {
 };
 
 /** The fields of a file that also apply to its focused trials. */
-const KEPT = ["name", "description", "says", "focus", "extras", "fit", "expect"];
+const KEPT = ["name", "description", "focus", "extras", "fit", "expect"];
 const COMMON = { timeouts: "fast", converge: "1m", checkRecovery: true };
 
 export interface Focused {

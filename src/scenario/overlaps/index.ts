@@ -9,7 +9,7 @@ import { cellScenario } from "./cell-scenario.ts";
 import { type Cell, type Grid, gridOf } from "./grid.ts";
 import { siteOf } from "./site.ts";
 
-const KEPT = ["name", "description", "says", "expect"];
+const KEPT = ["name", "description", "expect"];
 
 export function isGrid({ value }: ScenarioFile): boolean {
   return value["overlaps"] === true;

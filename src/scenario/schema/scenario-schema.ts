@@ -569,9 +569,7 @@ export function scenarioJsonSchema(): unknown {
   for (const { items } of [faults, admin] as { items: JsonSchema }[]) {
     for (const one of items.anyOf ?? [items]) openFields(one);
   }
-  const { properties = {} } = schema as JsonSchema;
-  const says = { ...properties["description"], deprecated: true };
-  return { ...schema, properties: { ...properties, says } };
+  return schema;
 }
 
 interface JsonSchema {

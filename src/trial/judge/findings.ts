@@ -8,7 +8,6 @@ import type { Outside } from "../../checks/waivers/waivers.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { DEFAULT_KAFKA } from "../../scenario/cluster/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { withFormerNames } from "../../util/former-names.ts";
 import type { OutsideFinding, ReportedFinding, TrialResult } from "../result.ts";
 
 /** Findings kept per check and waiver. */
@@ -57,9 +56,7 @@ export class Found {
     const listed = this.#listed.get(key) ?? 0;
     if (listed >= LISTED_PER_CHECK) return;
     this.#listed.set(key, listed + 1);
-    const published = toPublic(finding);
-    // `detailOf` needs the same object.
-    const reported = Object.assign(published, withFormerNames(published));
+    const reported = toPublic(finding);
     if (outside === null) this.violations.push(reported);
     else this.outside.push({ ...reported, ...outside });
   }

@@ -7,7 +7,6 @@ import type { TrialSummary } from "../../../campaign/workers/task.ts";
 import { classify } from "../../../checks/waivers/outside.ts";
 import { WAIVERS, waiversOf } from "../../../checks/waivers/table.ts";
 import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
-import { withFormerNames } from "../../../util/former-names.ts";
 import { campaignOutcome } from "../campaign-outcome.ts";
 import { campaignLines } from "./campaign-screen.ts";
 import { paint } from "./text.ts";
@@ -37,16 +36,14 @@ const kindsOfTrial = fc.record({
 function trialOf({ waivers, harms, caveats, check }, scenario, n, scale): TrialSummary {
   const place = `p${n} on topic${n}-${n}`;
   const finding = { at: n, description: "It holds.", observed: `${place} saw offset ${n}` };
-  const outside = waivers.map((waiver) =>
-    withFormerNames({
-      ...finding,
-      ...classify(WAIVERS[waiver]),
-      check: "lost-write",
-      waiver,
-      clause: WAIVERS[waiver].clause,
-      because: `b${n} failed`,
-    }),
-  );
+  const outside = waivers.map((waiver) => ({
+    ...finding,
+    ...classify(WAIVERS[waiver]),
+    check: "lost-write",
+    waiver,
+    clause: WAIVERS[waiver].clause,
+    because: `b${n} failed`,
+  }));
   const figures = Object.fromEntries(harms.map((harm) => [harm, 7 * scale]));
   const shares = harms
     .filter((harm) => harm !== "lost" && harm !== "longestOutage")
@@ -73,7 +70,7 @@ function trialOf({ waivers, harms, caveats, check }, scenario, n, scale): TrialS
       outcome: fakeOutcome({ acknowledged: 100 * scale, ...figures, outages }),
       harms: shares,
       warnings: caveats.map((caveat) => `the fault of ${place} at ${n}.5s ${caveat}`),
-      ...(check && { verdict: "violated", violations: [withFormerNames({ ...finding, check })] }),
+      ...(check && { verdict: "violated", violations: [{ ...finding, check }] }),
     },
   );
 }

@@ -8,7 +8,6 @@ import { GOALS } from "../../../checks/goal-descriptions.ts";
 import { WAIVERS } from "../../../checks/waivers/table.ts";
 import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
 import type { OutsideFinding } from "../../../trial/result.ts";
-import { withFormerNames } from "../../../util/former-names.ts";
 import { campaignLines } from "./campaign-screen.ts";
 import { paint } from "./text.ts";
 
@@ -20,16 +19,16 @@ const BUG = {
   evidence: "real",
 };
 
-const VIOLATION = withFormerNames({
+const VIOLATION = {
   check: "LogMatching",
   at: 5,
   description: "Logs match.",
   observed: "b1 and b2 differ at 4",
-});
+};
 
 /** The fields of a trial that lost `lost` records under a waiver. */
 function losing(lost: number, changes: Partial<OutsideFinding> = {}): Partial<TrialSummary> {
-  const finding = withFormerNames({
+  const finding = {
     check: "lost-write",
     at: 1,
     description: "Acknowledged writes are read.",
@@ -40,7 +39,7 @@ function losing(lost: number, changes: Partial<OutsideFinding> = {}): Partial<Tr
     clause: "C-8",
     because: "b2 was elected outside of the ISR",
     ...changes,
-  });
+  };
   return { outside: [finding, finding], outcome: fakeOutcome({ lost, longestOutage: 2_500_000 }) };
 }
 

@@ -9,7 +9,6 @@ import { causeOf } from "../../../trial/judge/losses.ts";
 import { statusOf } from "../../../trial/judge/status-rules.ts";
 import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
 import type { OutsideFinding, TrialResult } from "../../../trial/result.ts";
-import { withFormerNames } from "../../../util/former-names.ts";
 import type { Details } from "./detail-lines.ts";
 import { planLines } from "./plan-lines.ts";
 import { runLines } from "./run-screen.ts";
@@ -69,16 +68,16 @@ const VERBOSE: Details = {
   replicas: ["  b1  ! leader    LEO 18     HW 18     e3"],
 };
 
-const VIOLATION = withFormerNames({
+const VIOLATION = {
   check: "NoCommittedRecordLost",
   at: 12_482_031,
   description: "A record below the high watermark survives every later leader.",
   observed: 'offset 17 of orders-0 was "v17" (hw 18, epoch 3); b2 leads epoch 4 without it',
   topic: "orders",
   partition: 0,
-});
+};
 
-const LOSS: OutsideFinding = withFormerNames({
+const LOSS: OutsideFinding = {
   check: "lost-write",
   at: 20_000_000,
   description: "Acknowledged writes are read.",
@@ -90,7 +89,7 @@ const LOSS: OutsideFinding = withFormerNames({
   because: "b2 was elected outside of the ISR at 15.2s",
   topic: "orders",
   partition: 0,
-});
+};
 
 const BUG = {
   name: "former-replica-eligible",
