@@ -3,6 +3,7 @@
 import { summarize } from "../../src/analysis/summary/summary.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../src/sim/index.ts";
 import { unmetDemands } from "../../src/trial/failure/requirements.ts";
+import { isWaived, releasedCause } from "../../src/trial/judge/losses.ts";
 import type { Outage } from "../../src/trial/outcome/outcome.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import { runTrial } from "../../src/trial/trial.ts";
@@ -76,12 +77,12 @@ const CHECKS = [
 ];
 
 /** Returns what is wrong with the trial's screen, alone and under each condition that it meets. */
-export function screenProblems(result: TrialResult): string[] {
+export function screenProblems(result: TrialResult, shown = result): string[] {
   const met = CONDITIONS.filter(
     (condition) => unmetDemands({ failOn: [condition] }, result).length > 0,
   );
   return [[], ...met.map((condition) => [condition])].flatMap((failOn) => {
-    const screen = screenOf(result, failOn);
+    const screen = screenOf(shown, failOn);
     const problems = CHECKS.flatMap((check) => check(screen, result));
     return problems.map((problem) => `${problem}\n${screen.text}`);
   });
@@ -137,17 +138,13 @@ function ofRecords({ rows }: Screen, { outcome }: TrialResult): string[] {
   );
 }
 
-function ofCauses(
-  { rows }: Screen,
-  { lostRecords = [], damagedRecords = [] }: TrialResult,
-): string[] {
-  const all = [
-    ...lostRecords.map((part) => ({ ...part, label: "Lost" })),
-    ...damagedRecords.map((part) => ({
-      ...part,
-      label: part.damage === "skipped" ? "Skipped" : "Duplicated",
-    })),
-  ];
+function ofCauses({ rows }: Screen, { harmedRecords }: TrialResult): string[] {
+  const all = harmedRecords.flatMap(({ figure, cause, records }) => {
+    const part = { ...releasedCause(cause), records };
+    if (figure === "lost") return { ...part, label: "Lost" };
+    if ((figure !== "skipped" && figure !== "duplicated") || !isWaived(part)) return [];
+    return { ...part, label: figure === "skipped" ? "Skipped" : "Duplicated" };
+  });
   return all.flatMap(({ label, cause }) => {
     const records = sum(
       all

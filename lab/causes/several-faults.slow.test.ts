@@ -1,5 +1,7 @@
 /** With two or three harmful faults, each cause stands next to its amount, and no kind of harm is left out. */
+
 import { expect, test } from "vitest";
+import { isWaived, lossesOf } from "../../src/trial/judge/losses.ts";
 import { withFresh } from "../../src/util/testing/samples.ts";
 import { compareHealth } from "../recount/health.ts";
 import { resolved } from "../recount/scenarios.ts";
@@ -59,13 +61,14 @@ test.each([[[]], [["loss"]], [["reorder"]]])(
 
 test("the oracle notices a cause that is next to another amount", () => {
   const result = runCase(TWO_CAUSES);
-  const [first, second] = result.lostRecords;
-  const lostRecords = [
+  const [first, second, ...others] = result.harmedRecords;
+  const harmedRecords = [
     { ...first, cause: second.cause },
     { ...second, cause: first.cause },
+    ...others,
   ];
   expect(screenProblems(result)).toEqual([]);
-  expect(screenProblems({ ...result, lostRecords })[0]).toMatch(/^Lost lacks/);
+  expect(screenProblems(result, { ...result, harmedRecords })[0]).toMatch(/^Lost lacks/);
 });
 
 const ORDERS = `name: needed
@@ -103,13 +106,11 @@ test.each([
   "what %s destroys on every replica is not blamed on the unclean election that follows",
   (kind, rest) => {
     const base = `${ORDERS.replace("min.insync.replicas: 2", "unclean.leader.election.enable: true")}kafka: 4.4\n`;
-    const { lostRecords } = runCase({
-      seed: "1",
-      base,
-      faults: [{ kind, rest, at: 5000, lasts: 2000 }],
-    });
-    expect(lostRecords.length).toBeGreaterThan(0);
-    expect(lostRecords.map(({ cause }) => cause)).not.toContain("unclean-election");
+    const losses = lossesOf(
+      runCase({ seed: "1", base, faults: [{ kind, rest, at: 5000, lasts: 2000 }] }),
+    );
+    expect(losses.length).toBeGreaterThan(0);
+    expect(losses.map(({ cause }) => cause)).not.toContain("unclean-election");
   },
 );
 
@@ -137,7 +138,7 @@ producers: [{ rate: 20, start: 3s }]
 consumers: [{ group: app, commit: after, config: { auto.offset.reset: ${reset} } }]
 `;
     const faults = [{ kind: "pause", rest: "c1", at: 6000, lasts: 10_000 }];
-    return runCase({ seed: "1", base, faults }).damagedRecords;
+    return lossesOf(runCase({ seed: "1", base, faults }), "skipped").filter(isWaived);
   };
   const [deleted] = skipped("earliest");
   expect(skipped("latest")).toMatchObject([deleted, { cause: "skipped-by-reset" }]);

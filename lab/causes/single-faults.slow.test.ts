@@ -133,11 +133,13 @@ test.each([
     "c1",
   ],
 ])("a skip happens when the reader moves on: %s", (consumer, events, client) => {
-  const { firstHarmed, phases } = run(
+  const { harmedRecords, phases } = run(
     `${ORDERS}\nproducers: [{ rate: 5 }]\nconsumers: [{ ${consumer} }]\n${events}`,
   );
-  expect(firstHarmed).toMatchObject([{ harm: "skip", client }]);
-  expect(firstHarmed[0].at).toBeGreaterThan(phases[0].to + 7e6);
+  expect(new Set(harmedRecords.map(({ figure }) => figure))).toEqual(new Set(["skipped"]));
+  const [first] = harmedRecords.map((part) => part.first).sort((a, b) => a.at - b.at);
+  expect(first.client).toBe(client);
+  expect(first.at).toBeGreaterThan(phases[0].to + 7e6);
 });
 
 test("records that a trial never read back are not called unreadable", () => {

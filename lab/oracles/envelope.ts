@@ -2,10 +2,12 @@
  * Kafka's envelope: with three replicas, `min.insync.replicas=2` and `acks=all`, one fault on one server harms no
  * record. The right answer for each cell is known without any check or waiver.
  */
+
 import { actsLike } from "../../src/faults/alike.ts";
 import { KINDS } from "../../src/faults/kinds/index.ts";
 import { FAULT_FORMS, type FaultForm, written } from "../../src/faults/single-faults.ts";
 import { TIMEOUT_NAMES, type TimeoutName } from "../../src/scenario/cluster/timeouts.ts";
+import { lossesOf } from "../../src/trial/judge/losses.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import type { Generated } from "../recount/scenarios.ts";
 import { unpolled } from "./disks.ts";
@@ -133,13 +135,11 @@ export function outsideEnvelope(
 }
 
 /** lab/bench/oracles/README.md has the evidence for each exception. */
-function exceptionOf(
-  { form, rolls, kafka }: Cell,
-  { status, outcome, lostRecords = [] }: TrialResult,
-): string | null {
+function exceptionOf({ form, rolls, kafka }: Cell, result: TrialResult): string | null {
+  const { status, outcome } = result;
   if (actsLike(form.kind, "bit-rot") && status === "expected" && outcome.lost === 0)
     return "a corrupt batch on the leader blocks reads";
-  const causes = new Set(lostRecords.map(({ cause }) => cause));
+  const causes = new Set(lossesOf(result).map(({ cause }) => cause));
   const [cause = ""] = causes.size === 1 && status === "known-bug" ? causes : [];
   const isPossible =
     (cause === "gap-between-segments" && rolls) ||

@@ -2,6 +2,7 @@
 
 import { headlineOf } from "../../src/analysis/summary/headline.ts";
 import { SECOND } from "../../src/sim/index.ts";
+import { lossesOf } from "../../src/trial/judge/losses.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import { runTrial, Trial, type TrialOptions } from "../../src/trial/trial.ts";
 import { watchWaiverFacts } from "../waiver-facts/index.ts";
@@ -25,7 +26,7 @@ export function examine(options: TrialOptions): Examined {
     ...result.violations.slice(0, 1).map(({ check, observed }) => `${check}: ${observed}`),
     ...againstReaders(result),
     ...againstWaiting(result, runTrial({ ...options, idleBeforeFinalReads: IDLE })),
-    ...(result.lostRecords ?? [])
+    ...lossesOf(result)
       .filter(({ status }) => status === "inconclusive")
       .map(({ records }) => `causes: ${records} lost records have none`),
   ];

@@ -1,9 +1,11 @@
 /** A seeded sample of each oracle. `npm run bench -- oracles` runs them in full. */
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { lossesOf } from "../../src/trial/judge/losses.ts";
 import { runTrial, Trial } from "../../src/trial/trial.ts";
 import { sized, withFresh } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
@@ -118,7 +120,7 @@ test.each(["3.9", "4.4"])(
       for (const length of [200, 1000, 4000]) {
         const trial = scenarioOf({ ...cell, form, length, role: "brokers" }, String(length));
         const { result, differences } = examine(optionsOf(trial));
-        const blamed = result.lostRecords.filter(({ status }) => status !== "expected");
+        const blamed = lossesOf(result).filter(({ status }) => status !== "expected");
         expect([...differences, ...blamed], trial.text).toEqual([]);
         expect(result.outcome.lost + result.outcome.unreadable, trial.text).toBe(3);
       }

@@ -1,5 +1,7 @@
 /** A deletion, an operator action or an idle setting neither hides nor invents the damage of a fault. */
+
 import { describe, expect, test } from "vitest";
+import { harmedBy } from "../../src/trial/judge/losses.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { soakOnly } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
@@ -32,7 +34,7 @@ describe.each(["4.4", ...soakOnly("3.9")])("on Kafka %s", (kafka) => {
       producers: [{ rate: 5, config }],
       consumers: [{}],
     });
-    const { verdict, outcome, lostRecords } = runTrial({
+    const { verdict, outcome, harmedRecords } = runTrial({
       scenario: resolved({ text, seed: "1" }),
       seed: "1",
     });
@@ -41,7 +43,7 @@ describe.each(["4.4", ...soakOnly("3.9")])("on Kafka %s", (kafka) => {
       lost: outcome.lost,
       isWithinDuration: outcome.acknowledged <= 50,
       outOfOrder: outcome.outOfOrder,
-      causes: lostRecords.map(({ cause }) => cause),
+      causes: harmedBy({ outcome, harmedRecords }, "lost").map(({ cause }) => cause?.name),
     };
   }
 

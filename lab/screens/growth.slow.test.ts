@@ -1,8 +1,10 @@
 /** A screen grows with the kinds of harm and their causes, and not with the size of its trial. */
+
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
 import { STATE_NAMES } from "../../src/analysis/summary/outage-sums.ts";
+import { isWaived, lossesOf } from "../../src/trial/judge/losses.ts";
 import { sized } from "../../src/util/testing/samples.ts";
 
 const folder = new TestFolder();
@@ -75,7 +77,7 @@ const HARMS = {
 };
 
 /** Returns each kind of harm, cause and caveat in a JSON result, with a test of whether a screen has it. */
-function newsOf({ outcome, lostRecords, damagedRecords, knownBugs, violations, warnings, why }) {
+function newsOf({ outcome, harmedRecords, knownBugs, violations, warnings, why }) {
   const news = new Map();
   const inHeadline = (pattern) => (text) => pattern.test(text.split(" | ")[0]);
   const add = (word) => news.set(word, (text) => text.includes(word));
@@ -83,7 +85,10 @@ function newsOf({ outcome, lostRecords, damagedRecords, knownBugs, violations, w
     if (outcome[figure] > 0) news.set(figure, inHeadline(pattern));
   for (const { of } of outcome.outages) news.set(of, inHeadline(new RegExp(`no ${of} for`)));
   for (const { of } of outcome.stuck ?? []) news.set(`stuck ${of}`, (text) => /Stuck/.test(text));
-  for (const { cause } of [...lostRecords, ...damagedRecords]) add(cause);
+  const [lost, ...damaged] = ["lost", "skipped", "duplicated"].map((figure) =>
+    lossesOf({ outcome, harmedRecords }, figure),
+  );
+  for (const { cause } of [...lost, ...damaged.flat().filter(isWaived)]) add(cause);
   for (const { name } of knownBugs) add(name);
   if (violations.length > 0) add(violations[0].check);
   if (why !== null) add(why.slice(0, 40));

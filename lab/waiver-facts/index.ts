@@ -28,7 +28,7 @@ const LOSSES: readonly string[] = [
   "lost-write",
 ];
 
-function printedIn({ outside, lostRecords = [], damagedRecords = [] }: TrialResult): Printed[] {
+function printedIn({ outside, harmedRecords = [] }: TrialResult): Printed[] {
   const ofFindings = outside.map(
     ({ waiver, reason, because, check, topic, partition, offset }) => ({
       waiver: waiver as WaiverId,
@@ -41,12 +41,14 @@ function printedIn({ outside, lostRecords = [], damagedRecords = [] }: TrialResu
           : `${topic}-${partition}`,
     }),
   );
-  const ofRecords = [...lostRecords, ...damagedRecords].flatMap((records) => {
-    const { cause, reason } = records;
-    const rows = waiversOf(cause);
+  const ofRecords = harmedRecords.flatMap((records) => {
+    const { figure, cause } = records;
+    if (cause === null || !["lost", "skipped", "duplicated"].includes(figure)) return [];
+    const { name, reason } = cause;
+    const rows = waiversOf(name);
     const row = rows.find((candidate) => candidate.reason === reason) ?? rows[0];
-    const log = "partition" in records ? records.partition.replace(/@\d+/, "") : undefined;
-    const offsets = ("offsets" in records && records.offsets) || [undefined];
+    const log = figure === "lost" ? records.partition.replace(/@\d+/, "") : undefined;
+    const offsets = (figure === "lost" && records.offsets) || [undefined];
     return row === undefined ? [] : offsets.map((lost) => ({ waiver: row.id, reason, log, lost }));
   });
   return [

@@ -140,8 +140,14 @@ describe("the oracle rejects", () => {
   test("the last in-sync replica as the cause if the leader had two in-sync followers", () => {
     const { falseIn } = small(`duration: 30s\n${LEADER_LOSES_POWER}`);
     const cause = "last-replica-lost-records";
-    const lostRecords = [{ cause, reason: WAIVERS[cause].reason, partition: "orders-0" }];
-    expect(falseIn({ outside: [], lostRecords })).toEqual([
+    const harmedRecords = [
+      {
+        figure: "lost",
+        cause: { name: cause, reason: WAIVERS[cause].reason },
+        partition: "orders-0",
+      },
+    ];
+    expect(falseIn({ outside: [], harmedRecords })).toEqual([
       `${cause} in orders-0: "the last in-sync replica lost records" is false`,
     ]);
   });

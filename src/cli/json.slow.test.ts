@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import * as api from "../api/index.ts";
 import { TestFolder } from "./testing/captured.ts";
 
-const REMOVED = ["says", "saw"];
+const REMOVED = ["says", "saw", "lostRecords", "damagedRecords", "firstHarmed"];
 
 const LOSS = `name: loss
 description: A leader that is cut off loses what it acknowledged.
@@ -42,6 +42,7 @@ test("the results of commands and the files that they write have one name for ea
   folder.write("loss.yaml", LOSS);
   const run = await json("run", "loss.yaml", "--seed", "1", "--fail-on", "loss");
   expectOneName(run, "observed");
+  expect(run.harmedRecords[0]).toMatchObject({ figure: "lost", cause: { name: "acks-1" } });
   expectOneName(await json("replay", run.failureFile), "observed");
   expectOneName(await json("explain", run.failureFile, "--at", "4s"), "unavailable");
   const campaign = ["loss.yaml", "--seeds", "1", "--workers", "0", "--fail-on", "loss"];

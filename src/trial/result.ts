@@ -20,9 +20,8 @@ import type { Dependencies, HttpSeen, ServiceEngine } from "./applications/recor
 import type { ApplicationWork } from "./applications/work.ts";
 import type { NarratedEvent, StoryLine, TimelineEvent } from "./events.ts";
 import type { Coverage } from "./judge/coverage.ts";
-import type { DamagedRecords, HarmedRecords, LostRecords } from "./judge/lost-records.ts";
+import type { HarmedRecords } from "./judge/lost-records.ts";
 import type { ActionResult } from "./outcome/actions/action-result.ts";
-import type { HarmedRecord } from "./outcome/harm-names.ts";
 import type { StepResult } from "./outcome/health/rollout-steps.ts";
 import type { Outcome } from "./outcome/outcome.ts";
 import type { FaultEffect } from "./outcome/traffic/fault-effects.ts";
@@ -158,14 +157,8 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly applications?: readonly ApplicationWork[];
   /** The effect on the user's data: losses, duplicates, outages and latencies. */
   readonly outcome: Outcome;
-  /** All harmed records by figure, partition and cause. Absent in results from earlier releases. */
-  readonly harmedRecords?: readonly HarmedRecords[];
-  /** The lost records by partition and cause. Absent in results from earlier releases. */
-  readonly lostRecords?: readonly LostRecords[];
-  /** The skipped and duplicated records that a waiver explains. Absent in earlier releases. */
-  readonly damagedRecords?: readonly DamagedRecords[];
-  /** The first record that came to each kind of harm. Absent in earlier releases. */
-  readonly firstHarmed?: readonly HarmedRecord[];
+  /** All harmed records by figure, partition and cause. */
+  readonly harmedRecords: readonly HarmedRecords[];
   /** The steps of the rollout, each with what the clients noticed. Absent if there is none. */
   readonly steps?: readonly StepResult[];
   /** The rollout's edits to the user's files, and what it did not rehearse. Absent if there is none. */

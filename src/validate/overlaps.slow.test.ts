@@ -1,4 +1,5 @@
 /** The grid of overlaps: its order, its proofs, its ending and its campaign. */
+
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -8,6 +9,7 @@ import { prepare } from "../campaign/trial-request.ts";
 import { TestFolder } from "../cli/testing/captured.ts";
 import { gridOf } from "../scenario/overlaps/grid.ts";
 import { siteOf } from "../scenario/overlaps/site.ts";
+import { lossesOf } from "../trial/judge/losses.ts";
 import { runTrial } from "../trial/trial.ts";
 import { groupBy } from "../util/group-by.ts";
 
@@ -64,7 +66,7 @@ test.each([
   ["roll.power-off.leader.during", "gap-between-segments"],
   ["recreate-topic.stop.controller.after", "settings-of-deleted-topic"],
 ])("%s loses records to %s, which only the ending shows", (name, cause) => {
-  expect(runTrial(trialOf(name)).lostRecords.map((lost) => lost.cause)).toEqual([cause]);
+  expect(lossesOf(runTrial(trialOf(name))).map((lost) => lost.cause)).toEqual([cause]);
   expect(runTrial(trialOf(name, { checkReplicas: false })).outcome.lost).toBe(0);
 });
 

@@ -8,6 +8,7 @@ import { Partition } from "../model/kafka/replica/partition.ts";
 import { ErrorCode } from "../protocol/errors.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { lossesOf } from "../trial/judge/losses.ts";
 import { runTrial } from "../trial/trial.ts";
 
 function run(text, variant = null) {
@@ -108,8 +109,8 @@ it.each([
 
 it("only a restarted broker applies a deleted topic's retention, which loses the record", () => {
   expect(run(RECREATED)).toMatchObject({ status: "passed", outcome: { deleted: 0 } });
-  const { lostRecords } = run(`${RECREATED}\nfaults: [{ stop: brokers, at: 2s, for: 1s }]`);
-  expect(lostRecords).toMatchObject([{ cause: "settings-of-deleted-topic", records: 1 }]);
+  const result = run(`${RECREATED}\nfaults: [{ stop: brokers, at: 2s, for: 1s }]`);
+  expect(lossesOf(result)).toMatchObject([{ cause: "settings-of-deleted-topic", records: 1 }]);
 });
 
 describe.each(["", "{ pause: b3, at: 1s, for: 10ms }"])(

@@ -5,6 +5,7 @@ import { formatBug } from "../../../src/analysis/summary/finding-rows.ts";
 import { shortened } from "../../../src/analysis/summary/format-outcome.ts";
 import type { TrialSummary } from "../../../src/campaign/workers/task.ts";
 import { covered } from "../../../src/observe/spans.ts";
+import { isWaived, sumByCause } from "../../../src/trial/judge/losses.ts";
 import { knownBugsOf } from "../../../src/trial/judge/status-rules.ts";
 import { spansOf } from "../../../src/trial/outcome/outages/outages.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
@@ -46,11 +47,12 @@ function recordCauses(trial: TrialSummary, harm: RecordHarm): string[] {
 }
 
 function reasonsFor(trial: TrialSummary, harm: RecordHarm): string[] {
-  const { losses, damagedRecords = [], groups = [] } = trial;
+  const { losses, harms = [], groups = [] } = trial;
+  const isDamage = harm === "skipped" || harm === "duplicated";
   const explained =
     harm === "lost"
       ? losses.filter(({ status }) => status !== "inconclusive")
-      : damagedRecords.filter(({ damage }) => damage === harm);
+      : sumByCause(harms.filter((share) => isDamage && share.figure === harm && isWaived(share)));
   if (explained.length > 0 || (harm !== "skipped" && harm !== "reprocessed"))
     return explained.toSorted((a, b) => b.records - a.records).map(({ reason }) => reason);
   return groups

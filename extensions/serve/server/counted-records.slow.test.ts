@@ -1,4 +1,5 @@
 /** `startCluster` and `trial serve` count the records of a real client. lab/services/ways-in has the generated cases. */
+
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -8,6 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { CompressionTypes, Kafka, logLevel } from "kafkajs";
 import { expect, onTestFinished, test } from "vitest";
 import { startCluster } from "../../../entries/testing.ts";
+import { harmedBy } from "../../../src/trial/judge/losses.ts";
 
 const BIN = resolve(import.meta.dirname, "../../../bin/trial.js");
 const WIPE = { "wipe-disk": "leader(single-0)" };
@@ -34,8 +36,11 @@ test("startCluster counts the records on a wiped disk as lost", async () => {
   await write(cluster.bootstrapServers);
   cluster.fault(WIPE);
   await sleep(50);
-  const lostRecords = [{ partition: "single-0", records: 4, status: "expected" }];
-  expect(await cluster.stop()).toMatchObject({ status: "expected", outcome: COUNTS, lostRecords });
+  const result = await cluster.stop();
+  expect(result).toMatchObject({ status: "expected", outcome: COUNTS });
+  expect(harmedBy(result, "lost")).toMatchObject([
+    { partition: "single-0", records: 4, cause: { status: "expected" } },
+  ]);
 });
 
 test("trial serve reports them in its first line, and so does its replay", async () => {

@@ -1,7 +1,9 @@
 /** What outside clients can do, and the built-in ones never do, causes no false loss and hides no real one. */
+
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { headlineOf } from "../../../src/analysis/summary/headline.ts";
+import { lossesOf } from "../../../src/trial/judge/losses.ts";
 import { soakOnly } from "../../../src/util/testing/samples.ts";
 import { miscountsOf, TRAFFIC } from "./testing/random-traffic.ts";
 import { VirtualClient } from "./testing/virtual-client.ts";
@@ -228,8 +230,11 @@ describe.each(["4.4", ...soakOnly("3.9")])("on Kafka %s", (kafka) => {
     client.fault({ partition: "leader(orders-0)", peers: "servers", for: "20s" });
     client.produce(["a", null]);
     client.wait(10_000);
-    const { status, lostRecords } = client.stop();
-    expect([status, lostRecords]).toMatchObject(["violated", [{ status: "violated", records: 2 }]]);
+    const result = client.stop();
+    expect([result.status, lossesOf(result)]).toMatchObject([
+      "violated",
+      [{ status: "violated", records: 2 }],
+    ]);
   });
 
   test("a deleted topic loses nothing", () => {

@@ -2,6 +2,7 @@
  * Lets a property tell a known bug of Kafka from other harm. A bug is the only reason for a failure if the
  * predicate passes on the same result without that bug's findings and harmed records.
  */
+
 import { KNOWN_BUGS } from "../../checks/bugs/catalog.ts";
 import { isCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
@@ -10,8 +11,8 @@ import type { HarmedRecords } from "../../trial/judge/lost-records.ts";
 import { knownBugsOf, statusOf } from "../../trial/judge/status-rules.ts";
 import { RECORD_FIGURES } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
+import { lazyCopy } from "../../util/lazy-copy.ts";
 import { suggestion } from "../../util/nearest.ts";
-import { lazyCopy } from "./predicate-reads.ts";
 
 /** The value of the option `allowKnownBugs`. */
 export type AllowedBugs = boolean | readonly string[];
@@ -41,7 +42,7 @@ export function bugsIn(result: TrialResult, allowed: AllowedBugs = false): strin
 /** The history and the outages stay as they are, because no record of theirs names its cause. */
 export function withoutBugs(result: TrialResult, bugs: readonly string[]): TrialResult {
   const isOfBug = (name = ""): boolean => bugs.includes(name);
-  const { harmedRecords = [], lostRecords = [], damagedRecords = [] } = result;
+  const { harmedRecords } = result;
   const removed = harmedRecords.filter(({ cause }) => isOfBug(cause?.name));
   const partitions = result.outcome.partitions.map((counts) =>
     minus(
@@ -61,8 +62,6 @@ export function withoutBugs(result: TrialResult, bugs: readonly string[]): Trial
     outcome,
     outside,
     harmedRecords: harmedRecords.filter(({ cause }) => !isOfBug(cause?.name)),
-    lostRecords: lostRecords.filter(({ cause }) => !isOfBug(cause)),
-    damagedRecords: damagedRecords.filter(({ cause }) => !isOfBug(cause)),
   });
   return lazyCopy(rest, { status: statusOf(rest) });
 }

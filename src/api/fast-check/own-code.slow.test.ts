@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
+import { lossesOf } from "../../trial/judge/losses.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { shortTrial } from "../../trial/variant/testing/trials.ts";
 import { defineVariant } from "../index.ts";
@@ -75,7 +76,7 @@ it("records a workload's sends across its crash, and with their acks", () => {
   expect(crashed.verdict).toBe("held");
   expect(crashed.counts.indeterminate).toBeGreaterThan(1);
   const careless = runTrial({ ...shortTrial(), own: { workloads: [writer("w", { acks: "1" })] } });
-  expect(careless.lostRecords).toMatchObject([{ cause: "acks-1" }]);
+  expect(lossesOf(careless)).toMatchObject([{ cause: "acks-1" }]);
 });
 
 it.each(["before", "after"])(

@@ -1,4 +1,5 @@
 /** Notices which parts of a result a predicate reads. */
+
 import type { GroupAccount } from "../../checks/group-accounts.ts";
 import { HARMS } from "../../trial/failure/harms.ts";
 import type { PropertyFailure } from "../../trial/failure/property.ts";
@@ -6,6 +7,7 @@ import { predicateFailure } from "../../trial/failure/property-code.ts";
 import { HARM_NAMES } from "../../trial/outcome/harm-names.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import type { TrialResult } from "../../trial/result.ts";
+import { lazyCopy } from "../../util/lazy-copy.ts";
 
 const OF_RESULT: readonly (keyof TrialResult)[] = [
   "virtualMicros",
@@ -87,15 +89,6 @@ function callWith(
     read.add(`result.${name}`),
   );
   return { hasFailed: predicateFailure(predicate, watched) !== undefined, read };
-}
-
-/** A spread would compute every field, including a story that the predicate never reads. */
-export function lazyCopy<Part extends object>(part: Part, changes: Partial<Part> = {}): Part {
-  const fields = Object.getOwnPropertyDescriptors(part);
-  return Object.defineProperties({} as Part, {
-    ...fields,
-    ...Object.getOwnPropertyDescriptors(changes),
-  });
 }
 
 /** Unlike a proxy, an object with getters can be passed to `structuredClone`. */

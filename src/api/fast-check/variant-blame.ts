@@ -1,7 +1,7 @@
 /** Finds out whether a failed run says anything about a user's variant. */
 
 import fc from "fast-check";
-import { HARMS } from "../../trial/failure/harms.ts";
+import { isWaived, lossesOf } from "../../trial/judge/losses.ts";
 import type { HarmName } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { isGivenUp, isOfClients } from "../../trial/variant/promises.ts";
@@ -113,9 +113,9 @@ function reasonsOf(
 ): string[] {
   if (property?.check !== undefined)
     return result.outside.flatMap(({ check, waiver }) => (check === property.check ? waiver : []));
-  if (harm === "loss") return (result.lostRecords ?? []).map(({ cause }) => cause);
-  const [field] = harm === undefined ? [] : HARMS[harm].fields;
-  return (result.damagedRecords ?? []).flatMap(({ damage, cause }) =>
-    damage === field ? cause : [],
-  );
+  if (harm === "loss") return lossesOf(result).map(({ cause }) => cause);
+  if (harm !== "skip" && harm !== "duplicate") return [];
+  return lossesOf(result, harm === "skip" ? "skipped" : "duplicated")
+    .filter(isWaived)
+    .map(({ cause }) => cause);
 }

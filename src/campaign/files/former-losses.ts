@@ -1,6 +1,6 @@
 /** Works out the causes of lost records for journals that have only a trial's findings. */
 import type { PublicFinding } from "../../checks/finding.ts";
-import { causeOf, isLoss, type Loss, lossesOf, releasedCause } from "../../trial/judge/losses.ts";
+import { causeOf, isLoss, type Loss, releasedCause, sumByCause } from "../../trial/judge/losses.ts";
 import { STATUSES } from "../../trial/status.ts";
 import type { TrialSummary } from "../workers/task.ts";
 
@@ -11,13 +11,13 @@ export function formerLosses(trial: Stored): Loss[] {
   if (outcome === null) return [];
   // The oldest journals have no details per partition.
   const whole = { partition: "", lost: outcome.lost, lostOffsets: null };
-  const lostRecords = (outcome.partitions.length > 0 ? outcome.partitions : [whole])
+  const parts = (outcome.partitions.length > 0 ? outcome.partitions : [whole])
     .filter(({ lost }) => lost > 0)
     .map(({ partition, lost, lostOffsets }) => ({
       ...recordedCause(trial, partition, lostOffsets?.[0] ?? 0),
       records: lost,
     }));
-  return lossesOf({ lostRecords });
+  return sumByCause(parts);
 }
 
 /** If a partition's findings have several causes, this names all of them. */

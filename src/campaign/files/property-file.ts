@@ -2,12 +2,14 @@
  * Keeps the source of a failed predicate or invariant next to its failure file, so that `shrink` and
  * `explain --why` can run it on other trials. A failure file itself never contains code.
  */
+
 import { compileFunction } from "node:vm";
 import type { PropertyCode } from "../../trial/failure/property-code.ts";
 import type { OwnCheck } from "../../trial/own-parts.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { orElse } from "../../util/or-else.ts";
 import { guarded } from "../guarded-invariant.ts";
+import { withFormerFields } from "./former-result.ts";
 import { ModuleLoader } from "./load-module.ts";
 
 export interface PropertyFile {
@@ -76,7 +78,7 @@ export function loadProperty({ path, invariant }: PropertyFile): PropertyCode {
     const predicate = (result: TrialResult): unknown => {
       names.missing = undefined;
       try {
-        const answer: unknown = code(result, NO_PARTS);
+        const answer: unknown = code(withFormerFields(result), NO_PARTS);
         if (names.missing === undefined) return answer;
       } catch (error) {
         if (names.missing === undefined) throw error;

@@ -240,15 +240,11 @@ function warningsOf(result: TrialResult, failed: boolean): string[] {
   ];
 }
 
-function damageByCause(
-  result: TrialResult,
-): Pick<TrialSummary, "losses" | "damagedRecords" | "harms" | "flaws"> {
-  const { skipped, duplicated } = result.outcome;
+function damageByCause(result: TrialResult): Pick<TrialSummary, "losses" | "harms" | "flaws"> {
   const harms = harmSharesOf(result);
   const flaws = applicationFlaws(result);
   return {
     losses: lossesOf(result),
-    ...(skipped + duplicated > 0 && { damagedRecords: result.damagedRecords ?? [] }),
     ...(harms.length > 0 && { harms }),
     ...(flaws.length > 0 && { flaws }),
   };

@@ -12,7 +12,7 @@ import type { Micros } from "../../sim/index.ts";
 import type { Followed } from "../../trial/applications/followed.ts";
 import type { ApplicationWork } from "../../trial/applications/work.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
-import type { DamagedRecords, Loss } from "../../trial/judge/lost-records.ts";
+import type { Loss } from "../../trial/judge/lost-records.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import type {
@@ -97,8 +97,6 @@ export interface TrialSummary {
   readonly warnings: readonly string[];
   /** Lost records by cause. */
   readonly losses: readonly Loss[];
-  /** Skipped and duplicated records by cause. Absent if there are none, and in journals. */
-  readonly damagedRecords?: readonly DamagedRecords[];
   /** The other harm to records and sends, by cause. Absent if none has a cause, and in earlier journals. */
   readonly harms?: readonly HarmShare[];
   /** What was wrong with the results of a stream application or of transfers. Absent if nothing was. */

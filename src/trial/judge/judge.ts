@@ -35,7 +35,6 @@ import { accountsOf, onReleaseOf } from "./findings.ts";
 import { checkGuarantees, type FinishedTrial, unreadableFinding } from "./guarantee-findings.ts";
 import { harmedRecords } from "./harmed-records.ts";
 import { type HistoryFindings, historyFindings } from "./history-findings.ts";
-import { damagedRecordsOf, firstHarmed, lostRecordsOf } from "./losses.ts";
 import type { HarmedRecords } from "./lost-records.ts";
 import { UNREACHED, whyUnreached } from "./overlap-proof.ts";
 import { type Damage, RecordAccount } from "./record-account.ts";
@@ -443,10 +442,6 @@ export class Judge {
       actions: () => (this.#actions ??= scenario.admin.length === 0 ? [] : this.#tally().actions()),
       faultEffects: () => faultEffectsOf(parts.injector.applied, parts.watch.traffic),
       harmedRecords: () => RECORD_FIGURES.flatMap((figure) => this.#harmedBy(figure)),
-      lostRecords: () => lostRecordsOf(this.#harmedBy("lost")),
-      damagedRecords: () =>
-        damagedRecordsOf([...this.#harmedBy("skipped"), ...this.#harmedBy("duplicated")]),
-      firstHarmed: () => firstHarmed(result.harmedRecords ?? []),
       history: () => this.#history().list(),
     });
     return result;

@@ -14,21 +14,6 @@ export interface Loss {
   readonly records: number;
 }
 
-/** The records of one partition that one cause lost. */
-export interface LostRecords extends Loss {
-  /** The partition's name, such as `orders-0`. */
-  readonly partition: string;
-  /** The first and last offset, or null if the client never learned the offsets. */
-  readonly offsets: readonly [first: number, last: number] | null;
-  /** When the first and last of them were acknowledged. */
-  readonly acknowledged: readonly [from: Micros, to: Micros] | null;
-}
-
-/** The records that one cause made consumers skip, or made brokers store twice. */
-export interface DamagedRecords extends Loss {
-  readonly damage: "skipped" | "duplicated";
-}
-
 /** Why some records, or a client, came to harm. */
 export interface HarmCause extends Pick<Loss, "status" | "reason"> {
   /** The name of a violated check, a known bug, a waiver, an error, or what a group did. */
@@ -36,10 +21,18 @@ export interface HarmCause extends Pick<Loss, "status" | "reason"> {
 }
 
 /** The records of one partition that one cause harmed in one way. */
-export interface HarmedRecords extends Omit<LostRecords, "cause" | "status" | "reason"> {
+export interface HarmedRecords {
+  /** The partition's name, such as `orders-0`. */
+  readonly partition: string;
+  readonly records: number;
+  /** The first and last offset, or null if the client never learned the offsets. */
+  readonly offsets: readonly [first: number, last: number] | null;
+  /** When the first and last of them were acknowledged. */
+  readonly acknowledged: readonly [from: Micros, to: Micros] | null;
   /** The figure of the outcome that they count toward. */
   readonly figure: RecordFigure;
   /** Null if nothing that was observed explains it. */
   readonly cause: HarmCause | null;
-  readonly first: Omit<HarmedRecord, "harm">;
+  /** The first of them. */
+  readonly first: HarmedRecord;
 }

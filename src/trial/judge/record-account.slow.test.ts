@@ -5,7 +5,7 @@ import { formatSummary, summarize } from "../../analysis/summary/summary.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial } from "../trial.ts";
-import { lossesOf } from "./losses.ts";
+import { isWaived, lossesOf } from "./losses.ts";
 import { knownBugsOf } from "./status-rules.ts";
 
 function run(text: string, set = {}, seed = "1") {
@@ -147,9 +147,9 @@ test("a later deletion does not excuse what a bug made a consumer skip", () => {
     `${RECREATED}${DELETION}faults: [${PAUSE}, { pause: c1, at: 9s, for: 3s }]`,
   );
   const { skipped } = result.outcome;
-  expect(result.damagedRecords).toMatchObject([
-    { damage: "skipped", cause: "position-of-deleted-topic", records: byBug },
-    { damage: "skipped", cause: "deleted-unread", records: skipped - byBug },
+  expect(lossesOf(result, "skipped")).toMatchObject([
+    { cause: "position-of-deleted-topic", records: byBug },
+    { cause: "deleted-unread", records: skipped - byBug },
   ]);
   expect(screen).toContain(
     `KNOWN KAFKA BUG  ${skipped} records skipped by a consumer (${byBug} because of position-of-deleted-topic)`,
@@ -191,7 +191,7 @@ faults:
 `;
   const { result } = run(text(", { rate: 5, start: 6s, config: { enable.idempotence: false } }"));
   expect(result.status).toBe("known-bug");
-  expect(result.damagedRecords).toMatchObject([
+  expect(lossesOf(result, "duplicated").filter(isWaived)).toMatchObject([
     { cause: "producer-state-lost", records: run(text("")).result.outcome.duplicated },
   ]);
 });

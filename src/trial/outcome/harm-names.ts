@@ -32,11 +32,9 @@ export const HARM_OF_FIGURE = {
 export type RecordFigure = keyof typeof HARM_OF_FIGURE;
 export const RECORD_FIGURES = Object.keys(HARM_OF_FIGURE) as RecordFigure[];
 
-/** The first record that came to one kind of harm. `at` is when its send ended, or when it was reprocessed. */
+/** A record that came to harm. `at` is when its send ended, or when it was reprocessed. */
 export interface HarmedRecord
   extends Pick<PublicFinding, "at" | "topic" | "partition" | "offset" | "record" | "life"> {
-  /** What happened to the record. */
-  readonly harm: HarmName;
   /** The producer that sent it, or the consumer or group that reprocessed it. */
   readonly client?: string;
 }

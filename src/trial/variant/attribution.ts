@@ -5,6 +5,7 @@
  * power. But any change also shifts the timing, and so runs into Kafka's limits on other seeds than Kafka
  * does. One run without the variant cannot tell those apart, so both run under several timings.
  */
+
 import { type CheckName, isCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { REPORTERS } from "../reporters.ts";
@@ -27,7 +28,7 @@ type Figure = keyof typeof VERBS;
 
 export type TwinRun = Pick<
   TrialResult,
-  "violations" | "outside" | "outcome" | "phases" | "lostRecords"
+  "violations" | "outside" | "outcome" | "phases" | "harmedRecords"
 >;
 
 /** Returns the same trial with or without the variant, under a timing. */
@@ -60,9 +61,9 @@ function within(twins: Twins, { topic, partition }: Place): Twins {
       : name === `${topic}-${partition}`;
   return (side, timing) => {
     const run = twins(side, timing);
-    const lost = (run.lostRecords ?? [])
-      .filter((records) => isNamed(records.partition))
-      .reduce((sum, { records }) => sum + records, 0);
+    // Finding the causes takes time.
+    const harmed = run.outcome.lost === 0 ? [] : run.harmedRecords;
+    const lost = harmed.filter((part) => part.figure === "lost" && isNamed(part.partition));
     const own = run.outcome.partitions.filter((one) => isNamed(one.partition));
     const total = (figure: Figure): number => own.reduce((sum, one) => sum + one[figure], 0);
     return {
@@ -70,12 +71,13 @@ function within(twins: Twins, { topic, partition }: Place): Twins {
       outside: run.outside.filter(isOwn),
       outcome: {
         ...run.outcome,
-        lost,
+        lost: lost.reduce((sum, { records }) => sum + records, 0),
         duplicated: total("duplicated"),
         outOfOrder: total("outOfOrder"),
         skipped: total("skipped"),
       },
       phases: run.phases,
+      harmedRecords: lost,
     };
   };
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { DECISION_NAMES } from "../../model/variants/custom/adapters.ts";
+import { lossesOf } from "../judge/losses.ts";
 import { runTrial } from "../trial.ts";
 import { LAGGING_SUCCESSOR, shortTrial } from "./testing/trials.ts";
 import { defineVariant } from "./variant.ts";
@@ -123,7 +124,7 @@ describe("the verdict", () => {
     const decisions = { electLeader: ({ candidates }) => candidates.at(-1) ?? null };
     const result = run(decisions, trial);
     expect(result.violations[0].check).toBe(LOSS);
-    expect(result.lostRecords.map(({ status }) => status)).toEqual(["violated"]);
+    expect(lossesOf(result).map(({ status }) => status)).toEqual(["violated"]);
     expect(result.variantReport.attributions[0].evidence).toMatch(
       /unclean-election does not excuse/,
     );
