@@ -23,6 +23,7 @@ export {
 export type { KnownBug } from "../checks/bugs/catalog.ts";
 export { CATALOGUE, type CatalogueEntry, catalogueEntry } from "../checks/catalogue.ts";
 export { checkHistory } from "../checks/checkers/index.ts";
+export type { PublicFinding as Finding } from "../checks/finding.ts";
 export type { Fault, FaultKind, FaultPlan } from "../faults/plan.ts";
 export { planFromJson, planToJson } from "../faults/schema.ts";
 export { formatFault, type WrittenFault } from "../faults/written.ts";
@@ -199,7 +200,6 @@ export type {
 } from "../trial/own-parts.ts";
 export type {
   OutsideFinding,
-  ReportedFinding as Finding,
   TrialPhase,
   TrialResult,
   Verdict,

@@ -10,7 +10,7 @@ import { VARIANT_IDS, VARIANTS, type VariantId } from "../model/variants/registr
 import { groupBy } from "../util/group-by.ts";
 import type { CatalogueEntry, Guarantee, Harm, Modality } from "./catalogue-entry.ts";
 import { ANOMALIES, type AnomalyName } from "./checkers/anomaly.ts";
-import { CUSTOM_FINDINGS, type Finding, type PublicFinding } from "./finding.ts";
+import type { Finding, PublicFinding } from "./finding.ts";
 import { GOALS } from "./goal-descriptions.ts";
 import { INVARIANTS, type InvariantName } from "./invariants/index.ts";
 import { Check } from "./invariants/invariant.ts";
@@ -209,6 +209,6 @@ export function catalogueEntry(name: string): CatalogueEntry | undefined {
 }
 
 /** True if the finding is about the user's code, where one check can fail for many unrelated reasons. */
-export function isCustomCheck(finding: Pick<PublicFinding, "check">): boolean {
-  return CUSTOM_FINDINGS.has(finding) || catalogueEntry(finding.check) === undefined;
+export function isCustomCheck(finding: Pick<PublicFinding, "check" | "isCustom">): boolean {
+  return finding.isCustom === true || catalogueEntry(finding.check) === undefined;
 }

@@ -16,6 +16,13 @@ export interface PublicFinding {
   readonly description: string;
   /** One sentence that describes the violation. */
   readonly observed: string;
+  /**
+   * In which way the check failed, such as `stale-epoch`. Absent for its main way. It has no offset, node or
+   * time, so the same failure has the same detail in another trial.
+   */
+  readonly detail?: string;
+  /** Set for a check that a user wrote, which may have the name of a built-in one. */
+  readonly isCustom?: true;
   /** The affected topic. */
   readonly topic?: string;
   /** The affected partition. */
@@ -67,43 +74,14 @@ export type ApplicationCheck =
 /** A finding on its way from a check to the waivers. */
 export interface Finding extends Omit<PublicFinding, "excusedAs"> {
   readonly check: Names["check"] | ApplicationCheck | CustomCheck;
-  /**
-   * In which way the check failed, such as `stale-epoch`, or nothing for its main way. It has no offset,
-   * node or time, so the same failure has the same detail in another trial.
-   */
-  readonly detail?: string;
-  /** The KRaft controller whose own state is wrong. The released formats have no field for it. */
+  /** The KRaft controller whose own state is wrong. Only the waivers need it. */
   readonly controller?: number;
-  /** Set for a check that a user wrote, which may have the name of a built-in one. */
-  readonly isCustom?: true;
   readonly excusedAs?: Excuse;
 }
 
-/** The released formats have no field for details. Whatever needs those of a file replays it. */
-const details = new WeakMap<PublicFinding, string>();
-/** The findings from `toPublic` that had `isCustom`. */
-export const CUSTOM_FINDINGS = new WeakSet<object>();
-
 /** Returns the finding as results, files and users' callbacks have it. */
-export function toPublic({
-  detail = "",
-  isCustom,
-  controller,
-  ...finding
-}: Finding): PublicFinding {
-  const { excusedAs, ...rest } = finding;
-  const published =
-    excusedAs === undefined ? rest : { ...finding, excusedAs: formatExcuse(excusedAs) };
-  details.set(published, detail);
-  if (isCustom) CUSTOM_FINDINGS.add(published);
-  return published;
-}
-
-/** Returns the detail of a finding from `toPublic`. Throws for a copy, which would match any other copy. */
-export function detailOf(finding: PublicFinding): string {
-  const detail = details.get(finding);
-  if (detail === undefined) throw new Error(`this finding of ${finding.check} is not from a trial`);
-  return detail;
+export function toPublic({ controller: _, excusedAs, ...finding }: Finding): PublicFinding {
+  return excusedAs === undefined ? finding : { ...finding, excusedAs: formatExcuse(excusedAs) };
 }
 
 /** What a waiver is asked about: a check, a place and a time. No sentence has a say in that. */

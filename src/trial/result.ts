@@ -34,11 +34,8 @@ export type { NarratedEvent, StoryLine, TimelineEvent, Verdict };
 /** The fields of a result that tell its events. */
 export type Narration = Required<Pick<TrialResult, "narrative" | "story" | "timeline">>;
 
-/** A finding as it appears in results. */
-export type ReportedFinding = PublicFinding;
-
 /** A finding that a waiver covers, with the waiver and the event that opened it. */
-export interface OutsideFinding extends ReportedFinding, Outside {}
+export interface OutsideFinding extends PublicFinding, Outside {}
 
 /** One phase of a trial, with its start and end. The load and the faults run during `chaos`. */
 export interface TrialPhase {
@@ -112,7 +109,7 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   /** Remarks from the cluster backend and from applications. Absent if there are none. */
   readonly notes?: readonly string[];
   /** The findings that no waiver covers. */
-  readonly violations: readonly ReportedFinding[];
+  readonly violations: readonly PublicFinding[];
   /** The findings that a waiver covers, because Kafka documents that behavior or has a known bug. */
   readonly outside: readonly OutsideFinding[];
   /** Total number of findings per check, including those that are not listed. */

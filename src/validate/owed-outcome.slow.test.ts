@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { scenarioText } from "../analysis/shrink/regression.ts";
-import { detailOf } from "../checks/finding.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import type { TrialResult } from "../trial/result.ts";
@@ -31,7 +30,11 @@ function run(fields: object | string, options: Partial<TrialOptions> = {}): Tria
 }
 
 function broken({ violations }: TrialResult): string[] {
-  return [...new Set(violations.filter(({ check }) => check === "OwedOutcome").map(detailOf))];
+  return [
+    ...new Set(
+      violations.filter(({ check }) => check === "OwedOutcome").map(({ detail = "" }) => detail),
+    ),
+  ];
 }
 
 describe("the owed outcome", () => {

@@ -1,6 +1,6 @@
 /** Decides whether a trial on real Kafka bears out a failure's claim, and whether for the same cause. */
 
-import { detailOf, type PublicFinding } from "../../../src/checks/finding.ts";
+import type { PublicFinding } from "../../../src/checks/finding.ts";
 import { causeName } from "../../../src/checks/waivers/outside.ts";
 import type { OutsideFinding, TrialResult } from "../../../src/trial/result.ts";
 import type { Claim, Undecided } from "./claim.ts";
@@ -44,7 +44,7 @@ export function causeOf(finding: Failure): string | null {
 /** Nothing names the cause of a violation, so two are alike if their check failed in the same way. */
 function hasSameCause(a: Failure, b: Failure): boolean {
   if (causeOf(a) !== causeOf(b)) return false;
-  return causeOf(a) !== null || (a.check === b.check && detailOf(a) === detailOf(b));
+  return causeOf(a) !== null || (a.check === b.check && (a.detail ?? "") === (b.detail ?? ""));
 }
 
 /** `model` is the finding of a check that explains the claim in the model, if there is one. */

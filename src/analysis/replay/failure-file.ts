@@ -8,6 +8,7 @@
 
 import * as z from "zod";
 import { isCustomCheck } from "../../checks/catalogue.ts";
+import type { PublicFinding } from "../../checks/finding.ts";
 import { type JvmStart, type KafkaChanges, realKafkaOf } from "../../cluster/backend.ts";
 import { effectsOf, type FaultPlan } from "../../faults/plan.ts";
 import { faultPlanSchema, planToJson } from "../../faults/schema.ts";
@@ -24,7 +25,7 @@ import type { PropertyFailure } from "../../trial/failure/property.ts";
 import { FAIL_ON_FORMS, parseFailOn, unmetDemands } from "../../trial/failure/requirements.ts";
 import { HARM_NAMES } from "../../trial/outcome/harm-names.ts";
 import type { OutsideInput } from "../../trial/outside-clients.ts";
-import type { OutsideFinding, ReportedFinding, TrialResult, Verdict } from "../../trial/result.ts";
+import type { OutsideFinding, TrialResult, Verdict } from "../../trial/result.ts";
 import { STATUSES } from "../../trial/status.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { suggestion } from "../../util/nearest.ts";
@@ -70,7 +71,7 @@ export interface FailureFile extends KafkaChanges {
   /** The number of events that were simulated. */
   readonly events: number;
   /** The findings that no waiver covers. */
-  readonly violations: readonly ReportedFinding[];
+  readonly violations: readonly PublicFinding[];
   /** `withKind` restores the fields that follow from the name of the waiver. */
   readonly outside: readonly Omit<OutsideFinding, "kind" | "reason" | "bug">[];
   /** Facts that limit what the result shows, such as settings that were not simulated. */
@@ -182,6 +183,8 @@ const findingShape = {
   at: z.number(),
   description: z.string(),
   observed: z.string(),
+  detail: z.string().optional(),
+  isCustom: z.literal(true).optional(),
   topic: z.string().optional(),
   partition: z.int().optional(),
   group: z.string().optional(),

@@ -5,6 +5,7 @@
  */
 
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
+import type { PublicFinding } from "../../checks/finding.ts";
 import type { GroupAccount } from "../../checks/group-accounts.ts";
 import type { ZnodeCounts } from "../../checks/znodes/counts.ts";
 import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
@@ -15,12 +16,7 @@ import type { Coverage } from "../../trial/judge/coverage.ts";
 import type { Loss } from "../../trial/judge/lost-records.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
-import type {
-  OutsideFinding,
-  OverlapResult,
-  ReportedFinding,
-  Verdict,
-} from "../../trial/result.ts";
+import type { OutsideFinding, OverlapResult, Verdict } from "../../trial/result.ts";
 import type { Status } from "../../trial/status.ts";
 import type { PatchDifference } from "../results/patch-difference.ts";
 import type { TrialRequest } from "../trial-request.ts";
@@ -109,7 +105,7 @@ export interface TrialSummary {
   readonly outcome: Outcome | null;
   /** Message and stack of an internal error. The verdict is then `unknown`. */
   readonly error: string | null;
-  readonly violations: readonly ReportedFinding[];
+  readonly violations: readonly PublicFinding[];
   readonly outside: readonly OutsideFinding[];
   readonly overlap?: OverlapResult;
   readonly goals: readonly string[];

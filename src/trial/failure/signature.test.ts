@@ -24,3 +24,12 @@ test("a built-in check is the same failure unless its waiver changes", () => {
   expect(of("NoAcknowledgedWriteLost", "offset 1 is gone", "unclean-election")).toBe(first);
   expect(of("NoAcknowledgedWriteLost", "offsets 1 to 3 are gone", "another")).not.toBe(first);
 });
+
+test.each([
+  { check: "OwedOutcome", detail: "stale-epoch" },
+  { check: "LogMatching", detail: "# is missing", isCustom: true },
+])("a copy of a finding of $check keeps its signature", (finding) => {
+  const copy = JSON.parse(JSON.stringify(toPublic(finding)));
+  expect(signatureOf(copy, null)).toBe(signatureOf(toPublic(finding), null));
+  expect(signatureOf(copy, null)).not.toBe(signatureOf({ ...copy, detail: "another" }, null));
+});

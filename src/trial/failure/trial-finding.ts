@@ -59,6 +59,8 @@ export interface TrialFinding extends PublicFinding {
 }
 
 const SUBJECT_FIELDS: readonly (keyof PublicFinding)[] = [
+  "detail",
+  "isCustom",
   "topic",
   "partition",
   "group",
@@ -72,7 +74,7 @@ const SUBJECT_FIELDS: readonly (keyof PublicFinding)[] = [
   "life",
 ];
 
-/** Returns a finding in the form that released results have. */
+/** Returns a finding with only the fields that results have. */
 export function publicFieldsOf(finding: PublicFinding): PublicFinding {
   const { check, at, description, observed } = finding;
   const subject = SUBJECT_FIELDS.filter((name) => name in finding).map((name) => [

@@ -2,19 +2,19 @@
 
 import { onModelOf } from "../../checks/bugs/releases.ts";
 import { isCheck } from "../../checks/catalogue.ts";
-import { type Finding, toPublic } from "../../checks/finding.ts";
+import { type Finding, type PublicFinding, toPublic } from "../../checks/finding.ts";
 import type { InvariantSet } from "../../checks/invariants/index.ts";
 import type { Outside } from "../../checks/waivers/waivers.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { DEFAULT_KAFKA } from "../../scenario/cluster/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import type { OutsideFinding, ReportedFinding, TrialResult } from "../result.ts";
+import type { OutsideFinding, TrialResult } from "../result.ts";
 
 /** Findings kept per check and waiver. */
 const LISTED_PER_CHECK = 5;
 
 export class Found {
-  readonly violations: ReportedFinding[] = [];
+  readonly violations: PublicFinding[] = [];
   readonly outside: OutsideFinding[] = [];
   readonly counts = new Map<string, number>();
   readonly #places = new Set<string>();
