@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { inlineRunner } from "../../src/campaign/workers/runners.ts";
+import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import { soakOnly } from "../../src/util/testing/samples.ts";
 import { runAudit } from "./audit.ts";
 import { gateOf } from "./gate.ts";
@@ -43,7 +44,7 @@ test("an outage that the end of a pause cuts short also has its full length", as
 
 test("a consumer that stays with an isolated leader has a known cause", async () => {
   const { worst } = await impact("network-partition", 3, 2, { b: "zookeeper.connect=z:1" });
-  const reasons = worst.trial.outcome.outages[0].causes.map(({ reason }) => reason);
+  const reasons = causesOf(worst.trial.outcome.outages[0]).map(({ reason }) => reason);
   expect(reasons.join()).toContain("former leader");
   expect(reasons.join()).not.toContain("cause unknown");
 });

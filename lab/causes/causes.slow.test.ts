@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { formatSummary, summarize } from "../../src/analysis/summary/summary.ts";
 import { findingsOf } from "../../src/trial/failure/findings.ts";
+import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { withFresh } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
@@ -102,7 +103,7 @@ faults: [{ ${fault}, at: 2s, for: 9s }]`);
 const blamedKinds = ({ outcome }) => [
   ...new Set(
     outcome.outages
-      .flatMap(({ causes }) => causes.flatMap(({ root }) => root?.faults ?? []))
+      .flatMap((outage) => causesOf(outage).flatMap(({ root }) => root?.faults ?? []))
       .map(({ kind }) => kind),
   ),
 ];
@@ -273,7 +274,7 @@ topics: [{ name: orders, replicas: [[1]] }]
 producers: [{ rate: 5 }]
 consumers: [{ config: { fetch.min.bytes: 100000, fetch.max.wait.ms: 4000, request.timeout.ms: 10000 } }]
 faults: [{ ${fault}, at: 1s }]`);
-    const causes = result.outcome.outages.flatMap(({ causes }) => causes);
+    const causes = result.outcome.outages.flatMap(causesOf);
     expect(causes.length).toBeGreaterThan(0);
     expect(causes.flatMap(({ root }) => root?.faults ?? [])).toEqual([]);
   },
@@ -311,3 +312,26 @@ faults: [{ bit-rot: b1, at: 3s, entries: 5 }]`,
     expect(screen).toMatch(/Unreadable +\d+ in orders-0 .*\(unreadable-batch\)/);
   },
 );
+
+test.each([
+  ["kill", "pause"],
+  ["power-off", "partition"],
+])("each span names the faults of its own time: %s, then %s", (first, second) => {
+  const { result } = run(`timeouts: fast\nduration: 20s
+topics: [{ name: orders, replicas: [[1]] }]
+producers: [{ rate: 5 }]
+faults: [{ ${first}: b1, at: 2s, for: 3s }, { ${second}: b1, at: 13s, for: 3s }]`);
+  const writes = result.outcome.outages.filter(({ of }) => of === "writes");
+  expect(writes.map(({ spans }) => spans[0].faults.map(({ kind }) => kind))).toEqual([
+    [first],
+    [second],
+  ]);
+  for (const outage of writes) {
+    expect(outage).not.toHaveProperty("causes");
+    for (const { from, to, causes } of outage.spans)
+      expect([...causes.map((cause) => cause.from), to]).toEqual([
+        from,
+        ...causes.map((cause) => cause.to),
+      ]);
+  }
+});

@@ -1,8 +1,10 @@
 /** Outages whose obstacle is not a request for the partition: lost metadata, a restore or `initTransactions`. */
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { SECOND } from "../../src/sim/index.ts";
 import { unmetDemands } from "../../src/trial/failure/requirements.ts";
+import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import { compareWithRecount } from "../recount/compare.ts";
 import { resolved } from "../recount/scenarios.ts";
 import { runCase, screenOf, screenProblems } from "./screen-oracle.ts";
@@ -45,7 +47,7 @@ test.each(faultsAmong(["kill: b1", "power-off: b1", "kill: brokers"], 3))(
 test("the clients of a wiped ensemble wait for its lost data once it has a quorum again", () => {
   const base = `${HEAD}cluster: { brokers: 0, zookeeper: 3 }\nzookeeperClients: { count: 2, rate: 10 }\n`;
   const { outages } = runCase({ seed: "1", base, faults: [{ ...wipe, at: 4000 }] }).outcome;
-  expect(outages[0].causes.at(-1).reason).toMatch(/^ZooKeeper had lost committed metadata/);
+  expect(causesOf(outages[0]).at(-1).reason).toMatch(/^ZooKeeper had lost committed metadata/);
 });
 
 test.each(
@@ -68,6 +70,6 @@ test.each(faultsAmong(["kill: brokers", "partition: t1", "pause: brokers"], 3, {
   (fault) => {
     const { outcome } = recounted(`${ORDERS}producers: []\ntransfers: { count: 1 }\n`, fault);
     expect(outcome.longestOutage).toBeGreaterThan(5 * SECOND);
-    expect(outcome.outages[0].causes[0].root.faults[0].kind).toBe(fault.kind);
+    expect(causesOf(outcome.outages[0])[0].root.faults[0].kind).toBe(fault.kind);
   },
 );

@@ -9,6 +9,7 @@ import { summarize } from "../../src/analysis/summary/summary.ts";
 import { parseSource } from "../../src/campaign/library.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { formatTime, MILLISECOND, SECOND } from "../../src/sim/index.ts";
+import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import type { BlamedFault } from "../../src/trial/outcome/outages/root-causes.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import { runTrial } from "../../src/trial/trial.ts";
@@ -36,7 +37,9 @@ const HARMS: readonly Harm[] = [
     noise: SECOND,
     amount: ({ outcome }) => outcome.outages.reduce((sum, { from, to }) => sum + to - from, 0),
     blamed: ({ outcome }) =>
-      outcome.outages.flatMap(({ causes }) => causes.flatMap(({ root }) => root?.faults ?? [])),
+      outcome.outages.flatMap((outage) =>
+        causesOf(outage).flatMap(({ root }) => root?.faults ?? []),
+      ),
   },
 ];
 

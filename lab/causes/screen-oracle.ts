@@ -4,6 +4,7 @@ import { summarize } from "../../src/analysis/summary/summary.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../src/sim/index.ts";
 import { unmetDemands } from "../../src/trial/failure/requirements.ts";
 import { isWaived, releasedCause } from "../../src/trial/judge/losses.ts";
+import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import type { Outage } from "../../src/trial/outcome/outcome.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import { runTrial } from "../../src/trial/trial.ts";
@@ -190,11 +191,7 @@ function ofOutages({ rows }: Screen, { outcome }: TrialResult): string[] {
     const longest = outages.reduce((a, b) => (b.to - b.from > a.to - a.from ? b : a));
     const length = longest.to - longest.from;
     const isTimeOf = (shown: Micros, description: string): boolean =>
-      isAbout(
-        shown,
-        timeIn((longest.spans ?? []).filter((span) => span.description === description)),
-        3,
-      );
+      isAbout(shown, timeIn(longest.spans.filter((span) => span.description === description)), 3);
     const times: Micros[] = [];
     const waits = text.split(/ (?=\d+\.\ds [a-zA-Z_])/).flatMap((part) => {
       const [, time, description] = /^([\d.]+s) (.*?)(?: Meanwhile, .*)?$/.exec(part.trim()) ?? [];
@@ -223,7 +220,7 @@ function ofOutages({ rows }: Screen, { outcome }: TrialResult): string[] {
 }
 
 /** True if the outage had each wait of the paragraph above that its own line refers to. */
-function isSameReason(text: string, above: string, { spans = [] }: Outage): boolean {
+function isSameReason(text: string, above: string, { spans }: Outage): boolean {
   const waits = above
     .trim()
     .split(/ \d+\.\ds (?=[a-zA-Z_])/)
@@ -245,7 +242,7 @@ function ofFailedSends({ rows }: Screen): string[] {
 /** The story has the start of the load, and the faults behind the longest outage if they are few. */
 function ofFaults({ rows }: Screen, { outcome, phases, scenario }: TrialResult): string[] {
   const longest = outcome.outages.find(({ from, to }) => to - from === outcome.longestOutage);
-  const faults = (longest?.causes ?? []).flatMap(({ root }) => root?.faults ?? []);
+  const faults = (longest ? causesOf(longest) : []).flatMap(({ root }) => root?.faults ?? []);
   const starts = new Set(faults.map(({ at }) => at));
   const isSubject = outcome.lost === 0 && scenario.faults.length <= 3;
   return [phases[0]?.to ?? 0, ...(isSubject ? starts : [])]
@@ -307,7 +304,8 @@ export function prolongingFaults(
 ): { readonly fault: string; readonly isNamed: boolean }[] {
   const [longest] = result.outcome.outages.toSorted((a, b) => b.to - b.from - (a.to - a.from));
   if (longest === undefined) return [];
-  const { of, client, partition, from, to, causes } = longest;
+  const { of, client, partition, from, to } = longest;
+  const causes = causesOf(longest);
   return trial.faults.flatMap((fault) => {
     const at = (result.phases[0]?.to ?? 0) + fault.at * MILLISECOND;
     const end = at + fault.lasts * MILLISECOND;

@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { isWaived, lossesOf } from "../../src/trial/judge/losses.ts";
+import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import { withFresh } from "../../src/util/testing/samples.ts";
 import { compareHealth } from "../recount/health.ts";
 import { resolved } from "../recount/scenarios.ts";
@@ -92,8 +93,8 @@ test.each([
     return { kind, rest: rest.join(": "), at: 2000 + 500 * i, lasts: 8000 };
   });
   const result = runCase({ seed: "1", base: `${ORDERS}kafka: ${kafka}\n`, faults });
-  const blamed = result.outcome.outages.flatMap(({ causes }) =>
-    causes.flatMap(({ root }) => root?.faults ?? []),
+  const blamed = result.outcome.outages.flatMap((outage) =>
+    causesOf(outage).flatMap(({ root }) => root?.faults ?? []),
   );
   for (const { at } of faults)
     expect(blamed.map((fault) => fault.at)).toContain(result.phases[0].to + at * 1000);
@@ -120,7 +121,7 @@ test.each([
 ])("an outage names a second %s that takes over from the first", (kind, rest) => {
   const faults = [2000, 4000].map((at) => ({ kind, rest, at, lasts: 2200 }));
   const result = runCase({ seed: "1", base: ORDERS, faults });
-  const named = result.outcome.outages[0].causes.flatMap(({ root }) => root?.faults ?? []);
+  const named = causesOf(result.outcome.outages[0]).flatMap(({ root }) => root?.faults ?? []);
   expect(new Set(named.map(({ index }) => index))).toEqual(new Set([0, 1]));
 });
 

@@ -1,4 +1,5 @@
 /** Tests the outages of a trial with one fault or operation against its plan and its raw observations. */
+import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import type { Cause } from "../../src/trial/outcome/outcome.ts";
 import { Trial } from "../../src/trial/trial.ts";
 import { falseReasons } from "../recount/reasons.ts";
@@ -37,8 +38,8 @@ export function gradeOutages(text: string, seed: string): Graded {
       ? "names a healthy follower"
       : null;
   }
-  const problems = outages.flatMap(({ client, partition, causes }) =>
-    causes.flatMap((cause) => {
+  const problems = outages.flatMap(({ client, partition, spans }) =>
+    causesOf({ spans }).flatMap((cause) => {
       const { from, to, reason, error } = cause;
       const problem = problemOf(cause);
       return problem === null
@@ -47,11 +48,11 @@ export function gradeOutages(text: string, seed: string): Graded {
     }),
   );
   return {
-    causes: outages.flatMap(({ causes }) => causes),
+    causes: outages.flatMap(causesOf),
     outages: outages.length,
     unattributed: outages
-      .filter(({ causes }) => causes.every(({ root, operation }) => !root && !operation))
-      .map(({ from, to, causes }) => `from ${from} to ${to}: ${causes[0]?.reason}`),
+      .filter((outage) => causesOf(outage).every(({ root, operation }) => !root && !operation))
+      .map(({ from, to, spans }) => `from ${from} to ${to}: ${spans[0]?.causes[0]?.reason}`),
     problems: [...problems, ...falseReasons({ ...result, groups: [] }, trace)],
   };
 }

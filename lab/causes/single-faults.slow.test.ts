@@ -1,7 +1,9 @@
 /** A sample of `npm run bench -- outages`, and the outages that once had a false or unknown cause. */
+
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { damagePhrases } from "../../src/analysis/summary/format-outcome.ts";
+import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { seeds, soakOnly } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
@@ -13,8 +15,8 @@ function run(fields: string, options = {}) {
   return runTrial({ scenario: resolved({ text, seed: "1" }), seed: "1", ...options });
 }
 
-const causesOf = ({ outcome }) =>
-  outcome.outages.flatMap(({ causes }) => causes).sort((a, b) => b.to - b.from - (a.to - a.from));
+const longestCauses = ({ outcome }) =>
+  outcome.outages.flatMap(causesOf).sort((a, b) => b.to - b.from - (a.to - a.from));
 
 const ORDERS =
   "topics: [{ name: orders, replicas: [[2, 3, 1]], config: { min.insync.replicas: 2 } }]";
@@ -49,7 +51,7 @@ test.each([
   (kafka, quorum, state) => {
     const result = run(`kafka: ${kafka}\n${ORDERS}\nproducers: [{ rate: 3 }]\nconsumers: [{}]
 faults: [{ partition: b2, peers: ${quorum}, at: 1s }]`);
-    const [longest] = causesOf(result);
+    const [longest] = longestCauses(result);
     expect(longest.reason).toContain(
       `the consumer still fetched from the former leader b2, which ${state}`,
     );
@@ -58,7 +60,7 @@ faults: [{ partition: b2, peers: ${quorum}, at: 1s }]`);
 );
 
 test.each(["3.9", "4.4"])("on %s, an outage is followed into the transaction log", (kafka) => {
-  const [longest] = causesOf(
+  const [longest] = longestCauses(
     run(`kafka: ${kafka}\n${ORDERS}\ntransfers: { count: 1, rate: 2 }
 cluster: { config: { transaction.state.log.min.isr: 3 } }\nfaults: [{ stop: b1, at: 3s }]`),
   );
@@ -75,7 +77,7 @@ test("the transaction that holds a reader's offsets decides both the status and 
   expect(result.outcome.stuck).toMatchObject([
     { reason: expect.stringContaining("do not verify") },
   ]);
-  expect(causesOf(result)[0]).toMatchObject({
+  expect(longestCauses(result)[0]).toMatchObject({
     root: null,
     reason: expect.stringMatching(/was hanging.*do not verify/),
   });
@@ -161,7 +163,9 @@ test.each(
   const result = run(
     `${ORDERS}\nproducers: [{ rate: 5 }]\nconsumers: [{}]\nfaults: [{ ${fault}, at: 2s, for: 8s }]`,
   );
-  expect(causesOf(result).filter(({ reason }) => reason.startsWith("cause unknown"))).toEqual([]);
+  expect(longestCauses(result).filter(({ reason }) => reason.startsWith("cause unknown"))).toEqual(
+    [],
+  );
 });
 
 test.each([
@@ -176,9 +180,8 @@ producers: [{ rate: 10 }]\nconsumers: [{ count: 2, group: g }]\nfaults: [${other
       .outcome;
   const { outages, longestOutage } = failover(`{ ${fault}, at: 1s }, `);
   const added = longestOutage - failover("").longestOutage;
-  const blamed = outages
-    .find(({ from, to }) => to - from === longestOutage)
-    .causes.filter(({ root }) => root?.faults.some(({ kind }) => kind !== "kill"))
+  const blamed = causesOf(outages.find(({ from, to }) => to - from === longestOutage))
+    .filter(({ root }) => root?.faults.some(({ kind }) => kind !== "kill"))
     .reduce((sum, { from, to }) => sum + to - from, 0);
   expect(added).toBeGreaterThan(1e6);
   expect(blamed).toBeGreaterThan(added / 2);
@@ -190,7 +193,7 @@ test.each([
 ])(
   "on %s with commit: %s, a member that follows no new leader waits for its coordinator",
   (kafka, commit) => {
-    const [longest] = causesOf(
+    const [longest] = longestCauses(
       run(`kafka: ${kafka}\ntopics: [{ name: orders, replicas: [[1, 2], [2, 3], [3, 1]] }]\nproducers: [{ rate: 9 }]
 cluster: { config: { offsets.topic.replication.factor: 1, offsets.topic.num.partitions: 1 } }
 consumers: [{ group: app, commit: ${commit} }]\nfaults: [{ kill: coordinator(app), at: 4s }]`),

@@ -48,14 +48,13 @@ function kindsBlamedBy({ from, to, description }: OutageSpan): (readonly string[
 
 /** Returns the spans that blame what the causes of their time do not, or that know less. */
 export function disagreements({ outcome }: TrialResult): string[] {
-  return outcome.outages.flatMap(({ spans = [], causes }) =>
+  return outcome.outages.flatMap(({ spans }) =>
     spans.flatMap((span) => {
-      const meanwhile = causes.filter(({ from, to }) => from < span.to && span.from < to);
-      const faults = meanwhile.flatMap(({ root }) => root?.faults ?? []);
+      const { faults, causes } = span;
       const isWrong = span.description.includes("cause unknown")
-        ? faults.some(({ at }) => at <= span.from) && meanwhile.every(({ root }) => root)
+        ? faults.some(({ at }) => at <= span.from) && causes.every(({ root }) => root)
         : kindsBlamedBy(span).some((kinds) => !faults.some(({ kind }) => kinds.includes(kind)));
-      const reasons = meanwhile.map(({ reason }) => reason).join("; ");
+      const reasons = causes.map(({ reason }) => reason).join("; ");
       return isWrong
         ? `from ${span.from} to ${span.to}, "${span.description}", but "${reasons}"`
         : [];
@@ -72,7 +71,7 @@ export function spansBlaming(
   const isOfHarmless = (kinds: readonly string[]): boolean =>
     !kinds.includes(harmful.kind) && harmless.some(({ kind }) => kinds.includes(kind));
   return outcome.outages
-    .flatMap(({ spans = [] }) => spans)
+    .flatMap(({ spans }) => spans)
     .filter((span) => kindsBlamedBy(span).some(isOfHarmless))
     .map(({ description }) => `"${description}" blames a harmless fault`);
 }

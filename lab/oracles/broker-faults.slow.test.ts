@@ -3,6 +3,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { findScenario } from "../../src/campaign/library.ts";
 import { Disk, SECOND } from "../../src/sim/index.ts";
 import { missedInputs } from "../../src/trial/judge/warnings.ts";
+import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import { runTrial, Trial } from "../../src/trial/trial.ts";
 import { sized } from "../../src/util/testing/samples.ts";
 import { sampleCases } from "../causes/cases.ts";
@@ -16,7 +17,7 @@ function run(text: string) {
   for (const kind of ["NodeRecovering", "NodeRecovered"])
     trial.world.observers.on(kind, () => recoveries.push(kind));
   const { verdict, outcome } = trial.run();
-  const reasons = outcome.outages.flatMap(({ causes }) => causes.map(({ reason }) => reason));
+  const reasons = outcome.outages.flatMap((outage) => causesOf(outage).map(({ reason }) => reason));
   const noWrites = (outcome.downtime?.writes ?? 0) / SECOND;
   return { verdict, reasons, noWrites, recoveries, missed: missedInputs(trial) };
 }

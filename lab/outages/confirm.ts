@@ -22,7 +22,7 @@ export function overlookedObstacles(
 ): string[] {
   const { shrink, removal } = patienceOf(scenario.scenario, [brokerConfigOf(scenario.scenario)]);
   return outages
-    .flatMap(({ spans = [] }) => spans)
+    .flatMap(({ spans }) => spans)
     .filter(({ state, description }) => state === "replication" && HAS_FAILED.test(description))
     .filter(({ from, to }) => to - from > Math.max(shrink, removal) + SECOND)
     .map(({ from, to, description }) => `too long for a repair (${from} to ${to}): ${description}`);
@@ -30,7 +30,7 @@ export function overlookedObstacles(
 
 /** Returns the long spans that repeat a cause without a state, and a reader's that skip the link to a producer. */
 export function opaqueSpans(outages: readonly Outage[]): string[] {
-  return outages.flatMap(({ of, spans = [] }) =>
+  return outages.flatMap(({ of, spans }) =>
     spans
       .filter(
         ({ state, from, to, description }) =>
@@ -46,14 +46,14 @@ export function opaqueSpans(outages: readonly Outage[]): string[] {
 
 /** Returns the statements that were false, and the outages that their spans do not cover exactly. */
 export function spanProblems(options: TrialOptions, outages: readonly Outage[]): string[] {
-  const problems = outages.flatMap(({ from, to, spans = [] }) => {
+  const problems = outages.flatMap(({ from, to, spans }) => {
     const [starts, ends] = [spans.map((span) => span.from), spans.map((span) => span.to)];
     return [...starts, to].join() === [from, ...ends].join()
       ? []
       : `the spans do not add up to ${from} to ${to}`;
   });
   const probes = outages
-    .flatMap(({ spans = [] }) => spans)
+    .flatMap(({ spans }) => spans)
     // An indirect state repeats a cause, which the twins test.
     .filter(({ state }) => state !== "unknown" && state !== "indirect")
     .flatMap((span) =>

@@ -96,6 +96,6 @@ test("a leader's wait for a former transaction coordinator is a state of its own
   };
   const spans = [...seeds(3, 30)]
     .flatMap((seed) => outagesOf(scenario, String(seed)))
-    .flatMap(({ spans = [] }) => spans);
+    .flatMap(({ spans }) => spans);
   expect(spans.map(({ description }) => description).join()).toContain("the former coordinator");
 }, 600_000);

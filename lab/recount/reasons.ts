@@ -5,6 +5,7 @@
 
 import type { Episode } from "../../src/checks/group-accounts.ts";
 import { actsLike } from "../../src/faults/alike.ts";
+import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import { type Span, topicOf } from "./facts.ts";
 import type { Leadership, Trace } from "./trace.ts";
@@ -488,8 +489,8 @@ function problems<About>(rules: readonly Rule<About>[], reason: string, about: A
 }
 
 export function falseReasons({ outcome, groups = [] }: TrialResult, trace: Trace): string[] {
-  const ofOutages = outcome.outages.flatMap(({ client, partition, causes }) =>
-    causes
+  const ofOutages = outcome.outages.flatMap(({ client, partition, spans }) =>
+    causesOf({ spans })
       // A cause without a reason is the error that the client got.
       .filter(({ reason }) => reason !== "")
       .flatMap(({ from, to, reason }) =>

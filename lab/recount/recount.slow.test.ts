@@ -1,7 +1,9 @@
 /** `npm run bench -- recount` runs thousands of the generated trials. */
+
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { headlineOf } from "../../src/analysis/summary/headline.ts";
+import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import { sized } from "../../src/util/testing/samples.ts";
 import { compareWithRecount } from "./compare.ts";
 import { resolved, SCENARIOS } from "./scenarios.ts";
@@ -153,7 +155,7 @@ producers: [{ rate: 10 }]
 consumers: [{ group: billing, commit: after }]
 faults: [{ stop: coordinator(billing), at: 3s, for: 5s }]`);
     expect(outcome.longestOutage).toBeGreaterThan(4_500_000);
-    expect(outcome.outages[0]?.causes[0]?.reason).toContain("coordinator");
+    expect(causesOf(outcome.outages[0])[0]?.reason).toContain("coordinator");
   });
 
   test("a stream application is not behind while it waits for its commit interval", () => {
@@ -172,7 +174,7 @@ producers: [{ rate: 10 }]
 consumers: [{ group: billing, config: { auto.offset.reset: none } }]`);
     expect(result.status).toBe("expected");
     expect(headlineOf(result)).toMatch(/^billing read none of its 50 records/);
-    expect(result.outcome.outages[0]?.causes[0]?.error).toBe("NO_OFFSET_FOR_PARTITION");
+    expect(causesOf(result.outcome.outages[0])[0]?.error).toBe("NO_OFFSET_FOR_PARTITION");
   });
 
   test("a producer's outage counts although the producer dies during it", () => {
@@ -206,8 +208,8 @@ describe("settings", () => {
     const { outcome } = recounted(`duration: 6s
 topics: [{ name: orders, config: { max.message.bytes: 1000 } }]
 producers: [{ rate: 5, padding: 2000 }, { rate: 5, config: { linger.ms: 2500 } }]`);
-    const reasons = outcome.outages.flatMap(({ client, causes }) =>
-      causes.map(({ reason }) => `${client}: ${reason}`),
+    const reasons = outcome.outages.flatMap(({ client, spans }) =>
+      causesOf({ spans }).map(({ reason }) => `${client}: ${reason}`),
     );
     expect([...new Set(reasons)].sort()).toEqual([
       expect.stringMatching(/^p1: .*max.message.bytes/),
@@ -237,7 +239,7 @@ producers: [{ rate: 5, padding: 2000 }, { rate: 5, config: { linger.ms: 2500 } }
   ])("an outage without a fault names its cause: %s", (cause, fields) => {
     const reasons = recounted(ORDERS + fields)
       .outcome.outages.filter(({ partition }) => partition === "orders-1")
-      .flatMap(({ causes }) => causes);
+      .flatMap(causesOf);
     expect(reasons).not.toEqual([]);
     for (const { reason } of reasons) expect(reason).toContain(cause);
   });

@@ -7,7 +7,6 @@ import type { TrialSummary } from "../../../src/campaign/workers/task.ts";
 import { covered } from "../../../src/observe/spans.ts";
 import { isWaived, sumByCause } from "../../../src/trial/judge/losses.ts";
 import { knownBugsOf } from "../../../src/trial/judge/status-rules.ts";
-import { spansOf } from "../../../src/trial/outcome/outages/outages.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import { hidesOutage, impactOf, type Run } from "../impact.ts";
 import { LABELS } from "./audit-amounts.ts";
@@ -69,7 +68,7 @@ function outageCause(run: Run): string[] {
   const { untilRepair } = impactOf([run]);
   // A summary has only the longest outage, which may be one that ended by itself.
   if (untilRepair.length > 0 && !untilRepair.includes(measure)) return [];
-  const states = [...groupBy(spansOf(outage), ({ description }) => description)];
+  const states = [...groupBy(outage.spans, ({ description }) => description)];
   const [longest] = states.sort(([, a], [, b]) => covered(b) - covered(a));
   return longest === undefined ? [] : [`${LABELS[measure]}: ${longest[0]}`];
 }

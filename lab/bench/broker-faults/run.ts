@@ -7,6 +7,7 @@
  * Two outcomes agree if they have the same status, losses and leaders, and their times without writes differ by at
  * most one request timeout. If a backend has a longer outage than that, both must blame the same kinds of fault.
  */
+
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { realKafkaFor } from "../../../extensions/real-kafka/properties.ts";
@@ -14,6 +15,7 @@ import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { REQUEST } from "../../../src/scenario/situations/pattern.ts";
 import { formatTime } from "../../../src/sim/index.ts";
+import { causesOf } from "../../../src/trial/outcome/outages/outages.ts";
 import { Trial } from "../../../src/trial/trial.ts";
 
 const shipped = (name: string): string => readFileSync(`scenarios/${name}.yaml`, "utf8");
@@ -76,7 +78,7 @@ function run(name: string, isReal: boolean): { facts: string; noWrites: number; 
     states.push(`${formatTime(at)} ${state.leader} [${state.isr}]`);
   });
   const { status, outcome, violations, why, outside } = trial.run();
-  const causes = outcome.outages.flatMap((outage) => outage.causes);
+  const causes = outcome.outages.flatMap(causesOf);
   const kinds = causes.flatMap(({ root }) => root?.faults ?? []).map(({ kind }) => kind);
   const facts = `${status}, ${outcome.lost} lost, leaders ${leaders}`;
   const noWrites = outcome.downtime?.writes ?? 0;

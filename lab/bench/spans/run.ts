@@ -31,7 +31,7 @@ for (let i = 0; i < Number(values.trials); i++) {
   const result = runTrial(options);
   const { outages } = result.outcome;
   counts.outages += outages.length;
-  for (const { from, to, state, description } of outages.flatMap(({ spans = [] }) => spans)) {
+  for (const { from, to, state, description } of outages.flatMap(({ spans }) => spans)) {
     counts.spans++;
     counts.time += to - from;
     times.set(state, (times.get(state) ?? 0) + to - from);

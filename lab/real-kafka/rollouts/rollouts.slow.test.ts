@@ -1,10 +1,12 @@
 /** Rollouts and settings on real Kafka. */
+
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { withoutCase } from "../../../extensions/real-kafka/watchers/testing/wrong-data.ts";
+import { causesOf } from "../../../src/trial/outcome/outages/outages.ts";
 import { seeds, sized, soakOnly } from "../../../src/util/testing/samples.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "rollouts-"));
@@ -65,8 +67,8 @@ describe.skipIf(lacksTool)("real Kafka", { timeout: 1_500_000 }, () => {
 
   test("blames a shutdown for the time in which the new leader waits for its followers", () => {
     const { status, outcome } = run("upgrade", 4);
-    const roots = outcome.outages.flatMap(({ causes }) =>
-      causes.map(({ root }) => root?.description),
+    const roots = outcome.outages.flatMap((outage) =>
+      causesOf(outage).map(({ root }) => root?.description),
     );
     expect([status, roots]).toEqual(["passed", ["the rollout shut down b2"]]);
   });

@@ -2,7 +2,7 @@
 import { covered, type Span } from "../../observe/spans.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { amongOthers, formatInability, kindOf } from "../../trial/failure/harms.ts";
-import { OUTAGES_LISTED, spansOf } from "../../trial/outcome/outages/outages.ts";
+import { OUTAGES_LISTED } from "../../trial/outcome/outages/outages.ts";
 import type { ErrorCount, Outage, OutageSpan } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { groupBy } from "../../util/group-by.ts";
@@ -84,7 +84,7 @@ function bridged(spans: readonly OutageSpan[]): OutageSpan[] {
 
 /** Several short spans in a row become one, unless `isComplete`. */
 export function shownSpans(outage: Outage, isComplete = false): ShownSpan[] {
-  const spans = bridged(spansOf(outage));
+  const spans = bridged(outage.spans);
   const isShort = (span: Span): boolean =>
     lengthOf(span) < (isComplete ? VISIBLE_FROM : slackOf(outage) / 2);
   const runs: [OutageSpan, ...OutageSpan[]][] = [];
@@ -151,7 +151,7 @@ export function totalLines(outages: readonly Outage[]): string[] {
   return outages.length < OUTAGES_LISTED ? totals : [...totals, cut];
 }
 
-export function errorLines({ client, rejected = [], reported = [] }: Outage): string[] {
+export function errorLines({ client, rejected, reported }: Outage): string[] {
   const repeated = rejected.filter(({ count }) => count > 1);
   const errors = [
     ...(repeated.length === 0 ? [] : [`brokers rejected ${formatErrors(repeated, " request")}`]),

@@ -6,7 +6,7 @@ import { formatDuration, formatTime, MILLISECOND } from "../../sim/index.ts";
 import { FATES, formatRecords, type RecordCounts } from "../../trial/failure/harms.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
-import type { Backlog, Outage, Outcome, StuckClient } from "../../trial/outcome/outcome.ts";
+import type { Backlog, Cause, Outcome, StuckClient } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
@@ -112,7 +112,7 @@ export function formatTwins({ groupInstanceId, members, times }: Twins): string 
     : `${members.join(" and ")} share a ${id}, and fenced each other ${error}`;
 }
 
-export function formatCause({ error, reason }: Pick<Outage["causes"][number], "error" | "reason">) {
+export function formatCause({ error, reason }: Pick<Cause, "error" | "reason">) {
   if (error === null) return reason;
   return reason === "" ? `its requests failed with ${error}` : `${reason} (${error})`;
 }

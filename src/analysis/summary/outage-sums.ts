@@ -5,7 +5,7 @@
 import { covered, coveredShare } from "../../observe/spans.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import { kindOf } from "../../trial/failure/harms.ts";
-import { OUTAGES_LISTED, spansOf } from "../../trial/outcome/outages/outages.ts";
+import { OUTAGES_LISTED } from "../../trial/outcome/outages/outages.ts";
 import type { BlockingState, Outage } from "../../trial/outcome/outcome.ts";
 import { topicOfKey } from "../../trial/outcome/records/topic-incarnations.ts";
 import { briefly } from "../../trial/phrases.ts";
@@ -56,7 +56,7 @@ interface Wait {
 
 /** Returns the waits that took at least `share` of an outage, or else its longest. The longest comes first. */
 function waitsOf(outage: Outage, share: number): Wait[] {
-  const alike = groupBy(spansOf(outage), ({ state, description }) => `${state} ${description}`);
+  const alike = groupBy(outage.spans, ({ state, description }) => `${state} ${description}`);
   return [...alike.values()]
     .map((same) => {
       const [{ state, description, from }] = same;

@@ -1,16 +1,23 @@
 /** A stored copy of a predicate may read the fields that results had when it was written. */
+
 import type { PublicFinding } from "../../checks/finding.ts";
 import { isWaived, lossesOf, releasedCause } from "../../trial/judge/losses.ts";
 import { HARM_NAMES, HARM_OF_FIGURE } from "../../trial/outcome/harm-names.ts";
+import { causesOf } from "../../trial/outcome/outages/outages.ts";
+import type { Outage, Outcome } from "../../trial/outcome/outcome.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { lazyCopy } from "../../util/lazy-copy.ts";
 
 /** Returns the result with those fields too. Each is computed when it is read. */
 export function withFormerFields(result: TrialResult): TrialResult {
+  let outcome: Outcome | undefined;
   const fields = {
     scenario: { ...result.scenario, says: result.scenario.description },
     violations: result.violations.map(formerFinding),
     outside: result.outside.map(formerFinding),
+    get outcome() {
+      return (outcome ??= { ...result.outcome, outages: result.outcome.outages.map(formerOutage) });
+    },
     get lostRecords() {
       return lostRecordsOf(result);
     },
@@ -26,6 +33,15 @@ export function withFormerFields(result: TrialResult): TrialResult {
 
 function formerFinding<One extends PublicFinding>(finding: One): One {
   return { ...finding, says: finding.description, saw: finding.observed };
+}
+
+function formerOutage(outage: Outage): Outage {
+  const fields = {
+    get causes() {
+      return causesOf(outage);
+    },
+  };
+  return lazyCopy<Outage & Partial<typeof fields>>(outage, fields);
 }
 
 function lostRecordsOf({ harmedRecords }: TrialResult): object[] {

@@ -22,6 +22,7 @@ import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { isFailure, type TrialSummary } from "../workers/task.ts";
 import { formerLosses } from "./former-losses.ts";
+import { outcomeOf, type StoredOutcome } from "./former-outcome.ts";
 import { isRunning, type ProcessMark } from "./running.ts";
 import { eachLine } from "./text-file.ts";
 
@@ -70,8 +71,9 @@ export type WrittenHeader = JournalHeader & {
   readonly tool: { readonly version: string; readonly build: string };
 };
 
-interface TrialLine extends Partial<Omit<TrialSummary, "failureFile">> {
+interface TrialLine extends Partial<Omit<TrialSummary, "failureFile" | "outcome">> {
   readonly kind: "trial";
+  readonly outcome?: StoredOutcome | null;
   readonly scenario: string;
   readonly seed: string;
   readonly verdict: Verdict;
@@ -199,7 +201,7 @@ function trialOf(line: TrialLine): JournalTrial {
     secondFingerprint: line.secondFingerprint ?? null,
     virtualMicros: line.virtualMicros ?? 0,
     goals: line.goals ?? [],
-    outcome: line.outcome ?? null,
+    outcome: line.outcome ? outcomeOf(line.outcome) : null,
     violations: line.violations?.map(withRenamedFields) ?? (line.checks ?? []).map(finding),
     outside: (line.outside?.map(withRenamedFields) ?? (line.clauses ?? []).map(waived)).map((one) =>
       withKind(withCurrentWaiver(one)),

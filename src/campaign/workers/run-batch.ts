@@ -269,7 +269,7 @@ function harmSharesOf(result: TrialResult): HarmShare[] {
 function inShort(outcome: Outcome): Outcome {
   const longestFirst = outcome.outages.toSorted((a, b) => b.to - b.from - (a.to - a.from));
   const longest = distinctBy(longestFirst, ({ of }) => of);
-  // The copy evaluates the causes, and so lets go of the trial.
+  // The copy evaluates the spans, and so lets go of the trial.
   const { topics: _topics, readers: _readers, ...totals } = outcome;
   return { ...totals, partitions: [], outages: longest.map((outage) => ({ ...outage })) };
 }

@@ -216,7 +216,7 @@ function lacksTopic({ partition, reason }: StuckClient, { admin }: Scenario): bo
   return deletedAt >= 0 && (reason === NO_PARTITION || deletedAt >= lastOf("create-topic"));
 }
 
-function endsDeleted({ partition, spans = [] }: Outage, end: Micros): boolean {
+function endsDeleted({ partition, spans }: Outage, end: Micros): boolean {
   const last = spans.findLast(({ from }) => from < end);
   return last?.description === describeDeleted(partition);
 }

@@ -1,8 +1,10 @@
 /** Tests transfers in a complete trial, which resolves the results that clients could not know. */
+
 import { expect, it } from "vitest";
 import { traceRecord } from "../../analysis/explain/record-trace.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { causesOf } from "../outcome/outages/outages.ts";
 import { runTrial, type TrialOptions } from "../trial.ts";
 
 /** Clients spend most of their time inside a transfer, so kills and pauses hit them there. */
@@ -45,8 +47,8 @@ it("each transfer took effect at most once, and each one in doubt has a reason",
   // Aborted records do not count as rejected, and a blocked reader's outage names the open
   // transaction.
   expect([outcome.refused, outcome.indeterminate]).toEqual([0, 0]);
-  const reasons = outcome.outages.flatMap(({ of, causes }) =>
-    of === "reads" ? causes.map(({ reason }) => reason) : [],
+  const reasons = outcome.outages.flatMap(({ of, spans }) =>
+    of === "reads" ? causesOf({ spans }).map(({ reason }) => reason) : [],
   );
   expect(reasons.join()).toContain("waited for an open transaction of t2");
 

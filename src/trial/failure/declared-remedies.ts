@@ -42,7 +42,7 @@ function outagesBehind(
 }
 
 function ofStates(outages: readonly Outage[]): RemedyName[] {
-  const spans = outages.flatMap((outage) => outage.spans ?? []);
+  const spans = outages.flatMap((outage) => outage.spans);
   const states = [...groupBy(spans, ({ state }) => state)]
     .map(([state, own]) => ({ state, time: covered(own) }))
     .sort((a, b) => b.time - a.time);

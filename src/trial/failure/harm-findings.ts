@@ -10,7 +10,7 @@ import {
   RECORD_FIGURES,
   type RecordFigure,
 } from "../outcome/harm-names.ts";
-import { mainState, spansOf, ZOOKEEPER } from "../outcome/outages/outages.ts";
+import { mainState, ZOOKEEPER } from "../outcome/outages/outages.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import { formatStuckState } from "../phrases.ts";
@@ -110,7 +110,7 @@ function ofOutages(outages: readonly Outage[]): Subject[] {
           status: "expected",
           // Most findings are never printed, and dividing an outage into spans takes time.
           get reason() {
-            return mainState(spansOf(main.outage), main) ?? main.reason;
+            return mainState(main.outage.spans, main) ?? main.reason;
           },
         }
       : null;

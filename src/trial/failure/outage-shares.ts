@@ -2,9 +2,12 @@
  * Divides the time of some outages among their causes, so that shrinking and `--why` can follow one of
  * them.
  */
+
 import { covered, OUTAGE_FROM, type Span } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
+import { causesOf } from "../outcome/outages/outages.ts";
+import { formatRoot } from "../outcome/outages/root-causes.ts";
 import type { Cause, Outage } from "../outcome/outcome.ts";
 
 interface OutageShare {
@@ -22,7 +25,9 @@ type Phase = Cause & { readonly outage: Outage };
 
 /** Returns the shares in the order in which their causes first appear. */
 export function outageShares(outages: readonly Outage[]): OutageShare[] {
-  const phases = outages.flatMap((outage) => outage.causes.map((cause) => ({ ...cause, outage })));
+  const phases = outages.flatMap((outage) =>
+    causesOf(outage).map((cause) => ({ ...cause, outage })),
+  );
   const shares = [...groupBy(phases, originOf).values()].map(shareOf);
   const repetitionOf = ({ main: { reason, root } }: OutageShare): string =>
     `${reason} ${root?.faults?.map(({ kind, target }) => `${kind} ${target}`)}`;
@@ -46,15 +51,15 @@ function shareOf(phases: readonly Phase[]): OutageShare {
 
 /** The words for one obstacle in the control plane change as faults come and go. */
 function waitOf(cause: Cause): string {
-  const steps = cause.waits?.map(({ on, description }) =>
+  const steps = cause.waits.map(({ on, description }) =>
     on === "control-plane" ? on : description,
   );
-  return steps?.join() || effectOf(cause);
+  return steps.join() || effectOf(cause);
 }
 
 /** A reason without the faults that it starts with. */
 function effectOf({ reason, root }: Cause): string {
-  return reason.slice(root?.description.length).replace(/^, (so|and) /, "");
+  return reason.slice(root === null ? 0 : formatRoot(root).length).replace(/^, (so|and) /, "");
 }
 
 function extentOf(phases: readonly Phase[]): Omit<OutageShare, "main"> {

@@ -11,7 +11,7 @@ import type { Micros } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import type { Assembly } from "../assembly.ts";
 import type { RecordFigure } from "../outcome/harm-names.ts";
-import { mainState, spansOf } from "../outcome/outages/outages.ts";
+import { mainState } from "../outcome/outages/outages.ts";
 import { NO_ROOT } from "../outcome/outages/wait-for.ts";
 import type { Outage } from "../outcome/outcome.ts";
 import { widened } from "../outcome/records/records.ts";
@@ -105,7 +105,7 @@ function failedRows(errors: ReadonlyMap<number, string>, trial: HarmSources): Ro
         (outage) =>
           outage.client === producer && outage.partition === partition && overlap(outage) >= 0,
       )
-      .flatMap(spansOf);
+      .flatMap((outage) => outage.spans);
     const inFlight = { from: sent, to: ended };
     // Unlike other errors, a timeout explains nothing by itself.
     const ofTimeout = (): string =>

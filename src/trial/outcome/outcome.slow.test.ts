@@ -1,4 +1,5 @@
 /** Tests the outcomes of short trials whose correct result is known in advance. */
+
 import { describe, expect, test } from "vitest";
 import { groupedOutages, groupLines } from "../../analysis/summary/format-outages.ts";
 import { formatCause } from "../../analysis/summary/format-outcome.ts";
@@ -8,6 +9,7 @@ import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { lossesOf } from "../judge/losses.ts";
 import type { TrialResult } from "../result.ts";
 import { runTrial } from "../trial.ts";
+import { causesOf } from "./outages/outages.ts";
 
 function trial(text: string, seed = "1"): TrialResult {
   const whole = `name: case\ndescription: A case.\ntimeouts: fast\n${text}`;
@@ -69,7 +71,7 @@ faults:
     expect(first).toMatch(
       /^p1 could not write orders-0 for 1\d\.\ds .*waits for b2 and b3, each of which is down.*the ISR lacks b2 and b3/,
     );
-    expect(result.outcome.outages[0]?.causes.slice(0, 3).map(formatCause)).toEqual([
+    expect(causesOf(result.outcome.outages[0]).slice(0, 3).map(formatCause)).toEqual([
       "b2, b3 were down, so the producer waited for the leader b1, which waited for b2, b3 in the ISR",
       // The leader holds the request that it had accepted, and rejects its retries.
       "b2, b3 were down, so the producer waited for the leader b1, which had 1 replica in sync, 2 required",

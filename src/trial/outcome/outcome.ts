@@ -9,7 +9,7 @@ import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { NotCounted } from "../../workloads/history-recorder.ts";
 import type { Load, SaturatedNetwork } from "./health/load.ts";
-import type { RootCause } from "./outages/root-causes.ts";
+import type { BlamedFault, RootCause } from "./outages/root-causes.ts";
 import type { Wait } from "./outages/wait-for.ts";
 
 /** What happened to the clients' records in a trial, whether or not Kafka guarantees otherwise. */
@@ -234,17 +234,15 @@ export interface Outage {
   readonly client: string;
   readonly from: Micros;
   readonly to: Micros;
-  /** Consecutive spans that cover the whole outage. Absent in results from earlier releases. */
-  readonly spans?: readonly OutageSpan[];
-  /** Consecutive causes that cover the whole outage. Unlike the spans, they name the faults behind it. */
-  readonly causes: readonly Cause[];
+  /** Consecutive spans that cover the whole outage. */
+  readonly spans: readonly OutageSpan[];
   /**
    * The requests that brokers rejected meanwhile. Produce requests include those of the partition's other
-   * producers. This and `reported` are absent in results from earlier releases.
+   * producers.
    */
-  readonly rejected?: readonly ErrorCount[];
+  readonly rejected: readonly ErrorCount[];
   /** The errors that the client's library returned meanwhile, under its own names. */
-  readonly reported?: readonly ErrorCount[];
+  readonly reported: readonly ErrorCount[];
 }
 
 /** What can keep a client from making progress. Later releases may add states. */
@@ -270,8 +268,16 @@ export type BlockingState =
   | "indirect"
   | "unknown";
 
-/** A part of an outage, with a blocking state that was true for all of it. */
-export interface OutageSpan {
+/** A part of an outage, with its blocking state and the faults behind it. */
+export interface OutageSpan extends BlockedSpan {
+  /** The injected faults at which its chains of waits end, in the order of injection. */
+  readonly faults: readonly BlamedFault[];
+  /** The chains of waits that held during the span. They are consecutive, and cover all of it. */
+  readonly causes: readonly Cause[];
+}
+
+/** A period with a blocking state that was true for all of it. */
+export interface BlockedSpan {
   readonly from: Micros;
   readonly to: Micros;
   readonly state: BlockingState;
@@ -300,7 +306,7 @@ export interface ErrorCount {
   readonly from: Micros;
 }
 
-/** Why a client made no progress during one part of an outage. */
+/** Why a client made no progress during a span of an outage, or a part of one. */
 export interface Cause {
   readonly from: Micros;
   readonly to: Micros;
@@ -308,12 +314,12 @@ export interface Cause {
   readonly error: string | null;
   /** The root cause and the chain, such as `b3 was down, so the producer waited for the leader b3`. */
   readonly reason: string;
-  /** Null if no fault explains the wait. This and `waits` are absent in results from earlier releases. */
-  readonly root?: RootCause | null;
+  /** Null if no fault explains the wait. */
+  readonly root: RootCause | null;
   /** The operator's action that the chain starts at, if any. */
   readonly operation?: { readonly at: Micros; readonly description: string };
   /** The wait-for chain, from the client to the root. */
-  readonly waits?: readonly Wait[];
+  readonly waits: readonly Wait[];
 }
 
 /** A distribution of latencies: their number, percentiles and maximum. */

@@ -23,7 +23,7 @@ import { Latencies } from "./health/latencies.ts";
 import { loadOf } from "./health/load.ts";
 import { actuallyAvailable, available } from "./outages/availability.ts";
 import type { Backoffs } from "./outages/backoffs.ts";
-import { causesOf, errorsDuring } from "./outages/causes.ts";
+import { errorsDuring } from "./outages/causes.ts";
 import { ClientErrors } from "./outages/client-errors.ts";
 import { HeldSends } from "./outages/held-sends.ts";
 import { listedOutages } from "./outages/outages.ts";
@@ -31,7 +31,7 @@ import { ReadStalls } from "./outages/read-stalls.ts";
 import { sessionStalls } from "./outages/session-stalls.ts";
 import type { Stall } from "./outages/stall.ts";
 import { initializationStalls, WriteStalls } from "./outages/write-stalls.ts";
-import type { Cause, Outage, OutageSpan, Outcome, StuckClient } from "./outcome.ts";
+import type { Outage, OutageSpan, Outcome, StuckClient } from "./outcome.ts";
 import type { Deletions } from "./records/deletions.ts";
 import { type KeyOrder, keyOrderOf } from "./records/key-order.ts";
 import { Processed } from "./records/processed.ts";
@@ -40,7 +40,7 @@ import { RecordOutcomes } from "./records/records.ts";
 import { partitionNameOf, partitionOfKey, topicOfKey } from "./records/topic-incarnations.ts";
 import { wireOnlyOf } from "./records/wire-only.ts";
 import type { Evidence } from "./spans/instant.ts";
-import { divideOutage } from "./spans/outage-spans.ts";
+import { divideOutage, explainedSpans } from "./spans/outage-spans.ts";
 import { type Circumstances, type ClientWait, explainWait } from "./waits/explain-wait.ts";
 
 export interface TallyParts
@@ -171,8 +171,12 @@ export class Tally {
   }
 
   /** Returns what the client of an outage waited for at one time. */
-  waitDuring(outage: Outage, at: Micros): ClientWait {
-    return explainWait({ ...outage, lastGood: outage.from }, at, this.#circumstances());
+  waitDuring({ of, client, partition, from, to }: Outage, at: Micros): ClientWait {
+    return explainWait(
+      { of, client, partition, from, to, lastGood: from },
+      at,
+      this.#circumstances(),
+    );
   }
 
   /** Returns what blocked a producer longest in a span that is too short for an outage. */
@@ -464,17 +468,12 @@ export class Tally {
     return listedOutages(stalls).map((stall) => {
       const { lastGood: _, idle: __, ...outage } = stall;
       let spans: readonly OutageSpan[] | undefined;
-      let causes: readonly Cause[] | undefined;
-      const causesOnce = (): readonly Cause[] => (causes ??= causesOf(stall, circumstances));
       return {
         ...outage,
         ...errorsDuring(stall, circumstances),
         // A campaign needs these for only one outage per trial.
         get spans() {
-          return (spans ??= divideOutage(stall, circumstances, causesOnce()));
-        },
-        get causes() {
-          return causesOnce();
+          return (spans ??= explainedSpans(stall, circumstances));
         },
       };
     });

@@ -70,7 +70,7 @@ function heldFetches({ scenario, tally }: Evidence, outage: Outage): readonly Sp
   // A send also waits for the buffer or the connection that such a write occupies.
   const isBehindSetting = ({ from, to }: Span): boolean =>
     tally.waitDuring(outage, Math.floor((from + to) / 2)).root?.kind === "setting";
-  return (outage.spans ?? []).filter(
+  return outage.spans.filter(
     (span) => span.state === "setting" || (span.state === "indirect" && isBehindSetting(span)),
   );
 }

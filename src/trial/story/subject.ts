@@ -11,6 +11,7 @@ import { findingsOf, harmFindings, type TrialFinding } from "../failure/findings
 import { causeOf } from "../judge/losses.ts";
 import type { RecordAccount } from "../judge/record-account.ts";
 import { blame } from "../outcome/outages/blame.ts";
+import { causesOf } from "../outcome/outages/outages.ts";
 import type { Recorded } from "../outcome/outages/past-state.ts";
 import type { BlamedFault } from "../outcome/outages/root-causes.ts";
 import type { Outage } from "../outcome/outcome.ts";
@@ -101,7 +102,7 @@ function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFi
   const sentences = [...general.sentences, ...recoveryOf(outage, result, priority)];
   if (!isAboutOutage) return { ...general, sentences };
   const faults = mainFaultsOf(outage);
-  const origins = [...faults, ...outage.causes.flatMap(({ operation }) => operation ?? [])];
+  const origins = [...faults, ...causesOf(outage).flatMap(({ operation }) => operation ?? [])];
   const from = Math.min(outage.from, ...origins.map(({ at }) => at));
   return {
     ...general,
@@ -117,8 +118,8 @@ function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFi
 const FAULTS_BLAMED = 3;
 
 /** Returns the faults behind an outage, starting with the one that held it up for longest. */
-function faultsOf({ causes }: Outage): BlamedFault[] {
-  const blamed = causes.flatMap(({ from, to, root }) =>
+function faultsOf(outage: Outage): BlamedFault[] {
+  const blamed = causesOf(outage).flatMap(({ from, to, root }) =>
     (root?.faults ?? []).map((fault) => ({ fault, from, to })),
   );
   return [...groupBy(blamed, ({ fault }) => fault.index).values()]

@@ -5,7 +5,7 @@ import { type Micros, SECOND } from "../../../sim/index.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { describeOperation, describePlan } from "../../../workloads/admin.ts";
 import { NO_ROOT } from "../outages/wait-for.ts";
-import type { OutageSpan } from "../outcome.ts";
+import type { BlockedSpan } from "../outcome.ts";
 import { type Evidence, type Instant, Period } from "../spans/instant.ts";
 import { type ActionLog, isOfMove, type Request } from "./action-log.ts";
 import type { ActionResult, ActionWait, MoveCounts } from "./action-result.ts";
@@ -84,7 +84,7 @@ function waitsOf(parts: readonly Part[], evidence: Evidence, end: Micros): Actio
         partition: "",
         description: waitOf(now, part) ?? NO_ROOT,
       }))
-      .map((span): OutageSpan & { readonly part: Part } => ({ ...span, part })),
+      .map((span): BlockedSpan & { readonly part: Part } => ({ ...span, part })),
   );
   return [...groupBy(spans, ({ description }) => description)]
     .map(([description, alike]) => ({

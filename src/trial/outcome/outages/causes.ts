@@ -15,13 +15,19 @@ import { ASKS_AGAIN, boundsOfGroup } from "../waits/groups.ts";
 import { unwritable } from "../waits/requests.ts";
 import { ZOOKEEPER } from "./outages.ts";
 import { PastState, type Recorded } from "./past-state.ts";
-import { faultsOf, type RootCause } from "./root-causes.ts";
+import { faultsOf, formatRoot, type RootCause } from "./root-causes.ts";
 import type { Stall } from "./stall.ts";
-import { formatChain, isUnknown } from "./wait-for.ts";
+import { formatChain, formatEffect, isUnknown } from "./wait-for.ts";
 
-interface Explanation extends Omit<Cause, "from" | "to"> {
+/** A cause with the parts from which a span words its own sentence. */
+export interface FoundCause extends Cause {
+  /** What the root led to, such as `the producer waited for the leader b3`. */
+  readonly effect: string;
+  /** The chain ends at nothing that explains the wait. */
   readonly isUnknown: boolean;
 }
+
+type Explanation = Omit<FoundCause, "from" | "to">;
 
 interface Phase {
   readonly from: Micros;
@@ -37,7 +43,7 @@ const STATE_FROM: Micros = 100_000;
 const SAMPLES = 16;
 
 /** Returns the causes of an outage in order. They cover all of it. */
-export function causesOf(stall: Stall, circumstances: Circumstances): Cause[] {
+export function findCauses(stall: Stall, circumstances: Circumstances): FoundCause[] {
   const { from, to } = stall;
   const reported = phasesOf(stall, { ...circumstances, leastDelay: OUTAGE_FROM });
   const least = Math.max(PHASE_FROM, (to - from) * PHASE_SHARE);
@@ -51,17 +57,16 @@ export function causesOf(stall: Stall, circumstances: Circumstances): Cause[] {
     long.length > 0 ? long : longestOf(reported),
     least + ASKS_AGAIN,
   );
-  const causes: { -readonly [K in keyof Cause]: Cause[K] }[] = [];
+  const causes: { -readonly [K in keyof FoundCause]: FoundCause[K] }[] = [];
   for (const { from: begin, to: end, why } of [...leadIn(reported, kept[0]), ...kept]) {
-    const { isUnknown: _, ...cause } = why;
-    const { error, reason } = cause;
+    const { error, reason } = why;
     const last = causes.at(-1);
     if (last !== undefined && last.error === error && last.reason === reason) {
       last.to = end;
-      last.root = continued(last.root, cause.root);
+      last.root = continued(last.root, why.root);
     } else {
       if (last !== undefined) last.to = begin;
-      causes.push({ from: begin, to: end, ...cause });
+      causes.push({ from: begin, to: end, ...why });
     }
   }
   const [begin] = causes;
@@ -76,7 +81,7 @@ export function causesOf(stall: Stall, circumstances: Circumstances): Cause[] {
 
 /** One wait goes on when a fault takes over from another that had the same effect, so it names both. */
 function continued(root: Cause["root"], next: Cause["root"]): RootCause | null {
-  return root?.faults === undefined ? (root ?? null) : { ...root, faults: faultsOf([root, next]) };
+  return root?.faults === undefined ? root : { ...root, faults: faultsOf([root, next]) };
 }
 
 /** The topic settings that make a leader respond with these errors. */
@@ -102,7 +107,7 @@ function operationBehind(
 export function errorsDuring(
   stall: Stall,
   circumstances: Circumstances,
-): Required<Pick<Outage, "rejected" | "reported">> {
+): Pick<Outage, "rejected" | "reported"> {
   const { of, client, partition } = stall;
   const { watch, errors, recorder } = circumstances;
   const others = of === "writes" ? [partition] : membersOf(client, circumstances);
@@ -144,7 +149,9 @@ function longestOf(phases: readonly Phase[]): Phase[] {
 function leadIn(phases: readonly Phase[], first: Phase | undefined): Phase[] {
   const root = first?.why.root;
   if (first === undefined || root == null) return [];
-  const onset = phases.findIndex(({ why }) => why.root?.description === root.description);
+  const onset = phases.findIndex(
+    ({ why }) => why.root !== null && formatRoot(why.root) === formatRoot(root),
+  );
   const delay = (phases[onset]?.from ?? 0) - (phases[0]?.from ?? 0);
   return delay < PHASE_FROM ? [] : longestOf(phases.slice(0, onset));
 }
@@ -220,6 +227,7 @@ function explain(stall: Stall, at: Micros, circumstances: Circumstances): Explan
   return {
     error,
     reason,
+    effect: formatEffect(subject, chain),
     root,
     waits,
     ...(operation && { operation }),

@@ -1,9 +1,11 @@
 /** Queries over a trial's outages. */
+
 import type { Span } from "../../../observe/spans.ts";
 import { type Micros, SECOND } from "../../../sim/index.ts";
 import { distinctBy } from "../../../util/group-by.ts";
-import type { Outage, OutageSpan, Outcome } from "../outcome.ts";
+import type { BlockedSpan, Cause, Outage, OutageSpan, Outcome } from "../outcome.ts";
 import { topicOfKey } from "../records/topic-incarnations.ts";
+import { faultsOf } from "./root-causes.ts";
 
 /** Stands in for the partition in an outage of one of the `zookeeperClients`. */
 export const ZOOKEEPER = "ZooKeeper";
@@ -37,23 +39,33 @@ export function listedOutages<Item extends Pick<Outage, "of" | "partition" | "fr
   return longestFirst.filter((outage) => listed.has(outage)).sort((a, b) => a.from - b.from);
 }
 
-/** An outage from the journal of an earlier release has only its causes. */
-export function spansOf(outage: Outage): readonly OutageSpan[] {
-  const { partition } = outage;
-  return (
-    outage.spans ??
-    outage.causes.map(({ from, to, reason }) => ({
-      from,
-      to,
-      state: "unknown",
-      partition,
-      description: reason,
-    }))
-  );
+/** Gives each span its part of the outage's causes, and their faults. */
+export function withCauses(spans: readonly BlockedSpan[], causes: readonly Cause[]): OutageSpan[] {
+  return spans.map((span) => {
+    const { from, to } = span;
+    const own = causes
+      .filter((cause) => cause.from < to && from < cause.to)
+      .map((cause) => ({ ...cause, from: Math.max(from, cause.from), to: Math.min(to, cause.to) }));
+    // A cause also covers the short phases next to it, which can precede its fault.
+    const faults = faultsOf(own.map(({ root }) => root)).filter(({ at }) => at < to);
+    return { ...span, faults, causes: own };
+  });
+}
+
+/** Returns the causes of an outage in order. One that lasts through several spans appears once. */
+export function causesOf({ spans }: Pick<Outage, "spans">): Cause[] {
+  const joined: Cause[] = [];
+  for (const cause of spans.flatMap(({ causes }) => causes)) {
+    const last = joined.at(-1);
+    if (last?.error === cause.error && last.reason === cause.reason)
+      joined[joined.length - 1] = { ...last, to: cause.to };
+    else joined.push(cause);
+  }
+  return joined;
 }
 
 /** Describes the known state that lasted longest within a period. Undefined if there is none. */
-export function mainState(spans: readonly OutageSpan[], period: Span): string | undefined {
+export function mainState(spans: readonly BlockedSpan[], period: Span): string | undefined {
   const times = new Map<string, Micros>();
   for (const { from, to, state, description } of spans) {
     const overlap = Math.min(to, period.to) - Math.max(from, period.from);
@@ -65,19 +77,16 @@ export function mainState(spans: readonly OutageSpan[], period: Span): string | 
 
 /** Returns the outages in progress at a given time, each with only the span and cause at that time. */
 export function outagesAt({ outages }: Pick<Outcome, "outages">, at: Micros): Outage[] {
-  return outages
-    .filter(({ from, to }) => from <= at && at < to)
-    .map((outage) => {
-      const { causes } = outage;
-      const cause = causes.find(({ from, to }) => from <= at && at < to) ?? causes.at(-1);
-      const spans = spansOf(outage).filter(({ from, to }) => from <= at && at < to);
-      return { ...outage, spans, causes: cause === undefined ? [] : [cause] };
-    });
+  const isCurrent = ({ from, to }: Span): boolean => from <= at && at < to;
+  return outages.filter(isCurrent).map((outage) => ({
+    ...outage,
+    spans: withCauses(outage.spans.filter(isCurrent), causesOf(outage).filter(isCurrent)),
+  }));
 }
 
 /** Describes the wait that took most of an outage, in the words of its spans. */
 export function mainWaitOf(outage: Outage): string | undefined {
-  const spans = spansOf(outage);
+  const { spans } = outage;
   const [longest] = spans.toSorted((a, b) => b.to - b.from - (a.to - a.from));
   return mainState(spans, outage) ?? longest?.description;
 }

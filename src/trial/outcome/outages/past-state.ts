@@ -361,7 +361,7 @@ export class PastState {
     for (const time of [...times].sort((a, b) => b - a).slice(0, RECOVERIES)) {
       const root = lostQuorum(new PastState(this.recorded, time - 1, time));
       if (root === null || time <= this.span.from) continue;
-      return { ...root, isOver: true, endedAt: time, description: `earlier, ${root.description}` };
+      return { ...root, isOver: true, endedAt: time, isEarlier: true };
     }
     return null;
   }

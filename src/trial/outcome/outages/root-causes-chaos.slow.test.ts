@@ -2,6 +2,7 @@
  * Checks over swarm trials that an outage is never blamed on a healthy node. What was really faulty is
  * read from the simulator's nodes, disks and links after each event, not from what the chains use.
  */
+
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { resolveScenario } from "../../../scenario/scenario.ts";
@@ -10,6 +11,7 @@ import { type Micros, SECOND, type SimNode, type World } from "../../../sim/inde
 import { seeds } from "../../../util/testing/samples.ts";
 import { Trial } from "../../trial.ts";
 import type { Cause } from "../outcome.ts";
+import { causesOf } from "./outages.ts";
 import type { RootCause } from "./root-causes.ts";
 
 const SEEDS = seeds(12, 200);
@@ -103,8 +105,8 @@ test(`a root cause was really faulty at the time, in ${SEEDS.length} swarm seeds
       wronglyBlamed.push(`seed ${seed}, ${from} to ${to}: ${reason}`);
     };
     // A fault that has ended can be blamed only if it lasted until shortly before the outage.
-    for (const { causes, from } of outages)
-      for (const cause of causes) check(cause, from - 2 * SECOND);
+    for (const outage of outages)
+      for (const cause of causesOf(outage)) check(cause, outage.from - 2 * SECOND);
   }
   const share = ((100 * time.unknown) / time.all).toFixed(1);
   console.log(`${roots} root causes; ${share}% of the outage time has an unknown cause`);

@@ -30,12 +30,19 @@ export interface RootCause {
   readonly isRecovering?: true;
   /** The fault had ended, but the wait that it caused had not. */
   readonly isOver?: true;
+  /** The description tells of a time before the wait, as if the fault were still in force. */
+  readonly isEarlier?: true;
   /** When it ended, if it is over and the time is known. */
   readonly endedAt?: Micros;
   /** The fault slows things down but does not stop them. */
   readonly isMild?: true;
   /** For a mild fault, an estimate of how long it holds up one request. */
   readonly delay?: Micros;
+}
+
+/** Returns the clause with which an explanation starts. */
+export function formatRoot({ description, isEarlier }: RootCause): string {
+  return isEarlier ? `earlier, ${description}` : description;
 }
 
 export function stoppedNodes(
@@ -86,7 +93,7 @@ export function joinRoots(roots: readonly (RootCause | null)[]): RootCause | nul
   const alike = roots.filter((one) => one?.kind === best.kind && one.isOver === best.isOver);
   const nodes = [...new Set(alike.flatMap((one) => one?.nodes ?? []))];
   nodes.sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
-  const { exitReason, isRecovering: _, ...rest } = best;
+  const { exitReason, isRecovering: _isRecovering, isEarlier: _isEarlier, ...rest } = best;
   const shared = alike.every((one) => one?.exitReason === exitReason) ? exitReason : undefined;
   return {
     ...rest,
@@ -108,8 +115,9 @@ export function allRoots(roots: readonly (RootCause | null)[]): RootCause | null
   const others = allRoots(roots.filter(isOther));
   if (others === null) return best;
   const [first, last] = best.kind === "quorum" ? [others, best] : [best, others];
-  const description = [...new Set([first.description, last.description])].join(" and ");
-  return { ...best, description, faults: faultsOf([best, others]) };
+  const description = [...new Set([first, last].map(formatRoot))].join(" and ");
+  const { isEarlier: _, ...rest } = best;
+  return { ...rest, description, faults: faultsOf([best, others]) };
 }
 
 /** A fault that is over only began a wait, if one that is in force keeps the node from recovering. */

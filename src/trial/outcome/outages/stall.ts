@@ -4,7 +4,7 @@ import { OUTAGE_FROM, type Span, without } from "../../../observe/spans.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { Outage } from "../outcome.ts";
 
-export interface Stall extends Omit<Outage, "causes"> {
+export interface Stall extends Omit<Outage, "spans" | "rejected" | "reported"> {
   /** When the client last made progress. For writes, this is the start of the outage. */
   readonly lastGood: Micros;
   /** The spans between a failed send and the next one, in which the producer tried nothing. */

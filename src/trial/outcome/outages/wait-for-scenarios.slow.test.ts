@@ -1,4 +1,5 @@
 /** Tests the wait-for chains, lags and counts of outages whose real cause is known. */
+
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { groupedOutages } from "../../../analysis/summary/format-outages.ts";
@@ -10,6 +11,7 @@ import { SECOND } from "../../../sim/index.ts";
 import { brokenBy } from "../../failure/requirements.ts";
 import { runTrial } from "../../trial.ts";
 import { Tally } from "../tally.ts";
+import { causesOf } from "./outages.ts";
 import { formatChain } from "./wait-for.ts";
 
 function trial(text: string) {
@@ -17,7 +19,7 @@ function trial(text: string) {
   const result = runTrial({ scenario: resolveScenario(file, "1"), seed: "1" });
   const screen = formatSummary(summarize(result));
   const [longest] = groupedOutages(result.outcome);
-  const outage = (longest?.causes ?? []).map(formatCause).join("\n");
+  const outage = (longest ? causesOf(longest) : []).map(formatCause).join("\n");
   const spans = (longest?.spans ?? []).map(({ description }) => description).join("\n");
   return { result, screen, outage, spans };
 }
@@ -81,7 +83,7 @@ producers: [{ rate: 10, config: { request.timeout.ms: 2000 } }]
 consumers: [{ group: billing }]
 faults: [{ power-off: b2, at: 8s, for: 40s }]`);
     const reads = result.outcome.outages.find(({ of }) => of === "reads");
-    expect(reads?.causes.at(-1)?.reason).toMatch(/^b2 was down, so the consumer .*waited .* b2/);
+    expect(causesOf(reads).at(-1)?.reason).toMatch(/^b2 was down, so the consumer .*waited .* b2/);
   });
 
   test.each([
@@ -118,7 +120,7 @@ producers: [{ rate: 10, config: { acks: 1 } }]
 consumers: [{ count: 1 }]
 faults: [{ partition: b1, peers: "b2, b3", at: 2s, for: 11s }]`);
     const reads = result.outcome.outages.find(({ of }) => of === "reads");
-    expect(reads?.causes.at(-1)?.reason).toMatch(/b1, which had 1 replica in sync, 2 required$/);
+    expect(causesOf(reads).at(-1)?.reason).toMatch(/b1, which had 1 replica in sync, 2 required$/);
   });
 
   test.each([
@@ -132,7 +134,7 @@ cluster: { controllers: 1, config: { replica.fetch.wait.max.ms: 1500, ${setting}
 ${ORDERS}
 producers: [{ rate: 5 }]
 faults: [{ ${fault}, at: 3s, for: 4s }]`);
-    const causes = result.outcome.outages.flatMap((one) => one.causes);
+    const causes = result.outcome.outages.flatMap(causesOf);
     expect(causes.find(({ to }) => to > 5_500_000).reason).toMatch(cause);
   });
 
@@ -143,7 +145,7 @@ ${ORDERS}
 producers: [{ rate: 10 }]
 faults: [{ pause: b2, at: 4s, for: 1s }, { pause: b1, at: 5s, for: 35s }]`);
     const [outage] = result.outcome.outages;
-    const [first, second] = outage.causes;
+    const [first, second] = causesOf(outage);
     expect([first.root.nodes, second.root.nodes]).toEqual([["b2"], ["b1"]]);
     expect(second.from - first.from).toBeGreaterThan(800_000);
   });
@@ -237,8 +239,8 @@ cluster: { brokers: 4, controllers: 3 }
 ${ORDERS}
 producers: [{ rate: 10 }]
 faults: [{ kill: b4, at: 1s }, { latency: p1, by: 2ms, at: 1s }, { pause: b2, at: 6s, for: 4s }]`);
-    const roots = result.outcome.outages.flatMap(({ causes }) =>
-      causes.map(({ root }) => root?.nodes),
+    const roots = result.outcome.outages.flatMap((outage) =>
+      causesOf(outage).map(({ root }) => root?.nodes),
     );
     expect(new Set(roots.flat())).toEqual(new Set(["b2"]));
   });
@@ -262,9 +264,7 @@ faults: [{ kill: brokers, at: 2s }]`);
 
 describe("a fault that has ended", () => {
   const causes = (text: string) =>
-    trial(`kafka: 4.4\ntimeouts: fast\n${text}`).result.outcome.outages.flatMap(
-      (one) => one.causes,
-    );
+    trial(`kafka: 4.4\ntimeouts: fast\n${text}`).result.outcome.outages.flatMap(causesOf);
   const reasonAt = (seconds: number, text: string) =>
     causes(text).find(({ from, to }) => from <= seconds * 1e6 && seconds * 1e6 < to)?.reason;
 

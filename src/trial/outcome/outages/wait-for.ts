@@ -7,7 +7,7 @@
 
 import type { Micros } from "../../../sim/index.ts";
 import type { OpenTransaction } from "./open-transactions.ts";
-import { isWeak, type RootCause, rankOf } from "./root-causes.ts";
+import { formatRoot, isWeak, type RootCause, rankOf } from "./root-causes.ts";
 
 /** Takes the place of the root cause in an explanation that has none. */
 export const NO_ROOT = "cause unknown";
@@ -93,7 +93,22 @@ export function firstExplained(chains: Iterable<WaitChain | null>): WaitChain | 
 
 /** Tells the root and the steps in one sentence. `subject` is the client, such as `the producer`. */
 export function formatChain(subject: string, chain: WaitChain): string {
-  const { waits, root, statement = "" } = chain;
+  const { root } = chain;
+  const effect = formatEffect(subject, chain);
+  if (isUnknown(chain))
+    return `${NO_ROOT}: ${effect || `no request of ${subject} was seen to wait or fail`}`;
+  return root === null ? effect : formatRoot(root) + formatConsequence(root, effect);
+}
+
+/** Returns what follows a root's description in a sentence. */
+export function formatConsequence({ kind }: RootCause, effect: string): string {
+  if (effect === "") return "";
+  // The description of a lost quorum already has its own "so".
+  return `, ${kind === "quorum" ? "and" : "so"} ${effect}`;
+}
+
+/** Tells the steps without the root. */
+export function formatEffect(subject: string, { waits, statement = "" }: WaitChain): string {
   let steps = "";
   let waiter = subject;
   for (const { on, nodes, description } of waits) {
@@ -106,11 +121,5 @@ export function formatChain(subject: string, chain: WaitChain): string {
         : `, and ${waiter} ${description}`;
     waiter = nodes.join(", ");
   }
-  const effect = [steps, statement].filter(Boolean).join(", and ");
-  if (isUnknown(chain))
-    return `${NO_ROOT}: ${effect || `no request of ${subject} was seen to wait or fail`}`;
-  // The description of a lost quorum already has its own "so".
-  return [root?.description, effect]
-    .filter(Boolean)
-    .join(root?.kind === "quorum" ? ", and " : ", so ");
+  return [steps, statement].filter(Boolean).join(", and ");
 }

@@ -2,13 +2,15 @@
  * Divides an outage into spans, each with one blocking state. The states are tried in the order in which they
  * prevent a recovery: those of the cluster come before those of the client, which would end by themselves.
  */
+
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { OUTAGE_FROM, type Span } from "../../../observe/spans.ts";
 import { CAUSED_BY_SETTINGS } from "../../settle/stuck.ts";
-import { ZOOKEEPER } from "../outages/outages.ts";
+import { type FoundCause, findCauses } from "../outages/causes.ts";
+import { withCauses, ZOOKEEPER } from "../outages/outages.ts";
 import type { Stall } from "../outages/stall.ts";
 import { NO_ROOT } from "../outages/wait-for.ts";
-import type { Cause, OutageSpan } from "../outcome.ts";
+import type { BlockedSpan, OutageSpan } from "../outcome.ts";
 import { LATE_FROM } from "../traffic/connection-log.ts";
 import { coordinatorKeyOf } from "../traffic/frames.ts";
 import { errorsOf, placeOf } from "../waits/explain-wait.ts";
@@ -22,12 +24,19 @@ import { type Blockage, type Evidence, firstOf, type Instant, Period } from "./i
 import { PartitionAt } from "./partition.ts";
 import { failedReadReplica, readReplicaOf, slowReadReplica } from "./read-replica.ts";
 
+/** Returns the spans of an outage, each with its causes and faults. */
+export function explainedSpans(stall: Stall, evidence: Evidence): OutageSpan[] {
+  const causes = findCauses(stall, evidence);
+  const published = causes.map(({ effect: _effect, isUnknown: _isUnknown, ...cause }) => cause);
+  return withCauses(divideOutage(stall, evidence, causes), published);
+}
+
 /** `causes` are those of the same outage. They decide which faults a span may blame. */
 export function divideOutage(
   stall: Stall,
   evidence: Evidence,
-  causes?: readonly Cause[],
-): OutageSpan[] {
+  causes?: readonly FoundCause[],
+): BlockedSpan[] {
   const unknown: Blockage = { state: "unknown", partition: stall.partition, description: NO_ROOT };
   return new Period(evidence, stall, causes)
     .divide((now) => {

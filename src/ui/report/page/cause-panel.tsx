@@ -1,4 +1,5 @@
 /** Lists the state changes that led to the finding, and the spans of each outage. */
+
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import {
@@ -8,6 +9,7 @@ import {
 } from "../../../analysis/summary/format-outages.ts";
 import type { PublicFinding } from "../../../checks/finding.ts";
 import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
+import { causesOf } from "../../../trial/outcome/outages/outages.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { causalPast, causes, nodesOfFinding } from "./causality.ts";
 import { EventList, type JumpProps, type ListedEvent } from "./event-list.tsx";
@@ -88,8 +90,8 @@ function findingSteps(
 }
 
 function outageSteps(outage: OutageGroup): ListedEvent[] {
-  const { causes: chain, rejected = [], reported = [] } = outage;
-  const origins = chain.flatMap(({ root, operation }) => [
+  const { rejected, reported } = outage;
+  const origins = causesOf(outage).flatMap(({ root, operation }) => [
     ...(root?.faults ?? []).map(({ at, kind, target }) => ({
       at,
       description: `${kind} ${target}`,

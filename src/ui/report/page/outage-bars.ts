@@ -1,7 +1,6 @@
 /** Shows outages as summary bars, and as bands in the rows of partitions and clients. */
 
 import { groupedOutages, shownSpans } from "../../../analysis/summary/format-outages.ts";
-import { spansOf } from "../../../trial/outcome/outages/outages.ts";
 import type { Outage } from "../../../trial/outcome/outcome.ts";
 import type { Canvas } from "./canvas.ts";
 import type { FaultBar, Timeline } from "./timeline.ts";
@@ -45,7 +44,7 @@ export function outageLabelAt(timeline: Timeline, of: OutagesOf, at: number): st
   const words = outagesOf(timeline, of)
     .filter(({ from, to }) => from <= at && at < to)
     .map((outage) => {
-      const span = spansOf(outage).find(({ to }) => at < to);
+      const span = outage.spans.find(({ to }) => at < to);
       const verb = outage.of === "writes" ? "could not write" : "read nothing";
       const who =
         "client" in of

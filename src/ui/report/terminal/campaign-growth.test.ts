@@ -1,4 +1,5 @@
 /** A campaign's screen grows with its kinds of harm and its causes, and has each of them. */
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { CampaignSummary } from "../../../campaign/results/summary.ts";
@@ -6,6 +7,7 @@ import { fakeTrial } from "../../../campaign/testing/fake-trial.ts";
 import type { TrialSummary } from "../../../campaign/workers/task.ts";
 import { classify } from "../../../checks/waivers/outside.ts";
 import { WAIVERS, waiversOf } from "../../../checks/waivers/table.ts";
+import { withCauses } from "../../../trial/outcome/outages/outages.ts";
 import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
 import { campaignOutcome } from "../campaign-outcome.ts";
 import { campaignLines } from "./campaign-screen.ts";
@@ -60,7 +62,16 @@ function trialOf({ waivers, harms, caveats, check }, scenario, n, scale): TrialS
   const span = { from: 0, to: 7 * scale, partition: `topic${n}-${n}` };
   const spans = [{ ...span, state: "no-leader", description: "a reason for longestOutage" }];
   const outages = harms.includes("longestOutage")
-    ? [{ ...span, of: "writes", client: `p${n}`, spans, causes: [] }]
+    ? [
+        {
+          ...span,
+          of: "writes",
+          client: `p${n}`,
+          spans: withCauses(spans, []),
+          rejected: [],
+          reported: [],
+        },
+      ]
     : [];
   return fakeTrial(
     scenario,
