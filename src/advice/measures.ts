@@ -11,8 +11,8 @@ export const MEASURES = {
   duplicated: (outcome: Outcome) => outcome.duplicated,
   outOfOrder: (outcome: Outcome) => outcome.outOfOrder,
   failedSends,
-  noWrites: (outcome: Outcome): Micros => outcome.downtime?.writes ?? 0,
-  noReads: (outcome: Outcome): Micros => outcome.downtime?.reads ?? 0,
+  noWrites: (outcome: Outcome): Micros => outcome.downtime.writes,
+  noReads: (outcome: Outcome): Micros => outcome.downtime.reads,
   reprocessed: (outcome: Outcome) => outcome.reprocessed,
 };
 

@@ -97,7 +97,7 @@ function unevaluated({ coverage, scenario }: TrialResult, check: string): Proble
   }
   const unmet = isProbedOnly(coverage, check) ? unmetPremise(check, scenario) : null;
   if (unmet !== null) return because(`was not evaluated: ${unmet}`);
-  const missing = coverage.partial?.find(
+  const missing = coverage.partial.find(
     (one) => one.check === check && one.except !== INVARIANTS[check]?.modelOnly,
   );
   if (missing === undefined) return null;

@@ -32,7 +32,7 @@ import type { VariantReport } from "./variant/report.ts";
 export type { NarratedEvent, StoryLine, TimelineEvent, Verdict };
 
 /** The fields of a result that tell its events. */
-export type Narration = Required<Pick<TrialResult, "narrative" | "story" | "timeline">>;
+export type Narration = Pick<TrialResult, "narrative" | "story" | "timeline">;
 
 /** A finding that a waiver covers, with the waiver and the event that opened it. */
 export interface OutsideFinding extends PublicFinding, Outside {}
@@ -91,17 +91,17 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly warnings: readonly string[];
   /**
    * The faults, operations, elections, expired sessions and rejected requests, in time order. `timeline`,
-   * `story` and the screen select from it. Absent in results from earlier releases.
+   * `story` and the screen select from it.
    */
-  readonly narrative?: readonly NarratedEvent[];
+  readonly narrative: readonly NarratedEvent[];
   /** Faults, operator actions, and elections on the partition that was affected most. */
   readonly timeline: readonly TimelineEvent[];
   /**
    * How the first violation, or else the main loss, came about, in at most six lines in time order. It is
-   * empty if there was neither, and absent in results from earlier releases.
+   * empty if there was neither.
    * Your own variant, faults and workloads add further lines.
    */
-  readonly story?: readonly StoryLine[];
+  readonly story: readonly StoryLine[];
   /** Absent unless the trial is a cell of the grid, or a crash at a step, that ran to its end. */
   readonly overlap?: OverlapResult;
   /** The reason for an `unknown` verdict, otherwise null. */
@@ -124,14 +124,14 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly goals: readonly string[];
   /** The faults that were injected, with resolved targets and absolute times. */
   readonly plan: FaultPlan;
-  /** What each fault of the network or of syncs was seen to do. Absent in results from earlier releases. */
-  readonly faultEffects?: readonly FaultEffect[];
-  /** How long each action of the operator took, and what it waited for. Absent in earlier releases. */
-  readonly actions?: readonly ActionResult[];
+  /** What each fault of the network or of syncs was seen to do. */
+  readonly faultEffects: readonly FaultEffect[];
+  /** How long each action of the operator took, and what it waited for. */
+  readonly actions: readonly ActionResult[];
   /** When each phase of the trial started and ended. */
   readonly phases: readonly TrialPhase[];
-  /** The input from external clients. Absent in results from earlier releases. */
-  readonly inputs?: readonly OutsideInput[];
+  /** The input from external clients. */
+  readonly inputs: readonly OutsideInput[];
   /** Wall-clock time at the start, in milliseconds since 1970. Absent if 0. */
   readonly startDate?: number;
   /** The real Kafka that the trial ran on (a release or a folder of jars), or `zookeeper`. Absent for the model. */

@@ -297,12 +297,12 @@ export function failureFile(
   const isOfStatus = expected?.status !== undefined && expected.verdict === "held";
   const isUnexpected =
     (result.verdict === "held" || isOfStatus) && unmet.some(({ kind }) => kind === "expect");
-  const { inputs = [], startDate, scenario, dependencies } = result;
+  const { inputs, startDate, scenario, dependencies } = result;
   const [violation] = result.violations;
   const failedAt =
     violation &&
     isCustomCheck(violation) &&
-    result.narrative?.find(({ kind }) => kind === "finding");
+    result.narrative.find(({ kind }) => kind === "finding");
   const departed = result.variantReport?.decisions.filter(({ differed }) => differed > 0);
   const namesFiles =
     scenario.apps.length + scenario.checks.length > 0 || scenario.clients?.module !== undefined;

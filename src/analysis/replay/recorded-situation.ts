@@ -62,9 +62,9 @@ export function whyHiddenBySettings(
     if (control.coverage.evaluated.includes(check) && result.coverage.skipped.some(isOwn))
       return `with these settings, ${check} was not evaluated`;
   }
-  for (const { figure, cause } of control.harmedRecords ?? []) {
+  for (const { figure, cause } of control.harmedRecords) {
     const isNamed = failOn.includes("known-bug") || failOn.includes(cause?.name ?? "");
-    const allowed = result.harmedRecords?.find((part) => part.figure === figure)?.cause;
+    const allowed = result.harmedRecords.find((part) => part.figure === figure)?.cause;
     if (cause?.status === "known-bug" && isNamed && allowed?.status === "expected")
       return `the same harm remains, and these settings only allow it (${allowed.name})`;
   }
@@ -87,7 +87,7 @@ export function whyStillAllowed(
   control: TrialResult,
 ): string | null {
   const unmet = unmetDemands(file, control);
-  for (const { figure, cause } of control.harmedRecords ?? []) {
+  for (const { figure, cause } of control.harmedRecords) {
     const isForbidden = ({ harm, check, forbidden = [] }: Unmet): boolean =>
       harm === HARM_OF_FIGURE[figure] ||
       check === expectationName("status") ||

@@ -24,7 +24,7 @@ export interface Leads {
 
 export function leadsOf(result: TrialResult, finding: TrialFinding): Leads {
   const loadFrom = result.phases[0]?.to ?? 0;
-  const narrative = retold(result.narrative ?? [], finding);
+  const narrative = retold(result.narrative, finding);
   const blamed = narrative.flatMap(({ faults }) => faults);
   const told = mostImportant(narrative, STORY_EVENTS).filter(({ kind }) => kind === "fault");
   // A story blames faults only for a loss or an outage. Otherwise it shows the nearest ones.

@@ -4,7 +4,7 @@ import type { TrialFinding } from "../../trial/failure/findings.ts";
 import type { SummaryInput } from "./headline.ts";
 
 /** The producers' `acks`, if they all have the same and no other client writes. */
-export function commonAcks({ scenario, inputs = [] }: SummaryInput): number | "all" | undefined {
+export function commonAcks({ scenario, inputs }: SummaryInput): number | "all" | undefined {
   if (scenario.apps.length + inputs.length > 0) return undefined;
   const { producers } = clusterFacts(scenario);
   const [level, other] = new Set(producers.map(({ acks }) => (acks === -1 ? "all" : acks)));

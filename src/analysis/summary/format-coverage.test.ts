@@ -4,6 +4,7 @@ import { formatCoverage } from "./format-coverage.ts";
 
 const coverage = {
   evaluated: ["A"],
+  partial: [],
   skipped: [],
   exempt: { loss: 0.75, stall: 0.25, duplicate: 0 },
 };

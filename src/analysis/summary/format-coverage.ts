@@ -12,7 +12,7 @@ const UNDERMINING_SHARE = 0.5;
  * `status`, and gets only the exempt shares that undermine a pass.
  */
 export function formatCoverage(coverage: Coverage, status?: Status): string {
-  const { evaluated, partial = [], skipped } = coverage;
+  const { evaluated, partial, skipped } = coverage;
   const inPart = partial.length === 0 ? "" : `, ${partial.length} of them in part`;
   const checks = `${evaluated.length} of ${plural(evaluated.length + skipped.length, "check")}${inPart}`;
   const exemptions = formatExemptions(coverage, status);

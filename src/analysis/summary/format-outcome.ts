@@ -125,11 +125,8 @@ export function formatBacklog({ client, records, at, caughtUpAt, left }: Backlog
 }
 
 /** For example `writes 89.5%, reads 100% of the time`. */
-export function formatAvailability(
-  outcome: Pick<Outcome, "available" | "actuallyAvailable">,
-): string {
-  // The journal of an earlier release has only a share of reads that would mislead.
-  const { writes, reads } = outcome.actuallyAvailable ?? { ...outcome.available, reads: null };
+export function formatAvailability(outcome: Pick<Outcome, "actuallyAvailable">): string {
+  const { writes, reads } = outcome.actuallyAvailable;
   const shares = [
     writes === null ? "" : `writes ${percent(writes)}`,
     reads === null ? "" : `reads ${percent(reads)}`,

@@ -54,7 +54,7 @@ export function formatGuarantees(
 }
 
 function qualifierOf(name: CheckName, standing: Standing, { coverage }: SummaryInput): string {
-  const isPartial = standing === "held" && coverage.partial?.some(({ check }) => check === name);
+  const isPartial = standing === "held" && coverage.partial.some(({ check }) => check === name);
   return isPartial ? " (checked in part)" : "";
 }
 

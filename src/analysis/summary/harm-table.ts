@@ -91,7 +91,7 @@ function topicEntries({ topics = [], partitions, isReadBackSkipped }: Outcome): 
   });
 }
 
-function readerEntries({ readers = [], backlogs = [] }: Outcome): Entry[] {
+function readerEntries({ readers = [], backlogs }: Outcome): Entry[] {
   const lags = new Map(backlogs.map(({ client, records }) => [client, records]));
   return readers.map(({ client, ...figures }) => {
     const lag = lags.get(client);

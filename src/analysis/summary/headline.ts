@@ -160,7 +160,7 @@ function intactPhrases(result: SummaryInput, findings: readonly TrialFinding[]):
 }
 
 /** Names a reader that did not catch up while the load ran. */
-function lagPhrase({ outcome: { backlogs = [] }, phases }: SummaryInput): string {
+function lagPhrase({ outcome: { backlogs }, phases }: SummaryInput): string {
   const behind = backlogs.find(({ caughtUpAt }) => caughtUpAt === null);
   if (behind !== undefined) return `${behind.client} ended ${plural(behind.left, "record")} behind`;
   const loadEndedAt = phases.find(({ name }) => name === "heal")?.to ?? Infinity;

@@ -85,7 +85,7 @@ export function summarize(
   const printing = { result, findings, verbose };
   const [about] = findingsOf(result, required);
   const isDemanded = about !== undefined && failsRun(about) && about.kind !== "violation";
-  const { narrative = [] } = result;
+  const { narrative } = result;
   const story = storyRow(
     result,
     verbose ? Infinity : STORY_EVENTS,
@@ -112,7 +112,7 @@ export function summarize(
     {
       label: "Operator",
       role: "actions" as const,
-      lines: actionLines(result.actions ?? [], verbose),
+      lines: actionLines(result.actions, verbose),
     },
     {
       label: "Health",
@@ -171,7 +171,7 @@ function openingRows(result: SummaryInput, verbose: boolean, required: Requireme
 export function storyRow(
   result: SummaryInput,
   budget: number,
-  narrative: readonly NarratedEvent[] = result.narrative ?? [],
+  narrative: readonly NarratedEvent[] = result.narrative,
 ): SummaryRow {
   const shown = budget === Infinity ? narrative : shortStory(narrative, budget);
   const omission = omissionLines(narrative, shown);
@@ -215,7 +215,7 @@ function guaranteeRows(
 }
 
 /** The story marks each of these faults, but it may have no room for them. */
-function idleFaultLines({ status, faultEffects = [] }: SummaryInput): string[] {
+function idleFaultLines({ status, faultEffects }: SummaryInput): string[] {
   const idle = faultEffects.filter(({ isIdle, target }) => isIdle && target !== "");
   if (status !== "passed" || idle.length === 0) return [];
   const names = idle.map(({ kind, target, at }) => `${kind} on ${target} at ${formatTime(at)}`);
@@ -295,7 +295,7 @@ function clientRows({ result, findings, verbose }: Printing): SummaryRow[] {
       : [`${lines[0]} (and ${plural(lines.length - 1, `other ${noun}`)})`];
   const twins = groups.flatMap((group) => group.twins ?? []).map(formatTwins);
   const late = groups.flatMap((group) => group.late ?? []).map(formatLateMember);
-  const { backlogs = [], outages, readers } = outcome;
+  const { backlogs, outages, readers } = outcome;
   // The row `Outage` already explains a backlog that an outage built up and that was soon gone.
   const isOfOutage = ({ client, at }: Backlog): boolean =>
     outages.some((own) => own.client === client && own.from <= at && at <= own.to);

@@ -86,7 +86,7 @@ function holdsIn(onKafka: TrialResult, { check }: Breach): boolean {
   return attributeViolation(check, () => onKafka).cause === "variant";
 }
 
-function unexcusedRecords({ harmedRecords = [] }: TrialResult, figure: RecordFigure): number {
+function unexcusedRecords({ harmedRecords }: TrialResult, figure: RecordFigure): number {
   return harmedRecords
     .filter((harmed) => harmed.figure === figure && harmed.cause?.status === "violated")
     .reduce((sum, { records }) => sum + records, 0);

@@ -1,4 +1,7 @@
 /** Converts the outcome in the journal of an earlier release to today's. */
+
+import { covered } from "../../observe/spans.ts";
+import type { Micros } from "../../sim/index.ts";
 import { withCauses } from "../../trial/outcome/outages/outages.ts";
 import type { BlockedSpan, Cause, Outage, Outcome } from "../../trial/outcome/outcome.ts";
 
@@ -9,13 +12,36 @@ interface FormerOutage extends Omit<Lacking<Outage, "rejected" | "reported">, "s
   readonly causes: readonly Lacking<Cause, "root" | "waits">[];
 }
 
-export interface StoredOutcome extends Omit<Outcome, "outages"> {
+type Added =
+  | "reprocessed"
+  | "unsent"
+  | "controllerElections"
+  | "lag"
+  | "backlogs"
+  | "downtime"
+  | "actuallyAvailable";
+
+export interface StoredOutcome extends Omit<Lacking<Outcome, Added>, "outages"> {
   readonly outages: readonly (Outage | FormerOutage)[];
 }
 
 export function outcomeOf(stored: StoredOutcome): Outcome {
   const outages = stored.outages.map((one) => ("causes" in one ? outageOf(one) : one));
-  return { ...stored, outages };
+  const timeWithout = (kind: Outage["of"]): Micros =>
+    covered(outages.filter(({ of }) => of === kind));
+  return {
+    reprocessed: 0,
+    unsent: 0,
+    controllerElections: 0,
+    lag: null,
+    backlogs: [],
+    // A journal lists only the longest outage of each kind, so this is a lower bound.
+    downtime: { writes: timeWithout("writes"), reads: timeWithout("reads") },
+    // The stored share of reads leaves out the time without a leader, and would mislead.
+    actuallyAvailable: { writes: stored.available.writes, reads: null },
+    ...stored,
+    outages,
+  };
 }
 
 function outageOf({ spans, causes: stored, ...outage }: FormerOutage): Outage {

@@ -16,6 +16,7 @@ import type { ChangedCode } from "../../cluster/real-evidence.ts";
 import type { Crash } from "../../scenario/applications/crashes.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Expected } from "../../scenario/scenario.ts";
+import type { Coverage } from "../../trial/judge/coverage.ts";
 import { statusOf } from "../../trial/judge/status-rules.ts";
 import type { Verdict } from "../../trial/result.ts";
 import { orElse } from "../../util/or-else.ts";
@@ -71,9 +72,10 @@ export type WrittenHeader = JournalHeader & {
   readonly tool: { readonly version: string; readonly build: string };
 };
 
-interface TrialLine extends Partial<Omit<TrialSummary, "failureFile" | "outcome">> {
+interface TrialLine extends Partial<Omit<TrialSummary, "failureFile" | "outcome" | "coverage">> {
   readonly kind: "trial";
   readonly outcome?: StoredOutcome | null;
+  readonly coverage?: (Pick<Coverage, "evaluated" | "exposure"> & Partial<Coverage>) | null;
   readonly scenario: string;
   readonly seed: string;
   readonly verdict: Verdict;
@@ -217,12 +219,8 @@ function trialOf(line: TrialLine): JournalTrial {
     ...(line.applications && { applications: line.applications }),
   };
   // Journals of earlier releases lack these fields.
-  const {
-    status = statusOf(stored),
-    losses = formerLosses(stored),
-    coverage = null,
-    warnings = [],
-  } = line;
+  const { status = statusOf(stored), losses = formerLosses(stored), warnings = [] } = line;
+  const coverage = line.coverage ? { partial: [], ...line.coverage } : null;
   return { trial: { ...stored, status, losses, coverage, warnings }, file };
 }
 

@@ -5,7 +5,7 @@ import { CoverageSum } from "./coverage-sum.ts";
 test("a check is partial until one trial has evaluated all of it", () => {
   const sum = new CoverageSum();
   const partial = [{ check: "OrderPerKey", except: "keys" }];
-  const whole = { evaluated: ["OrderPerKey"], exposure: NO_EXPOSURE };
+  const whole = { partial: [], evaluated: ["OrderPerKey"], exposure: NO_EXPOSURE };
   sum.add({ ...whole, partial });
   expect(sum.coverage().partial).toEqual(partial);
   sum.add(whole);

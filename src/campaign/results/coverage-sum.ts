@@ -22,7 +22,7 @@ export class CoverageSum {
       if (this.#evaluated.get(check) === null) continue;
       this.#evaluated.set(
         check,
-        coverage.partial?.find((one) => one.check === check)?.except ?? null,
+        coverage.partial.find((one) => one.check === check)?.except ?? null,
       );
     }
     const sum = (kind: keyof Exposure) => ({

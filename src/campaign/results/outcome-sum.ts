@@ -36,8 +36,8 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly trialsWithStuckClient: number;
   /** Mean share of time with working writes and reads, or null if there were no such clients. */
   readonly available: Outcome["available"];
-  /** The same for the shares that screens show. Absent if a journal lacks them. */
-  readonly actuallyAvailable?: Outcome["available"];
+  /** The same for the shares that screens show. */
+  readonly actuallyAvailable: Outcome["available"];
   readonly longestOutage: number;
   /** The largest consumer lag in one partition of any trial, in records. */
   readonly largestLag: number;
@@ -102,11 +102,10 @@ export class OutcomeSum {
 
   add(outcome: Outcome): void {
     const { lost, longestOutage, failover, latency, available } = outcome;
-    // Journals from earlier releases lack the lag and reprocessing fields.
     for (const name of COUNTS)
       this.#counts.set(name, (this.#counts.get(name) ?? 0) + (outcome[name] ?? 0));
     this.#largestLag = Math.max(this.#largestLag, outcome.lag?.records ?? 0);
-    for (const { records } of outcome.backlogs ?? [])
+    for (const { records } of outcome.backlogs)
       this.#largestBacklog = Math.max(this.#largestBacklog, records);
     this.#trials++;
     if (lost > 0) this.#trialsWithLoss++;
@@ -130,7 +129,7 @@ export class OutcomeSum {
       if (voter.time > (this.#absentVoters.get(key)?.time ?? 0)) this.#absentVoters.set(key, voter);
     }
     this.#available.add(available);
-    if (outcome.actuallyAvailable) this.#actuallyAvailable.add(outcome.actuallyAvailable);
+    this.#actuallyAvailable.add(outcome.actuallyAvailable);
   }
 
   summary(): OutcomeSummary {
@@ -146,9 +145,7 @@ export class OutcomeSum {
       trialsWithSilentReader: this.#trialsWithSilentReader,
       trialsWithStuckClient: this.#trialsWithStuckClient,
       available: this.#available.mean,
-      ...(this.#actuallyAvailable.trials === this.#trials && {
-        actuallyAvailable: this.#actuallyAvailable.mean,
-      }),
+      actuallyAvailable: this.#actuallyAvailable.mean,
       longestOutage: this.#longestOutage,
       largestLag: this.#largestLag,
       ...(this.#largestBacklog > 0 && { largestBacklog: this.#largestBacklog }),

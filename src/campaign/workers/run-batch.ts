@@ -254,7 +254,7 @@ function harmSharesOf(result: TrialResult): HarmShare[] {
   const figures = RECORD_FIGURES.filter((figure) => figure !== "lost" && figure !== "unsent");
   // Finding the causes takes time.
   if (!figures.some((figure) => result.outcome[figure])) return [];
-  const parts = (result.harmedRecords ?? []).flatMap(({ figure, cause, records }) =>
+  const parts = result.harmedRecords.flatMap(({ figure, cause, records }) =>
     cause && figures.some((own) => own === figure)
       ? { figure, ...releasedCause(cause), records }
       : [],
@@ -274,12 +274,8 @@ function inShort(outcome: Outcome): Outcome {
   return { ...totals, partitions: [], outages: longest.map((outage) => ({ ...outage })) };
 }
 
-function coverageInShort({
-  evaluated,
-  partial = [],
-  exposure,
-}: Coverage): TrialSummary["coverage"] {
-  return { evaluated, ...(partial.length === 0 ? {} : { partial }), exposure };
+function coverageInShort({ evaluated, partial, exposure }: Coverage): TrialSummary["coverage"] {
+  return { evaluated, partial, exposure };
 }
 
 /** Builds the summary of a trial that threw an exception or killed its worker. */

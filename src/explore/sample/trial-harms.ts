@@ -112,7 +112,7 @@ function falseProperties(result: TrialResult, sought: Sought): TrialHarm[] {
 function harmedRecords(result: TrialResult, sought: Sought): TrialHarm[] {
   const { harm } = sought;
   const figure = FIGURES[harm] as RecordFigure;
-  const harmed = (result.harmedRecords ?? []).filter(
+  const harmed = result.harmedRecords.filter(
     (part) =>
       part.figure === figure &&
       concerns(sought, result.scenario, part.first) &&

@@ -16,7 +16,7 @@ export interface Work {
 }
 
 export function workOf({ outcome, znodes }: Pick<TrialResult, "outcome" | "znodes">): Work {
-  const { backlogs = [], silent = [], stuck = [], unsent = 0 } = outcome;
+  const { backlogs, silent = [], stuck = [], unsent } = outcome;
   const sum = (counts: readonly number[]): number => counts.reduce((a, b) => a + b, 0);
   const kept = [outcome, znodes ?? []]
     .flat()

@@ -49,7 +49,7 @@ export function ofCheck(reported: PublicFinding | OutsideFinding): TrialFinding 
 }
 
 /** True if a reader did not catch up while the load ran. */
-function hasFallenBehind({ outcome: { backlogs = [] }, phases }: FindingsInput): boolean {
+function hasFallenBehind({ outcome: { backlogs }, phases }: FindingsInput): boolean {
   const loadEndedAt = phases.find(({ name }) => name === "heal")?.to ?? Infinity;
   return backlogs.some(({ caughtUpAt }) => caughtUpAt === null || caughtUpAt > loadEndedAt);
 }

@@ -42,7 +42,7 @@ function ofRecords(figure: RecordFigure, result: FindingsInput): Subject[] {
   const { outcome } = result;
   const total = outcome[figure] ?? 0;
   if (total === 0) return [];
-  const parts = (result.harmedRecords ?? []).filter((part) => part.figure === figure);
+  const parts = result.harmedRecords.filter((part) => part.figure === figure);
   const subjects = parts.map((records): Subject => {
     const { cause, first } = records;
     const reports = (finding: PublicFinding): boolean =>

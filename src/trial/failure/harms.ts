@@ -90,7 +90,7 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
         return `clients could not write or read for up to ${briefly(longestOutage)}`;
       const { client, of, partition, from } = longest;
       // A campaign keeps only the longest outage of a trial.
-      const isAll = briefly(downtime?.[of] ?? longestOutage) === briefly(longestOutage);
+      const isAll = briefly(downtime[of]) === briefly(longestOutage);
       const others =
         amongOthers(outages, longest) || (isAll || of === "reads" ? "" : " (its longest outage)");
       return `${client} ${formatInability(of, partition)} for ${briefly(longestOutage)} from ${formatTime(from)}${others}`;
@@ -164,9 +164,8 @@ export function failedSends(outcome: Pick<Outcome, "refused" | "indeterminate">)
   return outcome.refused + outcome.indeterminate;
 }
 
-/** Journals from earlier releases lack some figures. */
 function exceeding(limit: number, figure: RecordFigure, outcome: Outcome): string | null {
-  return (outcome[figure] ?? 0) > limit ? formatRecords(figure, outcome) : null;
+  return outcome[figure] > limit ? formatRecords(figure, outcome) : null;
 }
 
 /** An application that handles an input again writes a new record, which the outcome does not count. */

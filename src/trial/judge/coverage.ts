@@ -22,8 +22,8 @@ export interface PartialCheck {
 export interface Coverage {
   /** Names of the checks that tested their condition at least once. */
   readonly evaluated: readonly string[];
-  /** The checks in `evaluated` that were evaluated only in part. Absent in files from earlier releases. */
-  readonly partial?: readonly PartialCheck[];
+  /** The checks in `evaluated` that were evaluated only in part. */
+  readonly partial: readonly PartialCheck[];
   /** All other checks, each with the reason why it was not evaluated. */
   readonly skipped: readonly SkippedCheck[];
   /**
@@ -73,7 +73,7 @@ export const UNREAD_LOG = "the final log, because it could not be read to its en
 export function withoutGap(coverage: Coverage, part: string): Coverage {
   const rest = {
     ...coverage,
-    partial: coverage.partial?.filter(({ except }) => except !== part) ?? [],
+    partial: coverage.partial.filter(({ except }) => except !== part),
   };
   const beforeProbe = BEFORE_PROBE.get(coverage);
   if (beforeProbe !== undefined) BEFORE_PROBE.set(rest, beforeProbe);

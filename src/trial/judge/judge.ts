@@ -308,7 +308,7 @@ export class Judge {
   #outcome(): Outcome {
     const stuck = this.#stuck;
     const { outcome } = this.#tally();
-    const { unsent = 0 } = outcome;
+    const { unsent } = outcome;
     return (this.#summarized ??= {
       ...outcome,
       ...(stuck.length > 0 && { stuck }),
@@ -428,6 +428,7 @@ export class Judge {
       ...ran,
       goals: (parts.goals?.reached() ?? []).map(({ name }) => name),
       ...(this.#ran ??= whatRan(parts, this.#contributions)),
+      inputs: parts.outsideClients?.inputs ?? [],
       counts: recorder.counts(),
       ...fieldsOf(this.#contributions, "activity"),
       ...this.#groups(),
@@ -462,7 +463,6 @@ function withLazyFields<Known extends object, Lazy extends object>(
 function whatRan(parts: Assembly, contributions: readonly Contribution[]): Partial<TrialResult> {
   const { world, cluster } = parts;
   return {
-    inputs: parts.outsideClients?.inputs ?? [],
     ...(world.startDate === 0 ? {} : { startDate: world.startDate }),
     ...{ ...realKafkaOf(cluster), ...cluster.evidence?.collect() },
     ...fieldsOf(contributions, "setup"),

@@ -48,7 +48,7 @@ function isDamaged(outcome: Outcome | null): boolean {
     duplicated,
     outOfOrder,
     skipped,
-    reprocessed = 0,
+    reprocessed,
     silent = [],
     lockedOut = [],
     stuck = [],

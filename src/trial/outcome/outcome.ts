@@ -54,8 +54,8 @@ export interface Outcome {
   readonly reprocessed: number;
   /** The largest consumer lag, or null if no record ever waited for a reader. */
   readonly lag: Lag | null;
-  /** The readers that fell behind, worst first. Absent in journals from earlier releases. */
-  readonly backlogs?: readonly Backlog[];
+  /** The readers that fell behind, worst first. */
+  readonly backlogs: readonly Backlog[];
   /** The readers that read nothing at all, although records waited. Absent if there are none. */
   readonly silent?: readonly SilentReader[];
   /** The clients that had not recovered when the trial ended. Absent if there are none. */
@@ -64,9 +64,8 @@ export interface Outcome {
   readonly lockedOut?: readonly LockedOut[];
   /**
    * Records that were due but never sent, because their producer had `maxOpen` sends in flight.
-   * Absent in journals from earlier releases.
    */
-  readonly unsent?: number;
+  readonly unsent: number;
   /** Those of `unsent` that were skipped by the limit that a search, such as the swarm, sets for speed. */
   readonly unsentForSpeed?: number;
   /** Non-transactional sends that definitely failed. */
@@ -89,9 +88,8 @@ export interface Outcome {
   /**
    * The time in which any client could not write or read. Reads include the gaps in which no record
    * was waiting, because the partition had no running leader or its writes were out.
-   * Absent in journals from earlier releases.
    */
-  readonly downtime?: { readonly writes: Micros; readonly reads: Micros };
+  readonly downtime: { readonly writes: Micros; readonly reads: Micros };
   /** The longest span in which a partition had no running leader. Absent if there was none. */
   readonly longestLeaderless?: { readonly from: Micros; readonly to: Micros };
   /**
@@ -101,27 +99,27 @@ export interface Outcome {
   readonly available: { readonly writes: number | null; readonly reads: number | null };
   /**
    * Like `available`, but a client with nothing to do also counts as unable to work while it has no
-   * working leader. Screens show these shares. Absent in journals from earlier releases.
+   * working leader. Screens show these shares.
    */
-  readonly actuallyAvailable?: Outcome["available"];
+  readonly actuallyAvailable: Outcome["available"];
   /** How often and how long producers waited across a change of leader. */
   readonly failover: { readonly count: number; readonly longest: Micros };
-  /** Controller elections during the load phase. Absent in journals from earlier releases. */
-  readonly controllerElections?: number;
+  /** Controller elections during the load phase. */
+  readonly controllerElections: number;
   /** Time from `send` to the acknowledgment. */
   readonly latency: Latency;
-  /** The load of the scenario's producers. Absent without one, and in results from earlier releases. */
+  /** The load of the scenario's producers. Absent without one. */
   readonly load?: Load;
   /** The networks that were saturated for two seconds or more, longest first. Absent if there are none. */
   readonly saturated?: readonly SaturatedNetwork[];
-  /** The figures that operators watch. Absent in journals from earlier releases. */
+  /** The figures that operators watch. Absent if they were not measured. */
   readonly health?: Health;
   /**
    * Like `health`, but it includes what a second failure hid from Kafka's metrics. `--fail-on`
    * tests these figures. Absent if they are those of `health`.
    */
   readonly actualHealth?: Health;
-  /** The actual health of the user's topics and of the internal ones. Absent in results from earlier releases. */
+  /** The actual health of the user's topics and of the internal ones. Absent if it was not measured. */
   readonly topicHealth?: TopicHealth;
   /** The voters that stayed out of a working quorum for a second or longer. Absent if there are none. */
   readonly absentVoters?: readonly AbsentVoter[];

@@ -41,7 +41,7 @@ export function faultSentences(
     `${at} ${end} ${describeFault({ ...fault, target: "" })}`;
   const groups = groupBy(fired, keyOf);
   // Only losses and outages blame faults, so any of a few faults may be behind something else.
-  const { actions = [], outcome } = result;
+  const { actions, outcome } = result;
   const hasUnblamed =
     subject.blamed.length === 0 ||
     actions.some(({ duration }) => duration >= HELD_UP_FROM) ||

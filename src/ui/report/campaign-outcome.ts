@@ -259,7 +259,7 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
   ];
 }
 
-/** Applications, and the journals of earlier releases, have only the latency of acknowledged sends. */
+/** Applications have only the latency of acknowledged sends. */
 function latencyLines(sum: OutcomeSummary, verbose: boolean): string[] {
   const { load, latency } = sum;
   const ofAcknowledged = latency.count === 0 ? [] : [formatLatency(sum)];

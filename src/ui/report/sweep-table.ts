@@ -136,13 +136,13 @@ const MEASURES: readonly Measure[] = [
   {
     name: "time without writes",
     harm: (share) => `no writes for ${share} of the time`,
-    amount: (sum) => unavailableShare((sum.actuallyAvailable ?? sum.available).writes),
+    amount: (sum) => unavailableShare(sum.actuallyAvailable.writes),
     words: share,
   },
   {
     name: "time without reads",
     harm: (share) => `no reads for ${share} of the time`,
-    amount: (sum) => unavailableShare((sum.actuallyAvailable ?? sum.available).reads),
+    amount: (sum) => unavailableShare(sum.actuallyAvailable.reads),
     words: share,
   },
   ...OUTAGE_KINDS.map(

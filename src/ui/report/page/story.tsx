@@ -8,7 +8,7 @@ interface StoryProps extends JumpProps {
   readonly trial: RecordedTrial;
 }
 
-export function Story({ trial: { story = [], phases }, ...jump }: StoryProps): JSX.Element | null {
+export function Story({ trial: { story, phases }, ...jump }: StoryProps): JSX.Element | null {
   if (story.length === 0) return null;
   const load = phases.find(({ name }) => name === "chaos");
   const events = story.map(({ at, description, faults, lost }): ListedEvent => {

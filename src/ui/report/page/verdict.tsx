@@ -94,7 +94,7 @@ function Moments({
   onMoment: EvidenceProps["onMoment"];
 }) {
   const { moments } = recording;
-  if (moments.length < 2 || (recording.trial.story ?? []).length > 0) return null;
+  if (moments.length < 2 || recording.trial.story.length > 0) return null;
   return (
     <nav class="moments" aria-label="Key events">
       {moments.map(({ at, description }) => (

@@ -45,7 +45,7 @@ export function detailLines(result: TrialResult, details: Details, colors: Paint
       field("Evaluated", coverage.evaluated.join(", ") || "none"),
       ...items(
         "In part",
-        coverage.partial?.map(({ check, except }) => `${check}, except ${except}`) ?? [],
+        coverage.partial.map(({ check, except }) => `${check}, except ${except}`),
       ),
       ...items("Skipped", formatSkipped(coverage)),
     ]),

@@ -18,7 +18,7 @@ export function watchLandmarks({ world }: Trial, partition: string | null): void
 }
 
 /** Records flow all the time, so only their first steps after another event are kept. */
-export function landmarksOf({ narrative = [] }: TrialResult): TimelineEvent[] {
+export function landmarksOf({ narrative }: TrialResult): TimelineEvent[] {
   let steps = 0;
   return narrative.flatMap(({ at, description, kind, isMinor }) => {
     if (isMinor || kind === "harm" || kind === "finding") return [];

@@ -38,7 +38,7 @@ export function closeUpEvents(options: StoryOptions): NarratedEvent[] {
     until,
     describe: narrateApplicationEvent,
   };
-  const { narrative = [] } = new Trial({
+  const { narrative } = new Trial({
     ...trial,
     onWorld: ({ world }) => followClosely(world, closeUp),
   }).run();

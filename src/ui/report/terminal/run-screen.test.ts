@@ -35,6 +35,7 @@ const PASSED: TrialResult = {
   verdict: "held",
   coverage: {
     evaluated: ["OffsetImmutability", "NoAcknowledgedWriteLost"],
+    partial: [],
     skipped: [{ check: "Convergence", reason: "the trial ended early" }],
     exempt: exemptShares(exposure),
     exposure,
@@ -58,6 +59,11 @@ const PASSED: TrialResult = {
   ],
   counts: { acknowledged: 100, failed: 3, indeterminate: 7, polled: 6_001 },
   history: [],
+  story: [],
+  faultEffects: [],
+  actions: [],
+  inputs: [],
+  harmedRecords: [],
   outcome: fakeOutcome({ available: { writes: 1, reads: null } }),
 };
 

@@ -119,7 +119,7 @@ function verdictOf(check: string, { trials }: Column): string {
 
 function storyLines({ name, result }: NamedResult, colors: Paint): string[] {
   const summary = summarize(result);
-  const lines = eventLines(mostImportant(result.narrative ?? [], STORY_EVENTS));
+  const lines = eventLines(mostImportant(result.narrative, STORY_EVENTS));
   return [
     headlineLine(summary, colors),
     ...rowLines([{ label: "Story", lines }]),
