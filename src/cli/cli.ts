@@ -15,7 +15,6 @@ import { groupFlags } from "./help/flag-groups.ts";
 import { programHelp } from "./help/program-help.ts";
 import { registerLooking } from "./inspect/inspect-commands.ts";
 import type { Io } from "./io.ts";
-import { addNoCode, gateOf, OPEN_STORED_FILES, printWithheld } from "./no-code.ts";
 import { outputOf } from "./output.ts";
 import { OutputFiles } from "./output-files.ts";
 import { checkOutputFlags, explainTakenArgument } from "./output-flags.ts";
@@ -23,6 +22,7 @@ import { withPlainPaths } from "./path-arguments.ts";
 import { registrarOf, TrialCommand } from "./program.ts";
 import { reportError } from "./report-error.ts";
 import { registerRunning } from "./run/run-commands.ts";
+import { addCodeFlags, gateOf, offerToRunCode, printWithheld } from "./stored-code.ts";
 import type { Terminal } from "./terminal.ts";
 import { registerJudging } from "./validate/validate-commands.ts";
 
@@ -60,6 +60,7 @@ async function runCommand(argv: readonly string[], given: Io): Promise<ExitCode>
     const result = printWithheld(error, outputOf({ json }, io));
     if (json) io.out(`${JSON.stringify(result)}\n`);
   }
+  offerToRunCode(argv, io);
   // Whatever a command has concluded, it cannot pass with a part of its answer missing.
   return code === ExitCode.HELD && io.gate.hasWithheld ? ExitCode.UNKNOWN : code;
 }
@@ -99,8 +100,7 @@ export function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
       const { completionCommandLine } = await import("./help/completion-command.ts");
       end(completionCommandLine(shell, program, io));
     });
-  for (const command of program.commands)
-    if (OPEN_STORED_FILES.includes(command.name())) addNoCode(command, io);
+  for (const command of program.commands) addCodeFlags(command, io);
   program.commands.forEach(groupFlags);
   for (const command of program.commands) explainTakenArgument(command, io);
   return program;

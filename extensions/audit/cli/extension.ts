@@ -1,7 +1,6 @@
 /** Registers `trial audit`, and lends its reader to `trial explore`. Both are imported on demand. */
 
 import type { CliExtension } from "../../../src/cli/extension.ts";
-import { addNoCode } from "../../../src/cli/no-code.ts";
 import { OutputOption, reportOption } from "../../../src/cli/output-flags.ts";
 import {
   FAIL_ON_HELP,
@@ -13,6 +12,7 @@ import {
   repeated,
   SET_HELP,
 } from "../../../src/cli/registrar.ts";
+import { addNoCode } from "../../../src/cli/stored-code.ts";
 import type { AuditCommandOptions } from "./audit-command.ts";
 import { DEFAULT_PAGE, SNAPSHOT } from "./audit-outputs.ts";
 

@@ -15,13 +15,13 @@ import { TOOL } from "../../../src/campaign/version.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
 import { jsonLine } from "../../../src/cli/json.ts";
-import { gateOf } from "../../../src/cli/no-code.ts";
 import { readCount } from "../../../src/cli/options.ts";
 import type { Output } from "../../../src/cli/output.ts";
 import { progressLog } from "../../../src/cli/progress-line.ts";
 import { trialOfRequest } from "../../../src/cli/request/named-trial.ts";
 import { clusterOptionsOf } from "../../../src/cli/request/real-option.ts";
 import { readRequest } from "../../../src/cli/request/request-options.ts";
+import { gateOf } from "../../../src/cli/stored-code.ts";
 import { CannotRunKafka } from "../../../src/cluster/errors.ts";
 import { publicFieldsOf } from "../../../src/trial/failure/trial-finding.ts";
 import type { OwnParts } from "../../../src/trial/own-parts.ts";
@@ -86,7 +86,7 @@ export async function confirmFailure(
     // The two forms take turns, because a role can also select the wrong node.
     const [form, seed] = [forms[i % 2] as string, String(1 + Math.floor(i / 2))];
     const use = { real: String(file.scenario.kafka), overrides: [{ key: "fit", value: "real" }] };
-    gate.require(form, codeOfScenarios(form, io.cwd, use, gate.extensions), "no trial was run");
+    gate.require(path, codeOfScenarios(form, io.cwd, use, gate.extensions), "no trial was run");
     log(`Running ${form} on real Kafka, seed ${seed}`);
     const reads = failure.own && new Subscriptions(failure.own);
     const result = await run({ scenario: form, seed, file, own: reads?.own }, io);

@@ -2,7 +2,11 @@
 
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { CodeSource, NamedCode } from "../../../src/campaign/code/named-code.ts";
+import {
+  type CodeSource,
+  fileCode,
+  type NamedCode,
+} from "../../../src/campaign/code/named-code.ts";
 import type { WrittenScenario } from "../../../src/campaign/extension.ts";
 import { isFolder } from "../../../src/campaign/files/paths.ts";
 import { findScenario, isPath, placeOfFile, readText } from "../../../src/campaign/library.ts";
@@ -43,7 +47,7 @@ export function servicesCodeIn({ scenario }: CodeSource): NamedCode[] {
   return [
     ...apps.flatMap((app) => programCode("application", app)),
     // A check has a machine of its own, so the trial would be another one without it.
-    ...named("check", checks),
+    ...checks.map((path) => fileCode("check", path)),
     ...(clients === undefined ? [] : clientCode(clients)),
     ...services.flatMap(serviceCode),
     ...named("encoder generated from", schemas),
@@ -59,17 +63,21 @@ function programCode(kind: string, program: Program): NamedCode[] {
   const line = [...(command ?? [module]), ...args].map(posixWord).join(" ");
   const variables = [envFile].flat().map((file) => `the variables in ${file}`);
   const name = command === undefined ? line : `${line} in ${module}`;
+  const whole = withSettings(name, [...variables, ...assignments(env)]);
   return [
     ...named("build in", [command === undefined && buildToolOf(module) ? module : undefined]),
-    { kind, name: withSettings(name, [...variables, ...assignments(env)]) },
+    { kind, name: whole, path: whole === posixWord(module) ? module : undefined },
   ];
 }
 
 function clientCode(clients: NonNullable<Scenario["clients"]>): NamedCode[] {
   const { library, version, patch, producer, consumer } = clients;
   const name = withSettings([library, version].join(" ").trim(), assignments(clients.env));
+  const isRelease = library === "java" && assignments(clients.env).length === 0;
   return [
-    ...(library === undefined ? programCode("driver", clients) : named("client library", [name])),
+    ...(library === undefined
+      ? programCode("driver", clients)
+      : [{ kind: "client library", name, isRelease }]),
     ...named("clients with the option", [producer, consumer].flatMap(assignments)),
     ...named("patch", [patch]),
   ];

@@ -30,7 +30,9 @@ export function readExamples(
   paths: readonly string[],
   extensions: readonly Extension[],
 ): [GeneratedTrial][] {
-  const gate = new CodeGate(extensions, (text) => process.stderr.write(text));
+  const gate = new CodeGate(extensions, process.cwd(), (text) => process.stderr.write(text));
+  // The test names these files itself.
+  gate.policy = "all";
   return paths.flatMap(filesAt).map((path) => {
     const file = readFailureFile(path, process.cwd(), gate, { ignores: OF_THE_PROPERTY });
     if (file.inputs !== undefined)

@@ -45,8 +45,8 @@ interface Replayed {
 /**
  * Registers one test for each failure file in a folder and its subfolders. A test passes only if
  * `trial replay` exits with 0 for its file, so an inconclusive replay or a damaged file fails it. The first
- * test that runs replays the whole folder, in another process. That process names any code of the files
- * on standard error before it runs it.
+ * test that runs replays the whole folder, in another process. The files need no trust, so any code that
+ * they name runs, after it has been listed on standard error.
  *
  * @param folder Like the paths in the options, it is relative to the working directory.
  * @param test The function `test` or `it` of Vitest or `node:test`.
@@ -64,12 +64,14 @@ export function testFailureFiles(
       "testFailureFiles: expected a folder's path and your runner's test function",
     );
   const flags = flagsOf(options);
+  // The test names this folder itself.
+  const trust = options.noCode ? [] : ["--run-code"];
   const cwd = process.cwd();
   const origin = callerFrames();
   let replays: Promise<readonly Replayed[]> | undefined;
   for (const file of failureFilesIn(folder, cwd)) {
     test(file, { timeout: NO_TIMEOUT }, async () => {
-      replays ??= replay(["--workers", "0", ...flags, "--", folder], cwd);
+      replays ??= replay(["--workers", "0", ...flags, ...trust, "--", folder], cwd);
       const replayed = (await replays).find((entry) => entry.file === file);
       const lines = replayed?.summary ?? ["it was not replayed"];
       if (replayed?.exitCode === 0) {

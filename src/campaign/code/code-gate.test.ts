@@ -28,7 +28,8 @@ globalThis.plantedEvents = events;
 beforeEach(() => void events.splice(0));
 
 function gateOf(isClosed) {
-  return Object.assign(new CodeGate([VARIANT_FILES], (line) => events.push(line)), { isClosed });
+  const gate = new CodeGate([VARIANT_FILES], cwd, (line) => events.push(line));
+  return Object.assign(gate, { policy: isClosed ? "none" : "all" });
 }
 
 function plant(name, exported) {

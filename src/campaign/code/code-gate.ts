@@ -1,22 +1,28 @@
-/** Stands between a stored file and the code that it names. A command has one gate, which `--no-code` closes. */
+/** Stands between a stored file and the code that it names. A command has one gate. */
+import { resolve } from "node:path";
 import type { TrialExtension } from "../../trial/options.ts";
+import { getOrCreate } from "../../util/maps.ts";
+import { orElse } from "../../util/or-else.ts";
 import type { Extension } from "../extension.ts";
+import { readText } from "../library.ts";
+import { isInProject, isShipped } from "./committed.ts";
 import { describeCode, type NamedCode, onOneLine } from "./named-code.ts";
+import { isRecordedAsOwn } from "./trust-record.ts";
 
-/** Says which part of an answer is missing, and why. */
-export function whyMissing(missing: string, code: readonly NamedCode[]): string {
-  return `${missing}, because --no-code rules out ${code.map(describeCode).join(", ")}`;
-}
+/** Whose code may run: that of trusted files, all with `--run-code`, or none with `--no-code`. */
+export type CodePolicy = "trusted" | "all" | "none";
 
-/** Thrown if an answer needs code, and the gate is closed. The result is inconclusive. */
+const IS_FOREIGN = "was neither written here nor committed in this form";
+
+/** Thrown if an answer needs code that may not run. The result is inconclusive. */
 export class CodeWithheld extends Error {
   readonly origin: string;
   readonly code: readonly NamedCode[];
   /** What the file says by itself. None of it has been checked. */
   readonly recorded: readonly string[];
 
-  constructor(origin: string, code: readonly NamedCode[], missing: string, recorded: string[]) {
-    super(whyMissing(missing, code));
+  constructor(origin: string, code: readonly NamedCode[], why: string, recorded: string[]) {
+    super(why);
     this.origin = origin;
     this.code = code;
     this.recorded = recorded;
@@ -27,15 +33,58 @@ export class CodeGate {
   readonly extensions: readonly Extension[];
   /** Writes to standard error. */
   readonly warn: (text: string) => void;
-  isClosed = false;
+  policy: CodePolicy = "trusted";
   /** True once a part of the answer is missing. The command must not pass then. */
   hasWithheld = false;
+  readonly #cwd: string;
   /** Code that several files share is named once. */
   readonly #said = new Set<string>();
+  /** The text of each stored file that the command has read. For a journal, that is its header. */
+  readonly #opened = new Map<string, string>();
+  readonly #trust = new Map<string, boolean>();
 
-  constructor(extensions: readonly Extension[], warn: (text: string) => void) {
+  constructor(extensions: readonly Extension[], cwd: string, warn: (text: string) => void) {
     this.extensions = extensions;
+    this.#cwd = cwd;
     this.warn = warn;
+  }
+
+  /** Notes that the command has read a stored file. A file that was not opened is never trusted. */
+  open(origin: string, text: string): void {
+    this.#opened.set(origin, text);
+  }
+
+  /** For a file that has contributed no code, setting or override beyond the command's own. */
+  close(origin: string): void {
+    this.#opened.delete(origin);
+  }
+
+  /** False if what the command writes may be derived from a file that is not trusted. */
+  get trustsAll(): boolean {
+    return [...this.#opened.keys()].every((origin) => this.#trusts(origin));
+  }
+
+  /** Returns the part of the code that must not run. */
+  withheldOf(origin: string, code: readonly NamedCode[]): NamedCode[] {
+    const copies = code.flatMap(({ isCopy, name }) => (isCopy ? [name] : []));
+    for (const copy of copies) {
+      const read = (): void => this.open(copy, readText(resolve(this.#cwd, copy), copy, "copy"));
+      orElse(read, undefined);
+    }
+    if (this.policy !== "trusted") return this.policy === "all" ? [] : [...code];
+    return code.filter(({ isRelease, isCopy, name, path }) => {
+      if (isRelease) return false;
+      if (this.#trusts(origin)) return isCopy === true && !this.#trusts(name);
+      return path === undefined || !isShipped(resolve(path));
+    });
+  }
+
+  /** Says which part of an answer is missing, and why. */
+  whyMissing(origin: string, missing: string, code: readonly NamedCode[]): string {
+    const list = code.map(describeCode).join(", ");
+    if (this.policy === "none") return `${missing}, because --no-code rules out ${list}`;
+    if (this.#trusts(origin)) return `${missing}, because ${list} ${IS_FOREIGN}`;
+    return `${missing}, because the file ${IS_FOREIGN}, and names ${list}`;
   }
 
   /**
@@ -46,11 +95,11 @@ export class CodeGate {
    * @param missing What the answer lacks without the code, such as `the trial was not run`.
    */
   admits(origin: string, code: readonly NamedCode[], missing: string): boolean {
-    if (code.length === 0) return true;
     const file = onOneLine(origin);
-    if (this.isClosed) {
+    const withheld = this.withheldOf(origin, code);
+    if (withheld.length > 0) {
       this.hasWithheld = true;
-      this.#sayOnce("warning: ", `${file}: ${whyMissing(missing, code)}`);
+      this.#sayOnce("", `${file}: ${this.whyMissing(origin, missing, withheld)}`);
       return false;
     }
     for (const part of code) this.#sayOnce(`note: ${file} runs `, describeCode(part));
@@ -64,11 +113,22 @@ export class CodeGate {
     missing: string,
     recorded: string[] = [],
   ): void {
-    if (this.isClosed && code.length > 0) {
+    const withheld = this.withheldOf(origin, code);
+    if (withheld.length > 0) {
       this.hasWithheld = true;
-      throw new CodeWithheld(origin, code, missing, recorded);
+      const why = this.whyMissing(origin, missing, withheld);
+      throw new CodeWithheld(origin, withheld, why, recorded);
     }
     this.admits(origin, code, missing);
+  }
+
+  #trusts(origin: string): boolean {
+    const text = this.#opened.get(origin);
+    if (text === undefined) return false;
+    return getOrCreate(this.#trust, origin, () => {
+      const path = resolve(this.#cwd, origin);
+      return isRecordedAsOwn(text) || isInProject(path, this.#cwd) || isShipped(path);
+    });
   }
 
   #sayOnce(start: string, text: string): void {

@@ -5,27 +5,30 @@ import type { Extension } from "../extension.ts";
 import type { JournalHeader } from "../files/journal.ts";
 import { parseSeedRange } from "../planning/seeds.ts";
 import type { CodeGate } from "./code-gate.ts";
-import { codeIn, distinct } from "./named-code.ts";
+import { beyond, codeIn, distinct } from "./named-code.ts";
 import { codeOfScenarios, readWritten } from "./scenario-code.ts";
 
 /**
- * Takes everything that the rest of a campaign runs through the gate. `scenarios` are arguments, and
- * `journal` is the journal's name. Throws UsageError, ScenarioError or CodeWithheld.
+ * Takes everything that the rest of a campaign runs through the gate. `named` are the scenarios on the command
+ * line, and `journal` is the journal's name. Throws UsageError, ScenarioError or CodeWithheld.
  */
 export function requireJournalCode(
   header: JournalHeader,
-  scenarios: readonly string[],
+  named: readonly string[],
   journal: string,
   cwd: string,
   gate: CodeGate,
 ): void {
   const { variant, overrides = [] } = header;
   const use = { ...realKafkaOf(header), variant, overrides };
+  const scenarios = named.length > 0 ? named : (header.arguments ?? header.scenarios);
+  const own = named.flatMap((argument) => codeOfScenarios(argument, cwd, {}, gate.extensions));
   const code = distinct([
     ...codeIn(use, gate.extensions),
     ...scenarios.flatMap((argument) => codeOfScenarios(argument, cwd, use, gate.extensions)),
   ]);
-  gate.require(journal, code, "the campaign was not resumed", [
+  gate.open(journal, JSON.stringify(header));
+  gate.require(journal, beyond(own, code), "the campaign was not resumed", [
     `a campaign with the seeds ${header.seeds}, whose finished trials "trial merge" sums up`,
   ]);
 }

@@ -9,6 +9,12 @@ export interface NamedCode {
   readonly kind: string;
   /** Its path, command line or value. */
   readonly name: string;
+  /** Its file, if nothing else in the stored file decides what it does. One that we ship needs no trust. */
+  readonly path?: string | undefined;
+  /** True for an unmodified release of Kafka or ZooKeeper, or a part of one. It needs no trust. */
+  readonly isRelease?: boolean;
+  /** True for the copy of a property, which is a stored file too, and needs trust of its own. */
+  readonly isCopy?: boolean;
   /** Removes it from a scenario. Only code that changes no event of a trial has this. */
   readonly removeFrom?: (scenario: Scenario) => Scenario;
 }
@@ -32,12 +38,27 @@ export function codeIn(source: CodeSource, extensions: readonly CodeOwner[]): Na
   const { variant, scenario } = source;
   const predicate = scenario?.stepCheck;
   return [
-    ...(isVariantPath(variant) ? [{ kind: "variant", name: variant as string }] : []),
+    ...(isVariantPath(variant) ? [fileCode("variant", variant as string)] : []),
     ...(isVariantPath(predicate)
-      ? [{ kind: "predicate", name: predicate as string, removeFrom: withoutPredicate }]
+      ? [{ ...fileCode("predicate", predicate as string), removeFrom: withoutPredicate }]
       : []),
     ...extensions.flatMap((extension) => extension.codeIn?.(source) ?? []),
   ];
+}
+
+export function fileCode(kind: string, path: string): NamedCode {
+  return { kind, name: path, path };
+}
+
+/** Returns the part of `code` that `own` does not have. */
+export function beyond(own: readonly NamedCode[], code: readonly NamedCode[]): NamedCode[] {
+  const known = new Set(own.map(describeCode));
+  return code.filter((part) => !known.has(describeCode(part)));
+}
+
+/** True for a version such as 3.9 or 4.1.0, as opposed to a path or any other text. */
+export function isVersion(name: string): boolean {
+  return /^\d+(\.\d+){1,3}$/.test(name);
 }
 
 export function distinct(all: readonly NamedCode[]): NamedCode[] {
@@ -52,7 +73,7 @@ export function withoutPredicate(scenario: Scenario): Scenario {
 
 /** The code at `path`, which is next to a failure file that records a failed property. */
 export function propertyCopy(path: string): NamedCode {
-  return { kind: "property", name: path };
+  return { kind: "property", name: path, isCopy: true };
 }
 
 /** For example `the variant ./majority.ts`. */

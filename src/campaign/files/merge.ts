@@ -2,6 +2,8 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { UsageError } from "../../util/usage-error.ts";
+import type { CodeGate } from "../code/code-gate.ts";
+import { recordAsOwn } from "../code/trust-record.ts";
 import { formatShard, parseShard } from "../planning/shard.ts";
 import {
   hasFinished,
@@ -42,19 +44,26 @@ const SAME = {
  * Writes the merged journal to `path`. Throws UsageError if the journals belong to different
  * campaigns.
  */
-export function mergeJournals(names: readonly string[], cwd: string, path: string): Merged {
+export function mergeJournals(
+  names: readonly string[],
+  cwd: string,
+  path: string,
+  gate: CodeGate,
+): Merged {
   const parts = names.map((name) => {
     const file = resolve(cwd, name);
     if (!existsSync(file) || statSync(file).isDirectory()) {
       throw new UsageError(`${name}: no such journal`);
     }
     const header = readJournalHeader(file, name, "");
+    gate.open(name, JSON.stringify(header));
     return { name, file, header, elapsedMs: readJournalTrials(file, name, () => {}) };
   });
   const [first] = parts;
   if (first === undefined) throw new UsageError("expected journals: store/campaigns/*.ndjson");
   for (const { name, header } of parts) checkSame(header, name, first.header, first.name);
   const { shard, ...header } = first.header;
+  if (gate.trustsAll) recordAsOwn(JSON.stringify(header));
   writeOutput(path, `${JSON.stringify(header)}\n`, NEW_FILE);
   // The slowest shard goes last, so that its elapsed time becomes the campaign's.
   for (const { file, name } of [...parts].sort((a, b) => a.elapsedMs - b.elapsedMs)) {

@@ -1,10 +1,15 @@
 /** Reads a failure file from disk, and takes the code that it names through the gate. */
 
 import { resolve } from "node:path";
-import { type FailureFile, parseFailureFile } from "../../analysis/replay/failure-file.ts";
+import {
+  type FailureFile,
+  mapScenarioPaths,
+  parseFailureFile,
+} from "../../analysis/replay/failure-file.ts";
 import { plural } from "../../util/numbers.ts";
-import { type CodeGate, whyMissing } from "../code/code-gate.ts";
-import { type CodeSource, codeIn, onOneLine } from "../code/named-code.ts";
+import { orElse } from "../../util/or-else.ts";
+import type { CodeGate } from "../code/code-gate.ts";
+import { beyond, type CodeSource, codeIn, type NamedCode, onOneLine } from "../code/named-code.ts";
 import { readText } from "../library.ts";
 import { memoryError } from "../memory.ts";
 import { variantDigest } from "../variants/variant-files.ts";
@@ -15,12 +20,14 @@ export interface FailureUse {
   readonly ignores?: readonly Exclude<keyof CodeSource, "scenario">[];
   /** Removes the parts of the scenario that the answer does not depend on. */
   readonly reduce?: (scenario: FailureFile["scenario"]) => FailureFile["scenario"];
-  /** True if a closed gate may leave out the user's checks. The caller must then heed `withheld`. */
+  /** What the command's own scenario and flags say. The file needs no trust for the code that they name. */
+  readonly own?: CodeSource;
+  /** True if the gate may leave out the user's checks. The caller must then heed `withheld`. */
   readonly acceptsFewerChecks?: boolean;
 }
 
 export interface OpenedFailure extends FailureFile {
-  /** Says which checks a closed gate has removed from the scenario. Its trial must not pass. */
+  /** Says which checks the gate has removed from the scenario. Its trial must not pass. */
   readonly withheld?: string;
 }
 
@@ -41,26 +48,42 @@ export function readFailureFile(
   const tooLarge = memoryError(stored.scenario, argument);
   if (tooLarge !== null) warn(`warning: ${tooLarge.message}\n`);
   const { ignores = [], reduce = (scenario) => scenario } = use;
-  const codeOf = (file: CodeSource) =>
+  const codeOf = (file: CodeSource): NamedCode[] =>
     codeIn({ ...file, ...Object.fromEntries(ignores.map((key) => [key, undefined])) }, extensions);
   const variant = ignores.includes("variant") ? null : stored.variant;
   let file: OpenedFailure = { ...stored, variant, scenario: reduce(stored.scenario) };
-  // Code that does not run need not exist, so a closed gate comes before the search for it.
-  if (!gate.isClosed || codeOf(file).length === 0) {
-    for (const extension of extensions)
-      file = extension.locateFiles?.(file, argument, cwd, warn) ?? file;
-  }
-  const code = codeOf(file);
-  if (!use.acceptsFewerChecks || code.some(({ removeFrom }) => removeFrom === undefined)) {
+  const locate = (say: typeof warn): FailureFile =>
+    extensions.reduce(
+      (from, { locateFiles }) => locateFiles?.(from, argument, cwd, say) ?? from,
+      file,
+    );
+  gate.open(argument, text);
+  // Code that does not run need not exist.
+  const found = orElse(() => locate(() => {}), file);
+  const own = gate.policy === "none" ? undefined : use.own;
+  const isOwn =
+    own !== undefined && beyond(codeOf(absolute(own)), codeOf(absolute(found))).length === 0;
+  if (isOwn) gate.close(argument);
+  const code = isOwn ? [] : codeOf(found);
+  const withheld = gate.withheldOf(argument, code);
+  file = withheld.length === 0 ? locate(warn) : found;
+  if (!use.acceptsFewerChecks || withheld.some(({ removeFrom }) => removeFrom === undefined)) {
     gate.require(argument, code, NOT_RUN, recordedFacts(stored));
   } else if (!gate.admits(argument, code, NOT_CHECKED)) {
-    const scenario = code.reduce((rest, part) => part.removeFrom?.(rest) ?? rest, file.scenario);
-    file = { ...file, scenario, withheld: whyMissing(NOT_CHECKED, code) };
+    const scenario = withheld.reduce(
+      (rest, part) => part.removeFrom?.(rest) ?? rest,
+      file.scenario,
+    );
+    file = { ...file, scenario, withheld: gate.whyMissing(argument, NOT_CHECKED, withheld) };
   }
   const digest = variantDigest(file.variant);
   if (digest !== undefined && digest !== file.variantDigest)
     warn(`warning: ${file.variant} has changed since the recording, and runs as it is now\n`);
   return { ...file, variant: file.variant ?? stored.variant };
+}
+
+function absolute({ scenario, ...source }: CodeSource): CodeSource {
+  return { ...source, ...(scenario && { scenario: mapScenarioPaths(scenario, resolve) }) };
 }
 
 function recordedFacts(file: FailureFile): string[] {

@@ -11,6 +11,8 @@ import { dirname, join, resolve, sep } from "node:path";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { orElse } from "../../util/or-else.ts";
+import type { CodeGate } from "../code/code-gate.ts";
+import { recordAsOwn } from "../code/trust-record.ts";
 import { noteQuiet } from "../planning/known-failures.ts";
 import { TOOL } from "../version.ts";
 import type { TrialSummary } from "../workers/task.ts";
@@ -29,12 +31,21 @@ export class Store {
   readonly #cwd: string;
   readonly #root: string;
   readonly #inputs: InputFiles;
+  readonly #gate: Pick<CodeGate, "trustsAll">;
   /** The first write error, if any. Results are still printed when the store is not writable. */
   problem: string | null = null;
   #journal: string | null = null;
 
-  /** No failure file among the `inputs` is changed. */
-  constructor(cwd: string, inputs = new InputFiles()) {
+  /**
+   * No failure file among the `inputs` is changed. A command that opens stored files passes its `gate`, so that
+   * nothing that it derives from an untrusted file becomes trusted.
+   */
+  constructor(
+    cwd: string,
+    inputs = new InputFiles(),
+    gate: Pick<CodeGate, "trustsAll"> = { trustsAll: true },
+  ) {
+    this.#gate = gate;
     this.#inputs = inputs;
     this.#cwd = cwd;
     this.#root = join(cwd, "store");
@@ -59,7 +70,7 @@ export class Store {
         folder = join(this.#folderOf(scenario), `${name}.${i}`);
       }
       const path = join(folder, "failure.json");
-      saveFailure(path, { text, predicate });
+      saveFailure(path, { text, predicate, isForeign: !this.#gate.trustsAll });
       this.#pointLatest(folder);
       return relativePath(this.#cwd, path);
     });
@@ -184,7 +195,10 @@ export class Store {
     this.#journal = this.newJournal(now);
     if (this.#journal === null) return null;
     const process = thisProcess();
-    this.#append({ kind: "campaign", tool: TOOL, at: now.toISOString(), process, ...header });
+    const line = { kind: "campaign", tool: TOOL, at: now.toISOString(), process, ...header };
+    // Only the header names code, and all of it comes from the command line.
+    recordAsOwn(JSON.stringify(line));
+    this.#append(line);
     return this.#journal === null ? null : relativePath(this.#cwd, this.#journal);
   }
 

@@ -9,7 +9,8 @@ import {
 import { planToJson } from "../../faults/schema.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import type { CodeGate } from "../code/code-gate.ts";
+import { type CodeGate, CodeWithheld } from "../code/code-gate.ts";
+import type { CodeSource } from "../code/named-code.ts";
 import { readFailureFile } from "../files/read-failure.ts";
 import { contentDigest } from "../files/scenario-digest.ts";
 import { readText, type ScenarioSource } from "../library.ts";
@@ -20,6 +21,8 @@ import type { KnownFailure } from "./known-failures.ts";
 export interface SkippedFailure {
   readonly file: string;
   readonly reason: string;
+  /** True if its code may not run. The campaign cannot pass then. */
+  readonly isWithheld?: true;
 }
 
 interface Reruns {
@@ -29,10 +32,15 @@ interface Reruns {
   readonly skipped: readonly SkippedFailure[];
 }
 
-/** Throws CodeWithheld, because a campaign that left out such a failure would leave a journal that passes. */
+interface OwnScenario {
+  readonly source: ScenarioSource;
+  /** What the campaign itself runs with that seed. */
+  readonly ownFor: (seed: string) => CodeSource;
+}
+
 export function planReruns(
   known: readonly KnownFailure[],
-  source: ScenarioSource,
+  { source, ownFor }: OwnScenario,
   cwd: string,
   gate: CodeGate,
 ): Reruns {
@@ -47,10 +55,18 @@ export function planReruns(
         continue;
       }
       // Only a failure with the campaign's own variant is known to it.
-      const recorded = readFailureFile(file, cwd, gate, { ignores: ["variant"] });
+      const recorded = readFailureFile(file, cwd, gate, {
+        ignores: ["variant"],
+        own: ownFor(seed),
+      });
       const plan = planToJson(recorded.plan);
       stored.push({ file, seed, text: formatFailureFile({ ...recorded, plan }) });
     } catch (error) {
+      if (error instanceof CodeWithheld) {
+        gate.close(file);
+        skipped.push({ file, reason: error.message, isWithheld: true });
+        continue;
+      }
       if (!(error instanceof UsageError || error instanceof ScenarioError)) throw error;
       skipped.push({ file, reason: "it cannot be loaded" });
     }

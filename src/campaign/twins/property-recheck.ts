@@ -13,6 +13,9 @@ import type { TrialResult } from "../../trial/result.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { loadProperty, NEEDS_PARTS } from "../files/property-file.ts";
 
+/** Completes a sentence about the copy of a property. The gate has said why. */
+export const MAY_NOT_RUN: string = "is not trusted";
+
 export interface RecordedProperty {
   readonly failure: PropertyFailure;
   /** The absolute path at which the copy of its code should be. */
@@ -58,12 +61,12 @@ export function recheckProperty(
   if (recorded.isInconclusive)
     return { isUnknown: true, note: "The recording refuted nothing. Rerun the property." };
   const isWithheld = existsSync(property.path) && !admitsCopy();
-  const rechecked = isWithheld ? "is ruled out by --no-code" : runCopy(property, result, runWith);
+  const rechecked = isWithheld ? MAY_NOT_RUN : runCopy(property, result, runWith);
   if (typeof rechecked !== "string") return rechecked;
   const problem = `Its code cannot run again, because its copy (*.property.mjs) ${rechecked}.`;
   const { mustBeZero = "" } = recorded;
   const count: unknown = Reflect.get(result.outcome, mustBeZero);
-  // Only the file says that the predicate required nothing else, and the flag means that it is not trusted.
+  // Only the file says that the predicate required nothing else, and it is not trusted.
   if (typeof count !== "number" || (isWithheld && count === 0))
     return { isUnknown: true, note: problem };
   const note = `${problem} It required only that outcome.${mustBeZero} is 0, which was checked.`;

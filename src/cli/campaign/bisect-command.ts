@@ -10,9 +10,11 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type FailureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
 import { propertyCopy } from "../../campaign/code/named-code.ts";
+import { recordAsOwn, STATE_VARIABLE } from "../../campaign/code/trust-record.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
 import { saveFailure } from "../../campaign/files/save-failure.ts";
+import { readText } from "../../campaign/library.ts";
 import { rateOf } from "../../campaign/results/odds.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
@@ -24,10 +26,10 @@ import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
-import { gateOf } from "../no-code.ts";
 import { readCount } from "../options.ts";
 import { readFailureArgument, scenarioOfFailure } from "../request/named-trial.ts";
 import { realOverrides } from "../request/real-option.ts";
+import { gateOf } from "../stored-code.ts";
 
 export interface BisectOptions {
   readonly good: string;
@@ -65,11 +67,16 @@ export async function bisectCommandLine(
   git("worktree", "add", "--detach", "--quiet", tree, options.bad);
   const moved = withJarsIn(tree, file, git("rev-parse", "--show-toplevel"));
   const path = moved === null ? resolve(io.cwd, argument) : join(folder, "failure.json");
-  if (moved !== null) saveFailure(path, { text: formatFailureFile(moved) });
+  if (moved !== null) saveFailure(path, { text: formatFailureFile(moved), isForeign: true });
+  // The file has passed the gate. Older commits lack `--run-code`, so the checkouts get a record of their own.
+  const state = join(folder, "state");
+  for (const stored of [path, propertyPathOf(path)].filter(existsSync))
+    recordAsOwn(readText(stored, stored, "failure file"), state);
   const test = (commit: Commit): boolean | null => {
     git("-C", tree, "checkout", "--quiet", "--force", commit.id);
     const shown = shows({
       tree,
+      state,
       file: path,
       check,
       seeds,
@@ -183,6 +190,7 @@ function search(commits: readonly Commit[], test: (commit: Commit) => boolean | 
 /** Returns true if the failure occurs in this checkout, or null if it cannot be built or run. */
 function shows(of: {
   readonly tree: string;
+  readonly state: string;
   readonly file: string;
   readonly check: string;
   readonly seeds: number;
@@ -190,11 +198,12 @@ function shows(of: {
   readonly scenario: readonly string[];
   readonly options: BisectOptions;
 }): boolean | null {
-  const { tree, file, check, seeds, failure, scenario, options } = of;
+  const { tree, state, file, check, seeds, failure, scenario, options } = of;
   const shell = (command: string, ...words: readonly string[]) =>
     spawnSync([command, ...words.map(shellWord)].join(" "), {
       shell: true,
       cwd: tree,
+      env: { ...process.env, [STATE_VARIABLE]: state },
       encoding: "utf8",
       maxBuffer: 2 ** 28,
     });

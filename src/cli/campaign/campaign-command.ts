@@ -38,6 +38,7 @@ import { type Output, outputOf, warnAboutStore } from "../output.ts";
 import { Progress } from "../progress.ts";
 import { closeRunner, stopOrQuit } from "../quit.ts";
 import { realOverrides } from "../request/real-option.ts";
+import { gateOf } from "../stored-code.ts";
 import { BackgroundJobs } from "./background-jobs.ts";
 import { type CampaignPart, joinCampaign } from "./campaign-parts.ts";
 import { type CampaignPlan, type PlanOptions, planCampaign } from "./campaign-plan.ts";
@@ -85,7 +86,7 @@ export async function campaignCommandLine(
     workers: readWorkers(options.workers) ?? availableParallelism(),
   };
   readFailOn(options.failOn);
-  const store = new Store(io.cwd);
+  const store = new Store(io.cwd, undefined, gateOf(io));
   const parts = await joinCampaign(options, io);
   let plan = planCampaign(
     names,

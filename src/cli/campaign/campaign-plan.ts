@@ -54,7 +54,6 @@ import type { ServiceEngine } from "../../trial/applications/records.ts";
 import { untestedConditions } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
-import { gateOf, guardScenario } from "../no-code.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";
 import { printWarnings } from "../request/named-trial.ts";
 import {
@@ -63,6 +62,7 @@ import {
   type RequestOptions,
   readRequest,
 } from "../request/request-options.ts";
+import { gateOf, guardScenario } from "../stored-code.ts";
 import { refuseUnmeasured } from "./ci-output.ts";
 
 /** The grid has its own seeds, and the options for Kafka do not apply to an ensemble. */
@@ -314,6 +314,8 @@ function load(
     const seeds = drawn.length > 0 && under.failOn?.length ? SAMPLED_SEEDS : 1;
     for (let i = 0; i < seeds; i++)
       samples.push(scenarioFor(String(Math.min(range.from + i, range.to))).scenario);
+    const known = () => knownFailures(cwd, name, { ...under, overrides });
+    const ownFor = (seed: string) => ({ ...under.kafka, scenario: scenarioFor(seed).scenario });
     scenarios.push({
       name,
       source,
@@ -325,7 +327,7 @@ function load(
       warnings: [...settingWarnings(notes), ...untested],
       weight: nemesis === undefined ? 1 : NEMESIS_WEIGHT,
       knownSeeds: [],
-      ...(gate && planReruns(knownFailures(cwd, name, { ...under, overrides }), source, cwd, gate)),
+      ...(gate && planReruns(known(), { source, ownFor }, cwd, gate)),
       expectedOutside: expect.outside,
       expected,
       unenforced,
@@ -383,7 +385,7 @@ function resumedPlan(
   const { overrides = [], failOn = [], warnings = [], isTour = false } = header;
   const wanted = names.length > 0 ? names : (header.arguments ?? header.scenarios);
   const gate = options.runs === false ? null : gateOf(io);
-  if (gate !== null) requireJournalCode(header, wanted, shown, io.cwd, gate);
+  if (gate !== null) requireJournalCode(header, names, shown, io.cwd, gate);
   const variant = options.runs === false ? (header.variant ?? null) : resumedVariant(header);
   const loadAll = (all: readonly string[]) =>
     load(

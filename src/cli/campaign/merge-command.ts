@@ -12,6 +12,7 @@ import { Store } from "../../campaign/files/store.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
+import { gateOf } from "../stored-code.ts";
 import { type CampaignCommandOptions, campaignCommandLine } from "./campaign-command.ts";
 
 export type MergeOptions = Pick<CampaignCommandOptions, "json" | "junit" | "report" | "verbose">;
@@ -27,6 +28,7 @@ export async function mergeCommandLine(
     journals.flatMap((name) => expanded(name, io.cwd)),
     io.cwd,
     path,
+    gateOf(io),
   );
   const resume = relativePath(io.cwd, path);
   const code = await campaignCommandLine(

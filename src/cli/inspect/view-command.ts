@@ -6,7 +6,7 @@ import { repetitionOf } from "../../analysis/replay/recorded-property.ts";
 import { withFailures } from "../../analysis/summary/failed-summary.ts";
 import { type Summary, summarize } from "../../analysis/summary/summary.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
-import { CodeWithheld, whyMissing } from "../../campaign/code/code-gate.ts";
+import { CodeWithheld } from "../../campaign/code/code-gate.ts";
 import { onOneLine } from "../../campaign/code/named-code.ts";
 import { REPORT, TRACE } from "../../campaign/files/output-kinds.ts";
 import { type FailureUse, readFailureFile } from "../../campaign/files/read-failure.ts";
@@ -31,7 +31,6 @@ import { grouped, paint, plural } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
-import { gateOf, guardScenario } from "../no-code.ts";
 import { readSeed } from "../options.ts";
 import { viewCallFile } from "../replay/replay-calls.ts";
 import {
@@ -45,6 +44,7 @@ import {
 } from "../request/named-trial.ts";
 import { realOverrides } from "../request/real-option.ts";
 import { forScenarios, readRequest } from "../request/request-options.ts";
+import { gateOf, guardScenario } from "../stored-code.ts";
 
 export interface ViewOptions extends NamingOptions {
   readonly out?: string;
@@ -205,7 +205,7 @@ export function failureReport(path: string, io: Io): string | null {
     return reportHtml({ title: reportTitle(recording), recording });
   } catch (error) {
     if (!(error instanceof CodeWithheld)) throw error;
-    printWarnings([`${onOneLine(path)}: ${whyMissing("it has no report", error.code)}`], io);
+    io.err(`${onOneLine(path)} has no report: ${error.message}\n`);
     return null;
   }
 }

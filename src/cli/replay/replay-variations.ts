@@ -19,6 +19,7 @@ import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { readCount } from "../options.ts";
 import { warnAboutStore } from "../output.ts";
+import { gateOf } from "../stored-code.ts";
 import {
   readTwinLimits,
   type TwinLimits,
@@ -119,11 +120,13 @@ function stored(
     ...(expected && { expected }),
     ...(isShipped && { isShipped }),
   });
-  const store = new Store(io.cwd, io.outputs.inputs);
+  const store = new Store(io.cwd, io.outputs.inputs, gateOf(io));
   const predicate =
     property && varied.property
       ? orElse(() => readFileSync(property.path, "utf8"), null)
       : undefined;
+  // The replay may not have run this copy.
+  if (property && predicate) gateOf(io).open(property.path, predicate);
   const file = store.writeFailure(`${scenario.name}-varied`, fingerprint, variant, text, predicate);
   warnAboutStore(store, io);
   // A known bug by itself fails no command.

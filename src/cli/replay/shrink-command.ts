@@ -59,6 +59,7 @@ import {
   readScenarioArgument,
 } from "../request/named-trial.ts";
 import { clusterOptionsOf, realOverrides } from "../request/real-option.ts";
+import { gateOf } from "../stored-code.ts";
 import {
   type Choice,
   chooseTarget,
@@ -265,7 +266,7 @@ function writeFiles(
     ...(property && { property }),
     ...(isShipped && { isShipped }),
   });
-  const store = new Store(io.cwd, io.outputs.inputs);
+  const store = new Store(io.cwd, io.outputs.inputs, gateOf(io));
   const file = store.writeFailure(scenario.name, seed, variant, text, choice.source);
   const textAt = (path: string): string => regressionText(result, commandFor(path, result, kafka));
   const scenarioFile =

@@ -9,6 +9,7 @@ import {
   type PropertyFile,
   propertyPathOf,
 } from "../../campaign/files/property-file.ts";
+import { MAY_NOT_RUN } from "../../campaign/twins/property-recheck.ts";
 import {
   findingsOf,
   harmFindings,
@@ -27,7 +28,7 @@ import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import type { Io } from "../io.ts";
-import { gateOf } from "../no-code.ts";
+import { gateOf } from "../stored-code.ts";
 import { runAndWarn } from "./named-trial.ts";
 
 export interface NamedFailure {
@@ -121,7 +122,7 @@ function followProperty(
   if (!harm) gateOf(io).require(argument, copy, missing, [formatPropertyFailure(property)]);
   const repeated = gateOf(io).admits(argument, copy, missing)
     ? repeatProperty(property, code, replayed)
-    : "is ruled out by --no-code";
+    : MAY_NOT_RUN;
   if (typeof repeated !== "string")
     return { main: repeated, code, note: `This runs the copy of its ${repeated.kind} in ${path}.` };
   const problem = `Its code cannot run again, because ${path} ${repeated}.`;

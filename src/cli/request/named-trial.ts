@@ -29,8 +29,8 @@ import { variantName } from "../../trial/variant/names.ts";
 import type { TrialName } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
-import { gateOf, guardScenario } from "../no-code.ts";
 import { readSeed } from "../options.ts";
+import { gateOf, guardScenario } from "../stored-code.ts";
 import { type Backend, backendFor } from "./backend.ts";
 import { clusterOptionsOf, forRealCode, realOverrides } from "./real-option.ts";
 import {

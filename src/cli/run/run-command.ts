@@ -41,7 +41,6 @@ import {
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
-import { guardScenario } from "../no-code.ts";
 import { readFingerprint, readLog, readSeed } from "../options.ts";
 import { type Output, outputOf, warnAboutStore } from "../output.ts";
 import type { RequestExtension } from "../request/extension.ts";
@@ -53,6 +52,7 @@ import {
   trialOfRequest,
 } from "../request/named-trial.ts";
 import { forScenarios, readRequest } from "../request/request-options.ts";
+import { guardScenario } from "../stored-code.ts";
 import { type Executed, execute, exitCodeOf, printResult } from "./execute.ts";
 
 export interface RunOptions extends NamingOptions {

@@ -11,8 +11,8 @@ import { ESCAPE } from "../../ui/report/terminal/safe-output.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
-import { guardScenario } from "../no-code.ts";
 import { readSeed } from "../options.ts";
+import { guardScenario } from "../stored-code.ts";
 import { type RunOptions, runCommandLine } from "./run-command.ts";
 
 /** Polling catches every way in which editors replace files, unlike file system events. */

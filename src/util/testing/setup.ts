@@ -1,6 +1,7 @@
 /** Runs before each test file. It seeds fast-check, so that a commit always gets the same result. */
 import { appendFileSync } from "node:fs";
-import { relative } from "node:path";
+import { tmpdir } from "node:os";
+import { join, relative } from "node:path";
 // esbuild keeps the working directory in which it was loaded, and some tests enter one that they then delete.
 import "esbuild";
 import fc from "fast-check";
@@ -10,6 +11,9 @@ import { cpuSeconds } from "./cpu-time.ts";
 import { soakSeed } from "./samples.ts";
 
 const { PROPERTY_RUNS, TEST_CPU_LOG } = process.env;
+
+// The files that tests write must not fill the user's own record of trusted files.
+process.env["XDG_STATE_HOME"] = join(tmpdir(), `kafka-trial-tests-${process.getuid?.() ?? ""}`);
 
 // A long search, which `PROPERTY_RUNS` requests, needs a fresh seed. The soak brings its own.
 if (soakSeed !== null || PROPERTY_RUNS === undefined) fc.configureGlobal({ seed: soakSeed ?? 1 });

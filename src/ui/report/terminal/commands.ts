@@ -186,6 +186,8 @@ export interface ReplayChanges {
   readonly failOn?: readonly string[] | undefined;
   /** False with `--no-code`, which a pasted command must keep. */
   readonly code?: boolean | undefined;
+  /** True with `--run-code`, which it must keep too. */
+  readonly runCode?: boolean | undefined;
 }
 
 function replayArguments(changes: ReplayChanges): string[] {
@@ -194,6 +196,7 @@ function replayArguments(changes: ReplayChanges): string[] {
   const words = Object.entries(flags).flatMap(([flag, values]) =>
     [values ?? []].flat().map((value) => `--${flag} ${shellWord(value)}`),
   );
+  if (changes.runCode === true) return [...words, "--run-code"];
   return changes.code === false ? [...words, "--no-code"] : words;
 }
 
