@@ -2,6 +2,7 @@ name: compression
 description: >-
   Compaction rewrites batches of all four codecs and keeps each key's last record. Run it with
   --real.
+kafka: 4.4
 timeouts: fast
 duration: 20s
 cluster:

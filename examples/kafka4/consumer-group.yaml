@@ -2,6 +2,7 @@ name: consumer-group
 description: >-
   A group with group.protocol=consumer skips nothing and never reprocesses committed records. Run it
   with --real.
+kafka: 4.4
 timeouts: fast
 duration: 25s
 cluster:

@@ -1,6 +1,7 @@
 name: share-group
 description: >-
   A share group delivers every record and never redelivers an accepted one. Run it with --real.
+kafka: 4.4
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,5 +1,6 @@
 name: streams-group
 description: "Kafka Streams with group.protocol=streams counts each record exactly once. Run it with --real."
+kafka: 4.4
 timeouts: fast
 duration: 15s
 cluster:

@@ -1,6 +1,7 @@
 name: transactions
 description: >-
   Version 2 transactions copy each record exactly once. Run it with --real.
+kafka: 4.4
 timeouts: fast
 duration: 25s
 cluster:

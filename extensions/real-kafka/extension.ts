@@ -3,15 +3,12 @@
 import type { Extension } from "../../src/campaign/extension.ts";
 import { clustersAtOnce } from "./limits.ts";
 import { realCodeIn } from "./named-code.ts";
-import { unusedReleaseNotes, voterNotes } from "./unused-release.ts";
+import { voterNotes } from "./static-voters.ts";
 import { backendOf, comparedWithUnpatched } from "./workers.ts";
 
 /** Its servers join a trial as a `ClusterBackend`, and only on request. */
 export const REAL_KAFKA: Extension = {
   codeIn: realCodeIn,
-  notesOn: (file, overrides, implied) => [
-    ...unusedReleaseNotes(file, overrides, implied),
-    ...voterNotes(file, overrides),
-  ],
+  notesOn: voterNotes,
   backend: { optionsFor: backendOf, comparedWithUnpatched, clustersAtOnce },
 };

@@ -1,7 +1,14 @@
 /** What the readers of the different file formats are given, and what they find. */
 
 import type { Override } from "../../src/scenario/overrides.ts";
-import { type SettingNote, warningNote } from "../../src/scenario/settings/read-settings.ts";
+import { ScenarioError } from "../../src/scenario/scenario-error.ts";
+import {
+  type Consequence,
+  formatPlace,
+  HARMLESS,
+  type SettingNote,
+  warningNote,
+} from "../../src/scenario/settings/read-settings.ts";
 import {
   type Deployment,
   EPHEMERAL_WARNING,
@@ -113,6 +120,10 @@ export interface DefinedCluster {
 
 /** Collects what a reader finds in one file, or in several that a tool reads as one. */
 export class FileContents {
+  /** See `ReadOptions`. */
+  isDeployed = false;
+  /** True if the file is a plain list of properties. */
+  hasProperties = false;
   readonly entries: Placed[] = [];
   /** Overrides for the node and partition counts that the resources specify. */
   readonly shape: Override[] = [];
@@ -223,15 +234,35 @@ export class FileContents {
     return { file, line: line - before };
   }
 
-  warn(line: number | null, text: string, name = "file"): void {
-    this.unknown(undefined, line, text, name);
+  /** Records how a trial differs from the file. By default, that can change any answer. */
+  warn(line: number | null, text: string, name = "file", consequence?: Consequence): void {
+    this.unknown(undefined, line, text, name, consequence);
+  }
+
+  /** Records what Kafka does in the same way, or what cannot change the answer of a scenario. */
+  remark(line: number | null, text: string, name = "file"): void {
+    this.warn(line, text, name, HARMLESS);
+  }
+
+  /** Throws ScenarioError, unless the file is in use. An audit reports the line instead. */
+  reject(line: number, text: string, name = "file", values?: Unknown): void {
+    const place = this.locate(line);
+    if (!this.isDeployed) throw new ScenarioError(place.file, place.line, "", text);
+    this.unknown(values, line, text, name);
   }
 
   /** Like `warn`, for something that leaves `values` undetermined. */
-  unknown(values: Unknown | undefined, line: number | null, text: string, name = "file"): void {
+  unknown(
+    values: Unknown | undefined,
+    line: number | null,
+    text: string,
+    name = "file",
+    consequence?: Consequence,
+  ): void {
     const place = this.locate(line ?? 0);
     this.accounted.add(line ?? 0);
-    const note = warningNote(name, `${place.file}${line ? `:${place.line}` : ""}: ${text}`);
+    const where = formatPlace(place.file, line && place.line);
+    const note = warningNote(name, `${where}: ${text}`, { place: where, ...consequence });
     const origin = { from: place.file, line: line ? place.line : undefined };
     this.notes.push(values ? { ...note, unknown: { ...values, ...origin } } : note);
   }
@@ -287,7 +318,7 @@ export class FileContents {
   setEphemeral(line: number): void {
     const files = new Set(this.deployment.ephemeralIn).add(this.locate(line).file);
     this.deployment = { ...this.deployment, isEphemeral: true, ephemeralIn: [...files] };
-    this.warn(line, EPHEMERAL_WARNING, STORAGE_NOTE);
+    this.remark(line, EPHEMERAL_WARNING, STORAGE_NOTE);
   }
 
   /** Records that the logs are written to `folder`, and not to the volume at `volume`. */
@@ -295,7 +326,10 @@ export class FileContents {
     if (this.deployment.missedVolume !== undefined) return;
     this.setEphemeral(line);
     this.deployment = { ...this.deployment, missedVolume: volume };
-    this.warn(line, `Kafka writes its logs to ${folder}, which is outside the volume at ${volume}`);
+    this.remark(
+      line,
+      `Kafka writes its logs to ${folder}, which is outside the volume at ${volume}`,
+    );
   }
 
   /** Records a doubt about the storage. Only an audit replaces containers, so only it shows these. */
@@ -309,17 +343,19 @@ export class FileContents {
       { ...MORE_PARTS, remedy: "give the quorum persistent storage" },
       line,
       "the quorum's ephemeral storage is not simulated",
+      "file",
+      HARMLESS,
     );
   }
 
   /** Records that the platform assigns the racks. */
   setRackAware(line: number, nodeLabel?: string): void {
     if (nodeLabel === "kubernetes.io/hostname") {
-      this.warn(line, "each machine is a rack of its own, so Kafka does not know the zones");
+      this.remark(line, "each machine is a rack of its own, so Kafka does not know the zones");
       return;
     }
     this.deployment = { ...this.deployment, zones: USUAL_ZONES };
-    this.warn(line, RACKS_WARNING, RACKS_NOTE);
+    this.remark(line, RACKS_WARNING, RACKS_NOTE);
   }
 
   setGrace(seconds: string | undefined): void {

@@ -63,7 +63,9 @@ export function controlPlane(settings: Settings, contents: FileContents): Overri
   if (kraft === null) return [];
   const roles = settingIn(settings, "process.roles");
   if (roles === "" && settingIn(settings, "zookeeper.connect") !== "")
-    contents.warn(null, LEFT_OVER);
+    contents.warn(null, LEFT_OVER, "file", {
+      remedy: "Remove zookeeper.connect or controller.listener.names",
+    });
   const { controllers, combined, isStatic, hasBootstrapServers } = kraft;
   // A broker may find a static quorum in this way too, but a controller may not.
   const hasController =

@@ -1,4 +1,4 @@
-/** A value that Kafka would read differently is kept, and gets a warning with Kafka's reading. */
+/** An audit gets the value that Kafka would, or none, and reports the line. */
 import { expect, test } from "vitest";
 import { readSettingsFile } from "./settings-file.ts";
 
@@ -28,22 +28,25 @@ test.each([
   [
     "a.properties",
     'client.rack="west"',
-    "west",
-    ':1: client.rack is read as west, but Kafka would get "west"',
+    '"west"',
+    ':1: client.rack is written as west, but Kafka would get "west"',
   ],
-  ["a.properties", "min.insync.replicas='2' # safe", "2", "would get '2' # safe"],
-  ["a.properties", "acks=1\u00a0", "1", "would get 1\u00c2\\u00a0"],
-  ["a.properties", "\u00a0acks=1", "1", "would ignore it, because it gets the name"],
-  ["a.properties", "export acks=1", "1", "would ignore it, because it gets the name export"],
-  ["a.properties", "client.rack=z\u00fcrich", "z\u00fcrich", "would get z\u00c3\u00bcrich"],
+  ["a.properties", "min.insync.replicas='2' # safe", null, "would get '2' # safe"],
+  ["a.properties", "acks=1\u00a0", null, "would get 1\u00c2\\u00a0"],
+  ["a.properties", "\u00a0acks=1", null, "would ignore it, because it gets the name"],
+  ["a.properties", "export acks=1", null, "would ignore it, because it gets the name export"],
+  ["a.properties", "client.rack=z\u00fcrich", "z\u00c3\u00bcrich", "would get z\u00c3\u00bcrich"],
   ["a.properties", "acks=1\nssl.truststore.location=C:\\users\\a", "1", ":2: Kafka cannot load"],
-  ["application.properties", 'spring.kafka.producer.acks="1"', "1", 'would get "1"'],
+  ["application.properties", 'spring.kafka.producer.acks="1"', null, 'would get "1"'],
   ["a.properties", 'acks=1\nbootstrap.servers="a:1"', "1", 'would get "a:1"'],
-  ["zoo.cfg", 'tickTime="500"', "500", 'ZooKeeper would get "500"'],
-  ["map.yaml", CONFIG_MAP, "1", 'map.yaml:5: acks is read as 1, but Kafka would get "1"'],
+  ["zoo.cfg", 'tickTime="500"', null, 'ZooKeeper would get "500"'],
+  ["map.yaml", CONFIG_MAP, null, 'map.yaml:5: acks is written as 1, but Kafka would get "1"'],
 ])("%s with %j", (file, text, value, warning) => {
   expect(read(file, text)).toEqual({
-    values: expect.arrayContaining([value]),
+    values:
+      value === null
+        ? expect.not.arrayContaining([text.match(/=\W*(\d+)/)[1]])
+        : expect.arrayContaining([value]),
     warnings: expect.stringContaining(warning),
   });
 });
@@ -65,7 +68,7 @@ test.each([
   ["# A comment.\nacks=1", "utf16le", "none of this file's settings"],
 ])("a byte order mark before %j in %s", (text, encoding, warning) => {
   const { values, warnings } = read("a.properties", text, Buffer.from(`\ufeff${text}`, encoding));
-  expect(values).toEqual(["1"]);
+  expect(values).toEqual(warning ? [] : ["1"]);
   expect(warnings).toEqual(warning && expect.stringContaining(warning));
 });
 

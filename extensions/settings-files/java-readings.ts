@@ -1,6 +1,6 @@
-/** Warns where Kafka, which uses `java.util.Properties`, would not get the value that was read. */
+/** Reads a file as Kafka does, which uses `java.util.Properties`. */
 
-import { isVariable, meaningOf } from "../../src/scenario/settings/names/spelling.ts";
+import { isSimulated, isVariable, meaningOf } from "../../src/scenario/settings/names/spelling.ts";
 import type { FileContents } from "./contents.ts";
 import type { Placed } from "./names/owners.ts";
 import { type Entry, trimmedByKafka } from "./text/properties.ts";
@@ -36,7 +36,7 @@ function javaDifference({ name, value, inJava }: Entry, owner = "Kafka"): string
     return `${owner} cannot load this file, because \\u needs four hexadecimal digits. Write a backslash as \\\\`;
   if (SECRET.test(name))
     return `${owner} would read ${name} differently, because it keeps quotes and unusual spaces`;
-  const read = `${name} is read as ${shown(value)}`;
+  const read = `${name} is written as ${shown(value)}`;
   if (inJava === null) return `${read}, but ${owner} would take it for a part of the line before`;
   if (inJava.name !== undefined)
     return `${read}, but ${owner} would ignore it, because it gets the name ${shown(inJava.name)}`;
@@ -71,20 +71,26 @@ function withEncoding(entry: Entry, encoding: Encoding, row: string, line: numbe
   return value === inJava.value ? entry : { ...entry, inJava: { ...inJava, value } };
 }
 
-/** An entry that does not matter gets a warning only if it keeps the file from loading. */
-export function warnOfJavaReadings<Read extends Entry>(
+/** Any text is a valid value for these. */
+const FREE_TEXT = /(^|\.)(id|rack|dirs?)$|^data(Log)?Dir$|^server\.\d+$/;
+
+/**
+ * Returns the entries that their program would apply, with the values that it would get. A line that was
+ * meant to set a simulated setting, but does not, rejects the file. Throws ScenarioError.
+ */
+export function asJavaReads<Read extends Entry>(
   entries: readonly Read[],
   contents: FileContents,
   matters: (entry: Read) => boolean,
   owner = "Kafka",
-): void {
+): Read[] {
   const encodings = new Map<string, Encoding | null>();
-  for (const entry of entries) {
+  return entries.flatMap((entry) => {
     const { file, line } = contents.locate(entry.line);
-    if (OTHER_FILE.test(file) || isVariable(entry.name)) continue;
+    if (OTHER_FILE.test(file) || isVariable(entry.name)) return entry;
     const exported = entry.name === "export" && /^[\w.-]+/.exec(entry.value)?.[0];
     if (exported && matters({ ...entry, name: exported }))
-      contents.warn(
+      contents.remark(
         entry.line,
         `${owner} ignores ${exported} after export, and so does this trial`,
       );
@@ -92,19 +98,27 @@ export function warnOfJavaReadings<Read extends Entry>(
       const bytes = JAVA_FILE.test(file) ? contents.neighbors.bytesOf?.(file) : null;
       encodings.set(file, bytes ? encodingOf(bytes) : null);
       if (encodings.get(file) === "UTF-16")
-        contents.warn(
+        contents.reject(
           entry.line,
           `${owner} would get none of this file's settings, because it is UTF-16`,
         );
     }
     const encoding = encodings.get(file) ?? "Latin-1";
-    if (encoding === "UTF-16") continue;
-    const row = contents.row(entry.line);
-    const read = withEncoding(entry, encoding, row, line);
-    if (read.inJava === undefined || !(read.inJava?.isMalformed || matters(entry))) continue;
+    if (encoding === "UTF-16") return [];
+    const read = withEncoding(entry, encoding, contents.row(entry.line), line);
+    const { inJava } = read;
+    if (inJava === undefined || !(inJava?.isMalformed || matters(entry))) return entry;
     const hint = read === entry ? "" : `. It reads this file as Latin-1, and not as ${encoding}`;
-    contents.warn(entry.line, `${javaDifference(read, owner)}${hint}`);
-  }
+    const text = `${javaDifference(read, owner)}${hint}`;
+    const isIgnored = inJava === null || inJava.name !== undefined;
+    const isFollowed = owner !== "Kafka" || PLACES.some((place) => isSimulated(entry.name, place));
+    if (inJava?.isMalformed || (isFollowed && (isIgnored || !FREE_TEXT.test(entry.name)))) {
+      contents.reject(entry.line, text);
+      return [];
+    }
+    contents.remark(entry.line, text);
+    return isIgnored ? [] : { ...entry, value: trimmedByKafka(inJava.value) };
+  });
 }
 
 /** Kafka ignores any other name, whatever its value. */

@@ -94,7 +94,7 @@ export function addNodeSettings(nodes: readonly ConfiguredNode[], contents: File
       : `is not set that way on ${names}`;
     if (setting === "min.insync.replicas" && odd.every(({ minIsr }) => minIsr !== undefined)) {
       const rule = "An audit applies each broker's own value, and other commands apply the lowest";
-      contents.warn(entry.line, `${entry.name}=${entry.value} ${text}. ${rule}`);
+      contents.remark(entry.line, `${entry.name}=${entry.value} ${text}. ${rule}`);
       continue;
     }
     const isOpen = setting in SAFETY && odd.some(({ settings }) => !settings.has(setting));

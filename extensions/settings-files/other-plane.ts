@@ -1,6 +1,6 @@
 /** Lets the files of brokers decide the control plane, and not those of a quorum. */
 import type { Override } from "../../src/scenario/overrides.ts";
-import { type SettingNote, warningNote } from "../../src/scenario/settings/read-settings.ts";
+import { remark, type SettingNote } from "../../src/scenario/settings/read-settings.ts";
 import { brokersOf } from "./node-settings.ts";
 import type { SettingsFile } from "./settings-file.ts";
 import type { Source } from "./sources.ts";
@@ -45,7 +45,7 @@ export function withoutOtherPlane<File extends Read>(
       : file;
   const used = planes.has("kraft") ? "KRaft" : "ZooKeeper";
   const noteOn = ({ source }: File): SettingNote =>
-    warningNote("file", `${source.files[0].file} is not applied: the cluster uses ${used}`);
+    remark("file", `${source.files[0].file} is not applied: the cluster uses ${used}`);
   return {
     kept: files.filter((file) => !isLeftOut(file)).map(withoutOwnRelease),
     notes: files.filter(isLeftOut).map(noteOn),

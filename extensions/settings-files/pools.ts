@@ -1,6 +1,11 @@
 /** Counts a cluster's nodes from its groups of pods, containers or hosts. */
 import type { Override } from "../../src/scenario/overrides.ts";
-import { type SettingNote, warningNote } from "../../src/scenario/settings/read-settings.ts";
+import {
+  type Consequence,
+  HARMLESS,
+  type SettingNote,
+  warningNote,
+} from "../../src/scenario/settings/read-settings.ts";
 import type { Address } from "./hosts.ts";
 import type { QuorumContact } from "./quorum-contact.ts";
 
@@ -44,12 +49,15 @@ export function nodesOf(all: readonly Pool[], voters?: number) {
   const quorum = voters ?? totalOf(controllers);
   const count = Math.max(totalOf(brokers), isCombined ? quorum : 0);
   const notes: SettingNote[] = [];
-  const warn = (text: string) => notes.push(warningNote(POOLS_NOTE, `${pools[0]?.from}: ${text}`));
+  const warn = (text: string, consequence?: Consequence) =>
+    notes.push(warningNote(POOLS_NOTE, `${pools[0]?.from}: ${text}`, consequence));
   for (const { name, replicas } of all.filter((one) => !pools.includes(one))) {
     warn(`${name} is defined twice, and the definition with ${replicas} replicas is not applied`);
   }
-  if (count > totalOf(brokers)) warn(`the quorum has ${quorum} voters, so as many brokers run`);
-  if (combined.length > 0 && !isCombined) warn("all controllers run apart from the brokers");
+  if (count > totalOf(brokers))
+    warn(`the quorum has ${quorum} voters, so as many brokers run`, HARMLESS);
+  if (combined.length > 0 && !isCombined)
+    warn("all controllers run apart from the brokers", { remedy: "Give all nodes the same roles" });
   const set = (field: string, [first]: readonly Pool[], value: unknown): Override[] => {
     if (first === undefined) return [];
     const { from, line } = first;

@@ -295,7 +295,7 @@ test("Spring: a default of -1, lists, and specific settings overriding general o
 
 test("Spring: options that reach no client are reported, even if there are no others", () => {
   const text = "server.port: 8080\nspring.kafka.listener.ack-mode: record\nkafka.retries: often";
-  expect(taken("application.yml", text).notes).toEqual([
+  expect(taken("application.yml", text).notes).toMatchObject([
     { name: "spring.kafka.listener.ack-mode", key: null },
     { name: "kafka.retries", key: null },
     { name: "Spring's default", key: "enable.auto.commit=false" },

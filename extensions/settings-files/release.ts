@@ -2,9 +2,9 @@
 import { KAFKA_RELEASES, NEWEST_KAFKA } from "../../src/scenario/cluster/kafka-release.ts";
 import type { Mode } from "../../src/scenario/cluster/mode.ts";
 import type { Override } from "../../src/scenario/overrides.ts";
-import { type SettingNote, warningNote } from "../../src/scenario/settings/read-settings.ts";
+import { remark, type SettingNote } from "../../src/scenario/settings/read-settings.ts";
 
-/** Selects the release for the version that a file names, and warns if it is a different one. */
+/** Selects the release for the version that a file names, with a note if it is a different one. */
 export function releaseOf(
   version: string | undefined,
   overrides: readonly Override[],
@@ -20,7 +20,7 @@ export function releaseOf(
   const value = nearestRelease(minor, isKRaft ? "kraft" : isZooKeeper ? "zookeeper" : null);
   if (value !== minor) {
     const warning = `${from} names Kafka ${minor}, which is not simulated for this cluster. The closest release is ${value}`;
-    notes.push(warningNote("version", warning));
+    notes.push(remark("version", warning));
   }
   const mode = isKRaft && has("mode") === undefined ? [{ key: "mode", value: "kraft", from }] : [];
   return [...mode, { key: "kafka", value, from }];

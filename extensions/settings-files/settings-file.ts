@@ -14,6 +14,7 @@ import {
   misplacedInSpring,
 } from "../../src/scenario/settings/clients/frameworks.ts";
 import { splitLibrarySettings } from "../../src/scenario/settings/clients/library-settings.ts";
+import { isWarning } from "../../src/scenario/settings/names/relevance.ts";
 import {
   isSimulated,
   isVariable,
@@ -25,9 +26,11 @@ import {
   variableOf,
 } from "../../src/scenario/settings/names/spelling.ts";
 import {
+  formatPlace,
   readSettings,
+  remark,
   type SettingNote,
-  warningNote,
+  unsimulatedSetting,
 } from "../../src/scenario/settings/read-settings.ts";
 import { distinctBy } from "../../src/util/group-by.ts";
 import { misspelt, nearest } from "../../src/util/nearest.ts";
@@ -53,9 +56,10 @@ import {
 } from "./contents.ts";
 import { controlPlane, zooKeeperSigns } from "./control-plane.ts";
 import type { Deployment } from "./deployment.ts";
+import { ignoredSpelling, rejectsNumber } from "./exact-reading.ts";
 import { formatOf, isYaml } from "./formats.ts";
 import { addressesIn, addressOfNode } from "./hosts.ts";
-import { isOfKafka, warnOfJavaReadings } from "./java-readings.ts";
+import { asJavaReads, isOfKafka } from "./java-readings.ts";
 import { addUnreadMentions } from "./mentions.ts";
 import { kafkaEntries } from "./mixed-files.ts";
 import { ownedBy, type Placed, type SettingsPlace } from "./names/owners.ts";
@@ -139,6 +143,7 @@ export function readSettingsFile(
     options.neighbors ?? NO_NEIGHBORS,
     options.context,
   );
+  contents.isDeployed = options.isDeployed === true;
   addFiles({ file, text }, place, options, contents);
   // A running cluster's own description has nothing to evaluate.
   const isDescription = isSnapshot(text) || contents.assignments.size > 0;
@@ -146,7 +151,7 @@ export function readSettingsFile(
   if (isAccounted && !file.endsWith(".tf")) retractTemplated(contents);
   if (isAccounted) closeAccount(contents);
   const { entries: written, shape, values, notes } = contents;
-  notes.push(...frameworkOptions(Object.keys(values)).map(optionNote));
+  notes.push(...frameworkOptions(Object.keys(values)).map((name) => optionNote(name, contents)));
   if (
     written.length + shape.length + contents.defaults.length + notes.length === 0 &&
     !contents.context.client
@@ -155,10 +160,10 @@ export function readSettingsFile(
   }
 
   const known = knownVariables(contents);
-  warnOfJavaReadings(written, contents, isOfKafka);
-  const meant = recognized(written, options.isDeployed === true, contents).flatMap((entry) =>
-    withVariables(entry, known, options.isDeployed === true, contents),
-  );
+  const loaded = asJavaReads(written, contents, isOfKafka);
+  const meant = recognized(loaded, options.isDeployed === true, contents)
+    .flatMap((entry) => withVariables(entry, known, options.isDeployed === true, contents))
+    .filter((entry) => !rejectsNumber(entry, contents));
   const hasVariables = file.endsWith(".tf") || contents.deployment.unit === "host";
   const unread =
     isAccounted && !contents.context.client ? addUnreadMentions(contents, hasVariables) : [];
@@ -234,7 +239,10 @@ function overridesOf(meant: readonly Placed[], contents: FileContents) {
       ? splitLibrarySettings(given, owner)
       : [{}, given];
     const read = readSettings(others, owner);
-    notes.push(...read.notes);
+    for (const note of read.notes) {
+      const where = contents.locate(own.findLast(({ name }) => name === note.name)?.line ?? 0);
+      notes.push(isWarning(note) ? { ...note, place: formatPlace(where.file, where.line) } : note);
+    }
     if (owner === "broker") overrides.push(...controlPlane(given, contents));
     for (const [key, value] of Object.entries({ ...read.config, ...ofLibrary })) {
       const name = read.names.get(key) ?? key;
@@ -263,6 +271,7 @@ function recognized(
 ): Placed[] {
   const unknown = new Set(entries.filter(({ name, place }) => meaningOf(name, place) === null));
   const isUnrelated =
+    entries.length > 0 &&
     unknown.size === entries.length &&
     contents.shape.length === 0 &&
     !contents.notes.some((note) => note.unknown);
@@ -285,13 +294,18 @@ function recognized(
   };
   return entries.filter((entry) => {
     const { name, place, line, isVerbatim } = entry;
+    const ignored = ignoredSpelling(entry, contents);
+    if (ignored !== null) {
+      contents.reject(line, ignored, name);
+      return false;
+    }
     // Only consumers without a group, and those before Kafka 0.9, have this name.
     const proper = isVerbatim || name === "auto.commit.enable" ? properName(name, place) : null;
     if (proper === null && !unknown.has(entry)) return true;
     const near =
       proper === null ? suggestionFor(entry) : isVariable(name) ? variableOf(proper, name) : proper;
     if (near !== null && isSimulated(near, place)) {
-      contents.warn(
+      contents.remark(
         line,
         `Kafka ignores ${name}, and so does this trial. Did you mean ${near}?`,
         name,
@@ -357,10 +371,12 @@ function nodeIn(
   };
 }
 
-function optionNote(name: string): SettingNote {
+function optionNote(name: string, { file, values }: FileContents): SettingNote {
   const path = misplacedInSpring(name);
-  if (path === null) return { name, key: null };
-  return warningNote(name, `Spring Boot ignores ${name}, and so does this trial. Use ${path}`);
+  if (path !== null)
+    return remark(name, `Spring Boot ignores ${name}, and so does this trial. Use ${path}`);
+  const note = unsimulatedSetting(name, values[name]);
+  return isWarning(note) ? { ...note, place: file } : note;
 }
 
 function addContents(
@@ -408,6 +424,7 @@ function addProperties(
   contents: FileContents,
 ): void {
   const entries = isDeployed && place === null ? kafkaEntries(text) : readProperties(text);
+  contents.hasProperties = true;
   for (const { name, value } of entries) contents.values[name] = value;
   for (const entry of ownedBy(entries, place)) {
     contents.entries.push({
@@ -495,6 +512,11 @@ function withVariables(
       line,
       `${name} is not applied, because ${why}`,
       name,
+      {
+        remedy: isProvided
+          ? `Write the value of ${name} into the file`
+          : `Set the variable ${missing}`,
+      },
     );
     return [];
   }

@@ -139,7 +139,10 @@ export function readSource(source: Source, disk: Disk, isDeployed: boolean): Set
       owner === undefined ? read.overrides : read.overrides.map((one) => ({ ...one, from })),
     notes: [
       ...read.notes,
-      ...unnamedOverride(source, neighbors).map((warning) => unreadNote(file, warning)),
+      ...unnamedOverride(source, neighbors).map((warning) => ({
+        ...unreadNote(file, warning),
+        remedy: "Pass the override file with --config too",
+      })),
     ],
   };
 }

@@ -207,7 +207,7 @@ function skipsClientVariables(variables: readonly Entry[], contents: FileContent
   const relevant = variables.filter((one) => isSettingVariable(one) && isRelevantName(one.name));
   const names = [...new Set(relevant.map(({ name }) => name))].join(", ");
   if (relevant[0] !== undefined)
-    contents.warn(relevant[0].line, `the settings of this application are not applied: ${names}`);
+    contents.remark(relevant[0].line, `the settings of this application are not applied: ${names}`);
   return true;
 }
 

@@ -1,13 +1,15 @@
 /** Reads ZooKeeper's own configuration, as in `zoo.cfg` or `zookeeper.properties`. */
+
 import { ZOOKEEPER_DEFAULTS, type ZooKeeperConfig } from "../../src/model/zookeeper/config.ts";
 import { ScenarioError } from "../../src/scenario/scenario-error.ts";
 import { ENSEMBLE_MAX } from "../../src/scenario/schema/scenario-schema.ts";
+import { TIMING } from "../../src/scenario/settings/names/bearing.ts";
 import { anyOf } from "../../src/scenario/settings/names/patterns.ts";
 import { ZOOKEEPER_RANGES } from "../../src/scenario/settings/setting-ranges.ts";
 import { distinctBy } from "../../src/util/group-by.ts";
 import { baseName, type FileContents } from "./contents.ts";
 import { hostOf, MACHINES_NOTE, type Server, SHARED_MACHINES_WARNING } from "./hosts.ts";
-import { warnOfJavaReadings } from "./java-readings.ts";
+import { asJavaReads } from "./java-readings.ts";
 import { type Entry, readProperties } from "./text/properties.ts";
 import { ANYTHING, MORE_PARTS, type Unknown, unknownSetting, VOTERS } from "./unknown.ts";
 import { deviationsOf, GROUP_SETTING, groupsIn } from "./zookeeper-groups.ts";
@@ -106,11 +108,11 @@ export function addZooKeeperConfig(
   deployed = 1,
 ): void {
   const entries = [...own, ...dynamicEntries(own, contents)];
-  const last = [...new Map(entries.map((entry) => [entry.name, entry])).values()];
-  const lines = last.filter(({ name }) => SERVER.test(name));
   const matters = ({ name }: Entry): boolean =>
     SERVER.test(name) || RELEVANT_SETTINGS.includes(name);
-  warnOfJavaReadings(last, contents, matters, "ZooKeeper");
+  const written = [...new Map(entries.map((entry) => [entry.name, entry])).values()];
+  const last = asJavaReads(written, contents, matters, "ZooKeeper");
+  const lines = last.filter(({ name }) => SERVER.test(name));
   const servers = lines.map(({ name, value }) =>
     EXPRESSION.test(name + value) ? null : serverOf(name.replace(SERVER, "$1"), value),
   );
@@ -176,13 +178,13 @@ export function addServers(
   contents.set(SIZE, Math.max(1, voters.length), "zookeeper", line);
   contents.deployment = { ...contents.deployment, ensemble: servers };
   if (observers.length > 0)
-    contents.warn(
+    contents.remark(
       line ?? null,
       `observers do not vote, and are not simulated: ${observers.join(", ")}`,
     );
   const hosts = voters.flatMap(({ host }) => host ?? []);
   if (new Set(hosts).size < hosts.length)
-    contents.warn(line ?? null, SHARED_MACHINES_WARNING, MACHINES_NOTE);
+    contents.remark(line ?? null, SHARED_MACHINES_WARNING, MACHINES_NOTE);
 }
 
 function dynamicEntries(entries: readonly Entry[], contents: FileContents): Entry[] {
@@ -315,6 +317,8 @@ function addSimulated({ name, value, line }: Entry, limits: Limits, contents: Fi
       contents.warn(
         line,
         `${name}=${value} is rounded to whole ticks, which makes ${amount * tick}`,
+        "file",
+        { bearsOn: TIMING, remedy: `Set ${name}=${amount * tick}` },
       );
     contents.set(key, amount, name, line);
   }

@@ -125,7 +125,8 @@ function serviceTrials(checkout: string): StoredTrial[] {
 
 function realKafkaTrials(checkout: string): StoredTrial[] {
   // A cold start does not depend on a warm image, or on whether this host can restore one.
-  const line = "leader-crash --real --cold --set duration=12s --set cluster.controllers=1";
+  const line =
+    "leader-crash --real --kafka 4.4 --cold --set duration=12s --set cluster.controllers=1";
   return [{ name: "leader-crash", host: javaHost(), run: () => runCommand(checkout, line) }];
 }
 

@@ -55,10 +55,14 @@ test("a Compose file's only broker takes the topic down with it", async () => {
 });
 
 test.each(["run outage.yaml --seed 1", "campaign outage.yaml --seeds 1 --workers 0"])(
-  "%s warns about a setting that could matter",
+  "%s is inconclusive with a setting that could matter",
   async (command) => {
-    const { out } = await trial(command, "num.io.threads=8\nreplica.selector.class=a.B");
-    expect(out.match(/Warning not simulated, but could matter: replica.selector/g)).toHaveLength(1);
+    const { code, out } = await trial(
+      command,
+      "num.io.threads=8\nremote.log.storage.system.enable=true",
+    );
+    expect(code).toBe(2);
+    expect(out).toMatch(/INCONCLUSIVE own.properties:2: remote.log.storage.system.enable is not/);
   },
 );
 
@@ -137,16 +141,16 @@ checks: [${folder.path}/done.cjs]`,
   );
 });
 
-test("warnings about a file reach failure files, replays, campaign JSON and resumed campaigns", async () => {
-  const warning = "not simulated, but could matter: replica.selector.class";
-  const settings = "replica.selector.class=a.B";
+test("untested settings reach failure files, replays, campaign JSON and resumed campaigns", async () => {
+  const warning = "own.properties:1: remote.log.storage.system.enable is not simulated";
+  const settings = "remote.log.storage.system.enable=true";
   await trial("run outage.yaml --seed 1 --out kept.json", settings);
   expect((await folder.trial("replay", "kept.json")).out).toContain(warning);
   const campaign = "campaign jepsen-2013 --seeds 7 --workers 0 --variant acknowledge-before-commit";
   const json = JSON.parse((await trial(`${campaign} --json`, settings)).out);
-  expect(json.warnings).toMatchObject([{ warning }]);
+  expect(json.untested).toMatchObject([{ reason: warning }]);
   const failure = JSON.parse(readFileSync(join(folder.path, json.failures[0].file), "utf8"));
-  expect(failure.warnings).toEqual([warning]);
+  expect(failure.untested).toMatchObject([{ reason: warning }]);
   await folder.interrupted(
     ..."campaign outage.yaml --seeds 1..4 --workers 0 --config own.properties".split(" "),
   );

@@ -47,7 +47,11 @@ describe("a change of settings", () => {
   test.each([
     ["--config producer.properties", 0, /^PASSED(?!.*hunter2).*acks: 1 -> all.*--config producer/],
     ["--config producer.properties --set acks=1", 1, "no setting differs"],
-    ["--config server.properties", 1, "min.insync.replicas=3 in server.properties is overridden"],
+    [
+      "--config server.properties --verbose",
+      1,
+      "min.insync.replicas=3 in server.properties is overridden",
+    ],
     ["--set duration=1500ms", 2, /^INCONCLUSIVE.*1 of 2 recorded faults fired/],
     ["--set kafka=3.6 --set acks=all --set min.insync.replicas=4", 2, /^INCONCLUSIVE/],
     ["--set faults[1].at=4s", 64, "cannot change the recorded faults"],
@@ -307,7 +311,11 @@ describe("however a loss was recorded", () => {
     async (name) => {
       await save({ name }, "--fail-on loss");
       folder.write("strict.properties", "min.insync.replicas=3\n");
-      await expectReplay("own.json --config broker=strict.properties", 1, "is overridden");
+      await expectReplay(
+        "own.json --config broker=strict.properties --verbose",
+        1,
+        "is overridden",
+      );
     },
   );
 

@@ -21,7 +21,7 @@ producers: [{ rate: 10 }]
 const UNSIMULATED = "remote.log.storage.system.enable";
 const WITH_UNSIMULATED = `${SCENARIO}cluster: { config: { min.insync.replicas: 2, ${UNSIMULATED}: true } }`;
 const WITH_LATE_FAULT = `${WITH_UNSIMULATED}\nfaults: [{ kill: b1, at: 20s }]`;
-const WARNING = `not simulated, but could matter: ${UNSIMULATED}`;
+const WARNING = `${UNSIMULATED} is not simulated`;
 const FLAGS = "--kafka 4.4 --config server.properties --set acks=1";
 const TOO_LARGE = "records need more than";
 
@@ -116,24 +116,25 @@ cluster: { config: { min.insync.replicas: 2 } }`;
   const [journal = ""] = readdirSync(journals);
   expect(readFileSync(join(journals, journal), "utf8")).toContain(fingerprint);
   const set = { acks: 1 };
-  expect(expectTrial(WITH_UNSIMULATED, { seeds: [3], kafka: "4.4", set }).toHold()).toMatchObject([
-    { fingerprint, warnings: expect.arrayContaining([WARNING]) },
+  const simulated = `${SCENARIO}cluster: { config: { min.insync.replicas: 2 } }`;
+  expect(expectTrial(simulated, { seeds: [3], kafka: "4.4", set }).toHold()).toMatchObject([
+    { fingerprint },
   ]);
 });
 
 const VARIANTS =
   "variants --scenario small.yaml --id no-truncation --seeds 1 --bases 1 --workers 0";
 
-test("variants and startCluster warn about a setting in the scenario", async () => {
+test("variants and startCluster report a setting in the scenario", async () => {
   folder.write("small.yaml", WITH_UNSIMULATED);
   expect((await folder.trial(...VARIANTS.split(" "))).err).toContain(WARNING);
   const cluster = await startCluster({ scenario: WITH_UNSIMULATED });
-  expect((await cluster.stop()).warnings).toContain(WARNING);
+  expect(JSON.stringify((await cluster.stop()).requirements)).toContain(WARNING);
 });
 
 test("audit warns about a setting in a settings file", async () => {
   const { out } = await folder.trial("audit", "server.properties", "--dry-run");
-  expect(out.replace(/\s+/g, " ")).toContain(WARNING);
+  expect(out.replace(/\s+/g, " ")).toContain(`not simulated, but could matter: ${UNSIMULATED}`);
 });
 
 describe("a trial whose partitions would not fit in memory", () => {

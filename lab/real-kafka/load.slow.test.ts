@@ -41,7 +41,9 @@ producers: [{ rate: 200 }]`;
 function runBoth(text) {
   writeFileSync(join(cwd, "load.yaml"), text);
   const words = ["run", "load.yaml", "--seed", "1", "--kafka", "4.4", "--json"];
-  return [words, [...words, "--real"]].map((all) => JSON.parse(timedCommand(all, cwd).stdout));
+  return [words, [...words, "--real", "--kafka", "4.4"]].map((all) =>
+    JSON.parse(timedCommand(all, cwd).stdout),
+  );
 }
 
 test

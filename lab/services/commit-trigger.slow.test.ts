@@ -37,7 +37,7 @@ test.skipIf(missing || lacksMaven)(
     folder.write("shop.yaml", SCENARIO);
     const words = [
       join(packageRoot(), "bin/trial.js"),
-      ..."run shop.yaml --seed 1 --real --log short".split(" "),
+      ..."run shop.yaml --seed 1 --real --kafka 4.4 --log short".split(" "),
     ];
     const { stdout, stderr } = spawnSync(process.execPath, words, {
       cwd: folder.path,

@@ -20,11 +20,7 @@ export interface Extension extends TrialExtension, CodeOwner {
   /** Resolves the paths in a scenario file, and builds what they name. */
   prepareFile?(file: ScenarioFile): ScenarioFile;
   /** Returns notes that apply to every seed. */
-  notesOn?(
-    file: ScenarioFile,
-    overrides: readonly Override[],
-    implied: ImpliedCluster,
-  ): SettingNote[];
+  notesOn?(file: ScenarioFile, overrides: readonly Override[]): SettingNote[];
   /** Rejects a scenario that this machine cannot run. */
   requirePlatform?(scenario: Scenario): void;
   /** Reads a scenario argument without running anything, if the extension adds kinds of them. */
@@ -67,6 +63,3 @@ export interface WrittenScenario {
   /** The code that preparing it would run, apart from what its fields name. */
   readonly code: readonly NamedCode[];
 }
-
-/** The values of `kafka` and `mode` that are defaults of `--real`. */
-export type ImpliedCluster = { readonly kafka?: string; readonly mode?: string };

@@ -50,9 +50,9 @@ export class SweepSchedule {
     const seed = this.#range.from + (this.#handedOut - scenario) / length;
     if (seed > this.#range.to) return null;
     this.#handedOut++;
-    const { source, overrides, warnings = [] } = this.#alternatives[scenario] as Alternative;
+    const { source, overrides, notes = [] } = this.#alternatives[scenario] as Alternative;
     const seeds = [{ seed: String(seed), verify: false, known: false }];
-    return { scenario, source, variant: this.#variant, overrides, warnings, seeds };
+    return { scenario, source, variant: this.#variant, overrides, notes, seeds };
   }
 
   /** This schedule ignores trial costs. */

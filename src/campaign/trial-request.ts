@@ -4,7 +4,7 @@ import type { Override } from "../scenario/overrides.ts";
 import { type ResolvedScenario, resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile, type ScenarioFile } from "../scenario/scenario-file.ts";
 import { type SettingNote, warningNote } from "../scenario/settings/read-settings.ts";
-import type { Extension, ImpliedCluster } from "./extension.ts";
+import type { Extension } from "./extension.ts";
 import { parseSource, type ScenarioSource } from "./library.ts";
 import { memoryError } from "./memory.ts";
 
@@ -16,7 +16,6 @@ export interface TrialRequest {
   readonly overrides?: readonly Override[];
   /** The notes from reading the settings files. */
   readonly notes?: readonly SettingNote[];
-  readonly implied?: ImpliedCluster;
   /** True if the trial runs in real time until the user stops it. */
   readonly isServed?: boolean;
 }
@@ -47,10 +46,10 @@ export function prepare(
   request: ExtendedRequest,
   file: ScenarioFile = parseSource(request.source, request.extensions),
 ): PreparedRequest {
-  const { source, variant = null, overrides = [], notes: ofFiles = [], implied = {} } = request;
+  const { source, variant = null, overrides = [], notes: ofFiles = [] } = request;
   const { extensions = [] } = request;
   const notes = extensions
-    .flatMap((extension) => extension.notesOn?.(file, overrides, implied) ?? [])
+    .flatMap((extension) => extension.notesOn?.(file, overrides) ?? [])
     .concat(ofFiles);
   const scenarioFor = (seed: string): ResolvedScenario => {
     const resolved = resolveScenario(file, seed, overrides, notes, variant);
@@ -64,7 +63,10 @@ export function prepare(
     // A served cluster is usually stopped long before its producers have sent all their records.
     const idle = { ...scenario.scenario, producers: [] };
     if (request.isServed !== true || memoryError(idle, source.file) !== null) throw tooLarge;
-    const warned = [...(scenario.notes ?? []), warningNote("duration", tooLarge.message)];
+    const warned = [
+      ...(scenario.notes ?? []),
+      warningNote("duration", tooLarge.message, { bearsOn: [], isOfCost: true }),
+    ];
     return { scenario: { ...scenario, notes: warned }, seed, variant, extensions };
   };
   return { file, notes, scenarioFor, trialFor };

@@ -32,7 +32,7 @@ import { fileSampleJob } from "./sample/file-sample-job.ts";
 /** The answer for a partition or for a quorum. Its `subject` says which. */
 export type AnyAnswer = Answer | QuorumAnswer;
 
-export interface ScenarioRequest extends Pick<TrialRequest, "notes" | "implied"> {
+export interface ScenarioRequest extends Pick<TrialRequest, "notes"> {
   /** Null for the topics and clients of the settings files, or else for one topic and one producer. */
   readonly source: ScenarioSource | null;
   readonly overrides: readonly Override[];
@@ -165,7 +165,7 @@ function propertyOf(given: ExplorationPlan["property"]): NamedProperty | null {
 
 /** Throws UsageError or ScenarioError. */
 export function scenarioOf(
-  { source, overrides, notes = [], implied = {}, extensions }: ScenarioRequest,
+  { source, overrides, notes = [], extensions }: ScenarioRequest,
   variant: LocatedVariant | null,
 ): SearchedScenario {
   const written =
@@ -174,7 +174,7 @@ export function scenarioOf(
       : parseSource(source, extensions);
   const described = withDescribedParts(written.value, overrides);
   const value = source === null ? { topics: [INVENTED_TOPIC], ...described } : described;
-  const request = { source: source ?? DEFAULT_SOURCE, notes, implied, extensions };
+  const request = { source: source ?? DEFAULT_SOURCE, notes, extensions };
   const prepareWith = (all: readonly Override[]): PreparedRequest =>
     prepare({ ...request, overrides: all }, { ...written, value });
   const { file, scenarioFor } = prepareWith(overrides);

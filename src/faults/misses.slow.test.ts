@@ -87,8 +87,8 @@ test.each([
   ["timeouts: fast\nscaleTcp: true", false],
   ["timeouts: default", false],
 ])("packet loss with %j is out of proportion: %s", (pace, isReported) => {
-  const { warnings } = run(`{ loss: all, rate: 5%, ${T} }`, null, pace);
-  expect(warnings.join().includes("Set scaleTcp: true")).toBe(isReported);
+  const { notes = [] } = run(`{ loss: all, rate: 5%, ${T} }`, null, pace);
+  expect(notes.join().includes("Set scaleTcp: true")).toBe(isReported);
 });
 
 function check(faults, numRuns) {

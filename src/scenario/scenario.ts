@@ -19,6 +19,7 @@ import { withChangelog } from "./clients/streams.ts";
 import { withFeatureLevels } from "./cluster/feature-levels.ts";
 import {
   DEFAULT_KAFKA,
+  type KafkaRelease,
   kafkaOf,
   modeOfRelease,
   withReleaseDefaults,
@@ -57,7 +58,7 @@ import {
   yieldToRelease,
   yieldToVoterChanges,
 } from "./settings/precedence.ts";
-import { type SettingNote, warningNote } from "./settings/read-settings.ts";
+import { formatPlace, remark, type SettingNote } from "./settings/read-settings.ts";
 import { unappliedNotes } from "./unapplied/index.ts";
 import { contradictions } from "./validation/contradictions.ts";
 
@@ -122,10 +123,7 @@ export function resolveScenario(
       throw error;
     // If the settings themselves are wrong, the file's own trial throws too.
     const reason = `${error.field}: ${error.problems[0]?.message}`;
-    const note = warningNote(
-      "focus",
-      `the focus ${focused.rounds?.name} does not apply: ${reason}`,
-    );
+    const note = remark("focus", `the focus ${focused.rounds?.name} does not apply: ${reason}`);
     const unfocused = [...overrides, { key: "focus", value: "none" }];
     return resolveScenario(file, seed, unfocused, [...notes, note], variant);
   }
@@ -147,11 +145,20 @@ function defaultsOf({ file, value }: Request["file"]): { name: string; topics?: 
   return { name: nameFromFile(file), ...(!needsTopics && { topics: [] }) };
 }
 
-function resolveFocused(
-  { rounds, ...given }: Focused,
-  { file, seed, overrides, notes, variant, draw }: Request,
-): ResolvedScenario {
-  const { streams, drawn } = draw;
+/** Returns the release on which `resolveScenario` puts this trial. Throws ScenarioError. */
+export function releaseOfTrial(
+  file: ScenarioFile,
+  seed: string,
+  overrides: readonly Override[],
+): KafkaRelease {
+  const draw = { streams: new RandomStreams(seed), drawn: [] };
+  const focused = withFocus(withCell(file, overrides, null, draw), overrides, null, draw);
+  const request = { file, seed, overrides, notes: [], variant: null, draw };
+  return chooseRelease(focused, request).kafka?.release ?? DEFAULT_KAFKA;
+}
+
+function chooseRelease(given: Focused, { file, seed, overrides, variant, draw }: Request) {
+  const { drawn } = draw;
   const focused = withFit(given);
   const own = steerProtocols({ ...defaultsOf(file), ...focused.value }, variant);
   const { isShipped = false } = file;
@@ -160,7 +167,16 @@ function resolveFocused(
   const passed = passedOn(focused.overrides, own, isReal);
   const requested = isUsers ? yieldToRelease(own, passed) : passed;
   const implied = withImpliedRelease(own, requested, seed, variant);
-  const { kafka, file: written, others } = kafkaOf(own, implied, draw, isReal);
+  return { ...kafkaOf(own, implied, draw, isReal), own, implied, isShipped, isUsers, isReal };
+}
+
+function resolveFocused({ rounds, ...given }: Focused, request: Request): ResolvedScenario {
+  const { file, seed, overrides, notes, variant, draw } = request;
+  const { streams, drawn } = draw;
+  const chosen = chooseRelease(given, request);
+  const { kafka, file: written, others, own, implied, isShipped, isUsers, isReal } = chosen;
+  const locate = (path: readonly PropertyKey[]): string =>
+    formatPlace(file.file, file.lineOf(path));
   const { mode, others: remaining } = modeOf(others, kafka?.release.modes);
   const changes = withBrokerPaths(written, remaining);
   const meant = inRequestedMode(written, modeOfRelease(kafka, mode), { file, variant, draw });
@@ -168,6 +184,7 @@ function resolveFocused(
   const settled = settleSettings(
     isReal ? withProperties(meant, left) : meant,
     hasLibrary(meant, changes),
+    locate,
   );
 
   const base = isShipped ? yieldToFiles(settled.value, changes) : settled.value;
@@ -202,6 +219,8 @@ function resolveFocused(
     given: value,
     overrides: changes,
     isConverted: asksForConversion(own, overrides),
+    hasClusterFile: overrides.some(({ key, from }) => from && (key === "mode" || key === "kafka")),
+    locate: (path) => locate(settled.written(path)),
     fitsReal: isReal,
   });
   left.push(...unapplied);

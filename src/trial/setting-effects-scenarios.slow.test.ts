@@ -173,9 +173,14 @@ test.each(Object.entries(LIMITS))("%s limits another setting", (key, value) => {
 
 test("a producer with a transactional.id runs without transactions, and the result says so", () => {
   const scenario = resolved("skew", ["transactional.id=shop"]);
-  const { outcome, warnings } = new Trial({ scenario, seed: "1" }).run();
+  const { outcome, requirements } = new Trial({ scenario, seed: "1" }).run();
   expect(outcome.acknowledged).toBeGreaterThan(0);
-  expect(warnings).toEqual([expect.stringContaining("could matter: transactional.id")]);
+  expect(requirements).toContainEqual(
+    expect.objectContaining({
+      state: "untested",
+      remedy: expect.stringContaining("transactional.id"),
+    }),
+  );
 });
 
 test("every simulated setting has a case", () => {

@@ -120,8 +120,8 @@ async function provideKafka(
   io: Io,
 ): Promise<{ readonly plan: CampaignPlan; readonly kafka: RealKafka | null }> {
   const own = realKafkaOf(plan.header);
-  const mode = plan.overrides.findLast(({ key }) => key === "mode")?.value;
-  const confirming = { ...options, real: true, ...(mode && { mode }) } as const;
+  const release = plan.overrides.findLast(({ key }) => key === "kafka")?.value;
+  const confirming = { ...options, real: true, ...(release && { kafka: release }) } as const;
   const wanted = own ?? (options.confirm === true ? wantedKafka(confirming, io) : null);
   if (wanted === null || options.runs === false) return { plan, kafka: wanted };
   if (own !== null && options.queue !== undefined) {

@@ -86,14 +86,11 @@ test.each([
 });
 
 test.each([
-  ["", {}, [/^with --confirm, both .* run Kafka \S+ unless you pass --kafka, and KRaft unless/]],
-  ["kafka: '3.9'", { mode: "kraft" }, [/^with --confirm, both .* unless you pass --kafka$/]],
-  ["mode: kraft", {}, []],
-])("with %j and %j, a warning says what --confirm runs", (line, options, expected) => {
+  ["", "3.9", 3],
+  ["kafka: '4.1'", "4.1", 0],
+])("with %j, --confirm keeps the model's cluster", (line, kafka, zookeeper) => {
   const mine = { ...source, text: `name: mine\ntopics: [{ name: orders }]\n${line}` };
-  const flags = readConfirmationFlags(options, [mine], { cwd: "." });
-  const warnings = prepare({ ...flags, source: mine }).notes.flatMap((one) => one.warning ?? []);
-  expect(warnings).toEqual(
-    [/the voters are static/, ...expected].map((pattern) => expect.stringMatching(pattern)),
-  );
+  const flags = readConfirmationFlags({}, [mine], { cwd: "." });
+  const { scenario } = prepare({ ...flags, source: mine }).scenarioFor("1");
+  expect(scenario).toMatchObject({ kafka, cluster: { zookeeper } });
 });

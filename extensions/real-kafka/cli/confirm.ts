@@ -3,23 +3,20 @@
  * faults. It takes the first trial that had each cause of loss, and the first that met each `--fail-on`.
  */
 
-import { parseText, type ScenarioSource } from "../../../src/campaign/library.ts";
+import type { ScenarioSource } from "../../../src/campaign/library.ts";
 import type { BatchRunner, TrialSummary } from "../../../src/campaign/workers/task.ts";
 import type { CheckName } from "../../../src/checks/catalogue.ts";
 import { causeName } from "../../../src/checks/waivers/outside.ts";
 import type { FlagReader } from "../../../src/cli/campaign/campaign-plan.ts";
 import { realOverrides } from "../../../src/cli/request/real-option.ts";
-import type { RequestFlags } from "../../../src/cli/request/request-options.ts";
 import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
 import type { RealKafka } from "../../../src/cluster/backend.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
-import { warningNote } from "../../../src/scenario/settings/read-settings.ts";
 import { conditionsIn, unmetDemands } from "../../../src/trial/failure/requirements.ts";
 import { runCommand } from "../../../src/ui/report/terminal/commands.ts";
 import { field } from "../../../src/ui/report/terminal/fields.ts";
 import { plural } from "../../../src/ui/report/terminal/text.ts";
 import { isOlder } from "../../../src/util/versions.ts";
-import { unusedReleaseNotes } from "../unused-release.ts";
 
 /** Only losses are confirmed unasked, since other findings can have a different cause in every trial. */
 const LOSSES: readonly string[] = [
@@ -48,29 +45,8 @@ interface Rerun {
 /** The model runs the trials that real Kafka would. */
 export const readConfirmationFlags: FlagReader = (options, sources, io) => {
   const common = readRequest({ ...options, real: true }, io, sources);
-  return {
-    ...withConfirmationNotes(forScenarios(common, sources, options, io), sources),
-    kafka: null,
-  };
+  return { ...forScenarios(common, sources, options, io), kafka: null };
 };
-
-/** Replaces the warnings about the defaults of `--real`, since `--confirm` applies them to the model too. */
-function withConfirmationNotes(
-  flags: RequestFlags,
-  sources: readonly ScenarioSource[],
-): RequestFlags {
-  const { overrides, implied, notes } = flags;
-  const isChanged = sources.some(
-    (source) => unusedReleaseNotes(parseText(source), overrides, implied).length > 0,
-  );
-  if (!isChanged) return { ...flags, implied: {} };
-  const defaults = [
-    implied.kafka === undefined ? [] : `Kafka ${implied.kafka} unless you pass --kafka`,
-    implied.mode === undefined ? [] : "KRaft unless you pass --mode",
-  ].flat();
-  const warning = `with --confirm, both the model and real Kafka run ${defaults.join(", and ")}`;
-  return { ...flags, implied: {}, notes: [...notes, warningNote("mode", warning)] };
-}
 
 export class Confirmation {
   readonly #conditions: readonly string[];

@@ -10,6 +10,7 @@ import { STANDALONE_BUGS } from "../../../src/checks/bugs/standalone.ts";
 import { bugsThatViolate } from "../../../src/checks/bugs/unwaived.ts";
 import { onRelease, onZooKeeper } from "../../../src/cli/replay/other-release.ts";
 import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
+import { releaseOfScenario } from "../../../src/scenario/cluster/kafka-release.ts";
 import { formatStep } from "../../../src/scenario/rollout/steps.ts";
 import { requireSupported } from "../limits.ts";
 
@@ -22,7 +23,10 @@ function prepared(scenario, given) {
     ? { argument: "a.yaml", file: "a.yaml", text }
     : findScenario(scenario, ".");
   const options = { real: true, ...given };
-  return prepare({ ...forScenarios(readRequest(options, io), [source], options, io), source });
+  return prepare({
+    ...forScenarios(readRequest(options, io, [source]), [source], options, io),
+    source,
+  });
 }
 
 const resolved = (scenario, given = {}) => prepared(scenario, given).scenarioFor("1").scenario;
@@ -43,11 +47,12 @@ consumers: [{ config: { isolation.level: read_committed } }]`;
     ["3.6", false, undefined],
     ["3.7.1", false, "3.9"],
   ])("of %s lets a late record hang: %s, and imitates %s", (kafka, hangs, imitated) => {
-    const { outside, warnings } = runTrial(
+    const { outside, scenario, requirements } = runTrial(
       prepared(lateRecords, { kafka, real: undefined }).trialFor("1"),
     );
     expect(outside.some(({ waiver }) => waiver === "hanging-transaction")).toBe(hangs);
-    expect(/imitates (\d\.\d)/.exec(warnings.join())?.[1]).toBe(imitated);
+    expect(releaseOfScenario(scenario).imitates).toBe(imitated);
+    expect(requirements.filter(({ kind }) => kind === "setting")).toEqual([]);
   });
 });
 
@@ -159,7 +164,7 @@ test("only a trial on real ZooKeeper replays on another release of it", () => {
   expect(onZooKeeper(file, "3.9.6")).toEqual({ ...file, zookeeper: "3.9.6" });
   expect(() => onZooKeeper(file, "3.9")).toThrow("expected a release such as");
   expect(() => onZooKeeper({ ...file, real: undefined }, "3.9.6")).toThrow("--real");
-  expect(() => onZooKeeper({ ...file, scenario: resolved("healthy", {}) }, "3.9.6")).toThrow(
-    "--real",
-  );
+  expect(() =>
+    onZooKeeper({ ...file, scenario: resolved("healthy", { kafka: "4.4" }) }, "3.9.6"),
+  ).toThrow("--real");
 });

@@ -36,7 +36,7 @@ export class Deployments {
   readonly unjudged: Map<string, string>;
   /** The checks that could not be evaluated for a part of the trial, each with that part. */
   readonly suspended = new Map<string, string>();
-  readonly warnings: string[] = [];
+  readonly notes: string[] = [];
   /** Called when a release, the control plane or a feature level has changed. */
   onChange: (features: ClusterFacts["features"]) => void = () => {};
   readonly #scenario: Scenario;
@@ -56,7 +56,7 @@ export class Deployments {
       if (release === null || release === first.release) continue;
       this.#installations.set(release, install(release));
       if (first.changes?.patch !== undefined)
-        this.warnings.push(`--patch applies to ${first.version}, and not to ${release}`);
+        this.notes.push(`--patch applies to ${first.version}, and not to ${release}`);
     }
     if (rollout === undefined && cluster.features === undefined) return;
     view.planes.onHandover(() => this.#changed());
@@ -89,7 +89,7 @@ export class Deployments {
     const before = this.#planned.get(node) ?? this.of(node);
     const installation = release === null ? before.installation : this.installation(release);
     if (release !== null && mode === undefined && installation === before.installation)
-      this.warnings.push(`the rollout did not upgrade ${node}, which already ran ${release}`);
+      this.notes.push(`the rollout did not upgrade ${node}, which already ran ${release}`);
     const version = protocol === "current" ? this.#protocolOf(node, before) : protocol;
     const settings = version !== undefined && { settings: { [PROTOCOL_VERSION]: version } };
     this.#planned.set(node, { ...before, mode: mode ?? before.mode, installation, ...settings });

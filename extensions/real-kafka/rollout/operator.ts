@@ -7,6 +7,7 @@ import { effectsOf } from "../../../src/faults/plan.ts";
 import type { RolloutEvent } from "../../../src/observe/rollout.ts";
 import type { ClusterView } from "../../../src/observe/state/cluster-view.ts";
 import { MigrationState } from "../../../src/observe/state/control-planes.ts";
+import { type UntestedRequirement, untested } from "../../../src/scenario/requirement.ts";
 import type { RolloutPlan, RolloutStep } from "../../../src/scenario/rollout/schema.ts";
 import {
   formatStep,
@@ -52,7 +53,8 @@ const RETRY = 2 * SECOND;
 const GRACE_PERIOD = 30 * SECOND;
 
 export class Operator {
-  readonly warnings: string[] = [];
+  readonly notes: string[] = [];
+  readonly untested: UntestedRequirement[] = [];
   /** The machine on which the tools run. */
   readonly console: SimNode;
   readonly #parts: RolloutParts;
@@ -93,7 +95,7 @@ export class Operator {
       yield null;
     }
     const { start, retire, roll, until, wait, features } = step;
-    this.#warnIfIdle(step);
+    this.#reportIdle(step);
     if (start !== undefined) yield* this.#start(start);
     else if (retire !== undefined) yield* this.#shutDown(this.#nodes(retire));
     else if (roll !== undefined) yield* this.#roll(roll, step);
@@ -107,7 +109,7 @@ export class Operator {
   }
 
   /** Names the servers to which a step does not apply. */
-  #warnIfIdle(step: RolloutStep): void {
+  #reportIdle(step: RolloutStep): void {
     const { start, retire, roll } = step;
     const idle = this.#nodes(start ?? retire ?? roll ?? "")
       .filter(({ isHeld }) => isHeld === (start === undefined))
@@ -115,7 +117,9 @@ export class Operator {
     if (idle.length === 0) return;
     const why = start === undefined ? "not started, or retired" : "already started";
     const text = formatStep(step, this.#parts.plan);
-    this.warnings.push(`the step "${text}" skipped ${idle.join(", ")} (${why})`);
+    const reason = `the step "${text}" skipped ${idle.join(", ")} (${why})`;
+    const remedy = `Leave ${idle.join(", ")} out of that step`;
+    this.untested.push(untested({ kind: "action", name: text }, { reason, remedy }));
   }
 
   *#recover(): Task {
@@ -146,7 +150,7 @@ export class Operator {
     const nodes = all.filter(({ isHeld }) => !isHeld);
     if (nodes.length === 0) return;
     const names = nodes.map(({ name }) => name).join(", ");
-    this.warnings.push(
+    this.notes.push(
       `the rollout restarted ${names} at ${formatTime(world.now)} to work around ${cause}`,
     );
     yield* this.#shutDown(nodes);
@@ -170,8 +174,14 @@ export class Operator {
       inCharge === "zookeeper" &&
       migration === MigrationState.DUAL_WRITE
     )
-      this.warnings.push(
-        `${target} restarted with the metadata of the reverted migration, so no new one can begin. A rollout cannot provision a second quorum`,
+      this.untested.push(
+        untested(
+          { kind: "action", name: `start ${target} again` },
+          {
+            reason: `${target} restarted with the metadata of the reverted migration, so no new one can begin. A rollout cannot provision a second quorum`,
+            remedy: "Rehearse the second migration in a scenario of its own",
+          },
+        ),
       );
     const headStart = headStartMs(nodes.length, brokerConfigOf(this.#parts.scenario)) * MILLISECOND;
     for (const node of nodes) {
@@ -204,7 +214,7 @@ export class Operator {
     }
     while (nodes.some(({ running }) => running) && world.now < deadline) yield null;
     for (const node of nodes.filter(({ running }) => running)) {
-      this.warnings.push(
+      this.notes.push(
         `the rollout killed ${node.name}, which had not shut down after ${formatTime(GRACE_PERIOD)}`,
       );
       world.kill(node);
@@ -225,7 +235,7 @@ export class Operator {
       isDowngrade: level < levelOf(name),
     }));
     if (levels.every(([name, level]) => levelOf(name) === level))
-      this.warnings.push(`the step "${formatStep(step, plan)}" changed no feature level`);
+      this.notes.push(`the step "${formatStep(step, plan)}" changed no feature level`);
     let reason = "the new levels have not been committed";
     const tool = updateFeatures(updates, (error) => {
       reason = `Kafka rejects the levels: ${error}`;

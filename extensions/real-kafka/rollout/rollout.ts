@@ -5,7 +5,13 @@ import type { Finding } from "../../../src/checks/finding.ts";
 import type { WaiverId } from "../../../src/checks/waivers/table.ts";
 import type { BackendRollout, StepSpan } from "../../../src/cluster/backend.ts";
 import type { Runbook } from "../../../src/cluster/runbook.ts";
+import type { UntestedRequirement } from "../../../src/scenario/requirement.ts";
 import { formatStep } from "../../../src/scenario/rollout/steps.ts";
+import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
+import {
+  settingRemarks,
+  untestedSettings,
+} from "../../../src/scenario/settings/setting-requirements.ts";
 import { formatDuration, type Micros, parseDuration, SECOND } from "../../../src/sim/index.ts";
 import { IN_MIGRATION } from "../checks/unobservable.ts";
 import { planRunbook } from "../runbook/runbook.ts";
@@ -31,7 +37,7 @@ export class Rollout implements BackendRollout {
   readonly copies: MetadataCopies;
   readonly reasons: StuckReasons;
   readonly #runbook: Runbook;
-  readonly #fileWarnings: readonly string[];
+  readonly #fileNotes: readonly SettingNote[];
   readonly #parts: RolloutParts;
   readonly #operator: Operator;
   readonly #migration: MigrationChecks;
@@ -47,7 +53,7 @@ export class Rollout implements BackendRollout {
     const { world, view, scenario, plan, deployments } = parts;
     const planned = planRunbook(scenario, plan, (release) => deployments.installation(release));
     this.#runbook = planned.runbook;
-    this.#fileWarnings = planned.warnings;
+    this.#fileNotes = planned.notes;
     this.reasons = new StuckReasons(world, scenario, deployments);
     this.#parts = parts;
     this.#patience = parseDuration(plan.patience) as Micros;
@@ -70,8 +76,16 @@ export class Rollout implements BackendRollout {
     return { ...this.#runbook, rejections: [{ step: 0, reason }, ...this.#runbook.rejections] };
   }
 
-  get warnings(): readonly string[] {
-    return [...this.#fileWarnings, ...this.#operator.warnings, ...this.#parts.deployments.warnings];
+  get untested(): readonly UntestedRequirement[] {
+    return [...untestedSettings(this.#fileNotes), ...this.#operator.untested];
+  }
+
+  get notes(): readonly string[] {
+    return [
+      ...settingRemarks(this.#fileNotes),
+      ...this.#operator.notes,
+      ...this.#parts.deployments.notes,
+    ];
   }
 
   get coverage(): BackendRollout["coverage"] {
@@ -153,7 +167,7 @@ export class Rollout implements BackendRollout {
     this.#review();
     // The final reads need every broker.
     for (const node of world.nodesOf("broker").filter(({ isHeld }) => isHeld)) {
-      this.#operator.warnings.push(`healing started ${node.name}, which the rollout had retired`);
+      this.#operator.notes.push(`healing started ${node.name}, which the rollout had retired`);
       node.isHeld = false;
       world.start(node);
     }

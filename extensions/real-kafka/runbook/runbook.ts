@@ -1,4 +1,5 @@
 /** Validates the user's files for each step of a rollout, and writes down what the operator has to know. */
+
 import type { FileRejection, Runbook } from "../../../src/cluster/runbook.ts";
 import {
   AUTHORIZER,
@@ -16,6 +17,11 @@ import { isControllerOnly } from "../../../src/scenario/settings/control-plane.t
 import { anyOf } from "../../../src/scenario/settings/names/patterns.ts";
 import { meaningOf } from "../../../src/scenario/settings/names/spelling.ts";
 import { whyWithheld } from "../../../src/scenario/settings/names/withheld.ts";
+import {
+  remark,
+  type SettingNote,
+  warningNote,
+} from "../../../src/scenario/settings/read-settings.ts";
 import type { Installation } from "../nodes/kafka-jvm.ts";
 import { addressConflicts } from "./addresses.ts";
 import { writtenMode } from "./edited-file.ts";
@@ -38,7 +44,7 @@ export function planRunbook(
   scenario: Scenario,
   plan: RolloutPlan,
   installationOf: (release: string | null) => Installation,
-): { runbook: Runbook; warnings: string[] } {
+): { runbook: Runbook; notes: SettingNote[] } {
   const planned = stagesOf(scenario, plan);
   const stages = [...new Set(planned.map(({ release }) => release))].flatMap((release) => {
     const installation = installationOf(release);
@@ -64,11 +70,11 @@ export function planRunbook(
       rejections: rejections.sort((a, b) => a.step - b.step),
       notRehearsed: notRehearsed(scenario, plan, stages),
     },
-    warnings: [
-      ...conflicts.warnings,
-      ...stageWarnings(stages),
-      ...missingOnControllers(plan),
-      ...replacedValues(plan),
+    notes: [
+      ...withRemedy(conflicts.warnings, "Give the listener and the voter the same port"),
+      ...Array.from(stageRemarks(stages), (text) => remark("file", text)),
+      ...withRemedy(missingOnControllers(plan), "Copy these settings to the controller's file"),
+      ...withRemedy(replacedValues(plan), "Give these settings the same value in each file"),
     ],
   };
 }
@@ -121,6 +127,10 @@ function mixedProtocols(stages: readonly Stage[]): FileRejection[] {
   }));
 }
 
+function withRemedy(reasons: Iterable<string>, remedy: string): SettingNote[] {
+  return Array.from(reasons, (reason) => warningNote("file", reason, { remedy }));
+}
+
 function* replacedValues(plan: RolloutPlan): Iterable<string> {
   for (const role of ["broker", "controller"] as const) {
     const running = Object.entries(mergedProperties(plan, role));
@@ -134,7 +144,7 @@ function* replacedValues(plan: RolloutPlan): Iterable<string> {
   }
 }
 
-function* stageWarnings(stages: readonly ValidatedStage[]): Iterable<string> {
+function* stageRemarks(stages: readonly ValidatedStage[]): Iterable<string> {
   for (const [i, { step, version, name }] of stages.entries()) {
     const unread = newIn(stages, i, "undefinedNames").filter((key) => !READ_ELSEWHERE.test(key));
     const earlier = stages.slice(0, i);

@@ -65,9 +65,12 @@ export function addInventory(source: Tree | string, contents: FileContents): voi
     };
   } else if (servers.length > 0) addEnsemble(servers, inventory, contents);
   if (isCombined) {
-    contents.warn(null, "each controller shares a host with a broker, so they run as one process");
+    contents.remark(
+      null,
+      "each controller shares a host with a broker, so they run as one process",
+    );
   } else if ([...controllers, ...servers].some((host) => brokers.includes(host))) {
-    contents.warn(null, SHARED_MACHINES_WARNING, MACHINES_NOTE);
+    contents.remark(null, SHARED_MACHINES_WARNING, MACHINES_NOTE);
   }
   addPlaybookDefaults(inventory.variablesOf(brokers[0]), brokers.length, contents);
 }
@@ -138,7 +141,7 @@ function addPlaybookDefaults(variables: Tree, brokers: number, contents: FileCon
       name.endsWith("internal_replication_factor")
     )
       continue;
-    contents.warn(
+    contents.remark(
       line,
       `Confluent's playbooks have no variable ${name}, so it applies only where a custom property refers to it`,
     );

@@ -238,7 +238,7 @@ describe("client libraries", () => {
 });
 
 test.each([
-  ["a", "broker.id=1\nnum.io.threads=8\nbroker.rack=east", "could matter: broker.rack"],
+  ["a", "broker.id=1\nnum.io.threads=8\nmax.connections=5", "could matter: max.connections"],
   ["a", "acks=1\nclient.id=a\npartitioner.class=a.B", "could matter: partitioner.class"],
   ["a", "spring.kafka.listener.ack-mode=manual", "could matter: spring.kafka.listener.ack-mode"],
   [

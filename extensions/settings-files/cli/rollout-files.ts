@@ -17,7 +17,7 @@ import {
   properName,
 } from "../../../src/scenario/settings/names/spelling.ts";
 import { isAssigned, whyWithheld } from "../../../src/scenario/settings/names/withheld.ts";
-import { warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { remark } from "../../../src/scenario/settings/read-settings.ts";
 import { ownedBy } from "../names/owners.ts";
 import type { SettingsFile } from "../settings-file.ts";
 import { type Disk, readSource, type Source } from "../sources.ts";
@@ -68,12 +68,10 @@ export function readRolloutFile(
     ),
     notes:
       whole === null
-        ? [...read.notes, warningNote("file", partly)]
+        ? [...read.notes, remark("file", partly)]
         : [
             ...read.notes.filter(({ warning }) => warning !== undefined),
-            ...strays.map((line) =>
-              warningNote("file", `${file}:${line}: Kafka ignores this line`),
-            ),
+            ...strays.map((line) => remark("file", `${file}:${line}: Kafka ignores this line`)),
           ],
   };
 }

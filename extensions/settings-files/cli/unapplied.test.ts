@@ -2,7 +2,12 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { readSettingsFile } from "../../../extensions/settings-files/settings-file.ts";
 import { type ResolvedScenario, resolveScenario } from "../../../src/scenario/scenario.ts";
+import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
 import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import {
+  rejectIgnoredInput,
+  untestedSettings,
+} from "../../../src/scenario/settings/setting-requirements.ts";
 
 /** `input` has a scenario's fields, optionally followed by `--set` or the lines of a `--config` file. */
 function resolved(input: string): ResolvedScenario {
@@ -35,7 +40,6 @@ cluster: { zookeeper: 3 } --config process.roles=broker | cluster.zookeeper is r
 mode: zookeeper, cluster: { config: { process.roles: broker } } | this cluster uses ZooKeeper
 cluster: { controllers: 3, config: { process.roles: "broker,controller" } } | cluster.combined is not set
 cluster: { controllers: 3, config: { controller.quorum.voters: "1@a:1" } } | cluster.controllers is 3
-kafka: { version: 4.4, form: 3.9 } | kafka.form has no effect
 kafka: { version: 4.0, from: 4.4 } | kafka.from is newer
 --set kafka=4.4 --set zookeeper.session.timeout.ms=6000 | --set zookeeper.session.timeout.ms has no effect
 timeouts: fast, cluster: { config: { zookeeper.session.timeout.ms: 18000 } } | is lowered to 4000
@@ -78,7 +82,7 @@ producers: [{}] --set request.timeout.ms=5000 | applies to the brokers, but not 
 producers: [{}], transfers: {} --config linger.ms=5 | not to the transfers
 topics: [{ name: t, config: { retention.ms: 5 } }] --set log.retention.hours=1 | is overridden by topics[0]
 `).map((line) => line.split(" | ")),
-)("%s gets a warning", (input, warning) => {
+)("%s gets a note", (input, warning) => {
   expect(warningsOf(input)).toEqual([expect.stringContaining(warning)]);
 });
 
@@ -95,7 +99,7 @@ consumers: [{ group: g }] --config group.id=billing
 topics: [{ name: t }, { name: u }], consumers: [{ group: g }, { topics: [u] }], admin: [{ at: 1s, add-partitions: t, count: 3 }]
 faults: [{ kill: b1, at: 8s, for: 2s }, { kill: b2, at: 8s }]
 `),
-)("%s gets no warning", (input) => {
+)("%s gets no note", (input) => {
   expect(warningsOf(input)).toEqual([]);
 });
 
@@ -121,4 +125,27 @@ test("log.dirs takes precedence over a later log.dir in a settings file", () => 
   expect(resolved("--config log.dirs=b,c\nlog.dir=a").scenario.cluster.config["log.dirs"]).toBe(
     "b,c",
   );
+});
+
+test.each(
+  lines(`
+kafka: { version: 4.4, form: 3.9 } | rejected
+kafka: 4.4, mode: zookeeper | rejected
+producers: [{ keys: 2, key: "{{id}}" }] | rejected
+producers: [] --set acks=1 | rejected
+producers: [{}] --set request.timeout.ms=5000 | rejected
+streams: { config: { processing.guarantee: exactly_once_v2, commit.interval.ms: 90000 } } | rejected
+producers: [{ start: 10s }] | untested
+producers: [{}], transfers: {} --config linger.ms=5 | untested
+timeouts: fast, cluster: { config: { zookeeper.session.timeout.ms: 30000 } } | untested
+timeouts: fast, cluster: { config: { zookeeper.session.timeout.ms: 18000 } } | met
+cluster: { zookeeper: 3 } --config process.roles=broker | met
+topics: [{ name: t, config: { min.insync.replicas: 4 } }] | met
+faults: [{ kill: b1, at: 8s, for: 1m }] | met
+`).map((line) => line.split(" | ")),
+)("%s is %s", (input, expected) => {
+  const accept = () => rejectIgnoredInput([resolved(input)]);
+  if (expected === "rejected") return expect(accept).toThrow(ScenarioError);
+  accept();
+  expect(untestedSettings(resolved(input).notes)).toHaveLength(expected === "met" ? 0 : 1);
 });

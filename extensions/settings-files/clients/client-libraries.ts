@@ -186,6 +186,7 @@ export function addLibraryDefaults(
       null,
       "the settings of each binding or channel apply to all of them in this trial. Only an audit keeps them apart",
       MERGED_NOTE,
+      { remedy: "Pass a file with the settings of one binding or channel" },
     );
   if (has(/^spring\.(kafka|cloud\.stream)\./)) {
     contents.setDefaults("Spring", { "enable.auto.commit": false }, CONSUMER);
@@ -243,7 +244,7 @@ function addBinderDefaults(
   if (isIdempotent && !isTransactional && givenValue(entries, "acks", "producer") === undefined) {
     const text =
       "the binder sends with acks=1, which Kafka rejects with idempotence. This trial uses acks=all: set requiredAcks to all";
-    contents.warn(null, text);
+    contents.warn(null, text, "file", { remedy: `Set ${binder}.requiredAcks to all` });
   }
   if (has(/^spring\.cloud\.stream\.(bindings\.[^.]+|default)\.group$/)) {
     contents.setDefaults("Spring Cloud Stream", { "auto.offset.reset": "earliest" }, CONSUMER);
@@ -279,7 +280,10 @@ function addClientDefaults(
   if (library === "librdkafka" && !isShared && configures(CONSUMER) && storesEarly) {
     const text =
       "librdkafka stores an offset before its record is processed, so a crash can skip records. That is not simulated: set enable.auto.offset.store=false, and store offsets after processing";
-    contents.warn(null, text);
+    contents.warn(null, text, "file", {
+      bearsOn: ["skip"],
+      remedy: "Set enable.auto.offset.store=false",
+    });
   }
   return { name: library, isGuess: !isNamed && !hasOwnNames(entries, library) };
 }

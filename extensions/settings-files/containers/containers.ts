@@ -358,7 +358,11 @@ function addImageSettings(nodes: readonly KafkaNode[], contents: FileContents): 
   const ignored = new Map(nodes.flatMap((one) => one.ignored).map((one) => [one.name, one]));
   for (const { name, line } of ignored.values()) {
     if (!isSimulated(name, "broker") && settingOf(name) !== "broker.rack") continue;
-    contents.warn(line, `the container does not pass ${name} to Kafka, so it is not applied`, name);
+    contents.remark(
+      line,
+      `the container does not pass ${name} to Kafka, so it is not applied`,
+      name,
+    );
   }
   const { container } = brokersOf(nodes)[0] ?? (nodes[0] as KafkaNode);
   if (container.mounted.length > 0 || container.unread.length > 0) return;
@@ -482,7 +486,7 @@ function addTopicList({ image, environment }: Container, contents: FileContents)
   for (const entry of environment.filter(({ name }) => /^(KAFKA_)?CREATE_TOPICS$/.test(name))) {
     if (known === undefined || known.topics === entry.name) addListedTopics(entry, contents);
     else
-      contents.warn(
+      contents.remark(
         entry.line,
         `this image ignores ${entry.name}, and so does this trial`,
         entry.name,
@@ -497,7 +501,7 @@ function warnClientSettings({ name, line, environment }: Container, contents: Fi
     .filter((variable) => /KAFKA|^(CONNECT|KSQL)_(PRODUCER|CONSUMER)_/.test(variable))
     .filter(isRelevantName);
   if (names.length === 0) return;
-  contents.warn(line, `the client settings of ${name} are not applied: ${names.join(", ")}`);
+  contents.remark(line, `the client settings of ${name} are not applied: ${names.join(", ")}`);
   // The variables may be on this line, and have yet to become unknown.
   contents.accounted.delete(line);
 }

@@ -81,7 +81,7 @@ export function knownTo(version: number, values: Tree, contents: FileContents): 
     const hint = /config/i.test(key)
       ? `. Its settings go under ${syntaxOfChart(version).section}`
       : "";
-    contents.warn(
+    contents.remark(
       tree.line,
       `version ${majorOf(version)} of Bitnami's chart ignores ${key}, and so does this trial${hint}`,
       key,

@@ -329,7 +329,7 @@ function addNodes(chart: Chart) {
     layout === "confluent" ||
     (!isNew && enabled !== "false" && zookeeper?.fields && controllers === undefined);
   if (isNew && plain !== undefined)
-    contents.warn(
+    contents.remark(
       sizeIn(values)?.line ?? null,
       "since version 24, Bitnami's chart ignores a top-level replicaCount",
     );
@@ -425,7 +425,7 @@ function addSettings(
   };
   const ignore = ({ name, line }: Entry, text: string) => {
     if (isSimulated(name, "broker"))
-      contents.warn(line, `${text} ${name}, and so does this trial`, name);
+      contents.remark(line, `${text} ${name}, and so does this trial`, name);
     seen.add(line);
   };
   addUnreadConfigs(sections, contents);
@@ -477,7 +477,7 @@ function addDeployment(
   const [[volatile, second], [lost]] = [volatileIn(sections), volatileIn(quorum)];
   if (volatile !== undefined) contents.setEphemeral(volatile.line);
   if (volatile !== undefined && second === undefined && brokers.length > 1) {
-    contents.warn(
+    contents.remark(
       volatile.line,
       "only some brokers have ephemeral storage, but an audit treats all of them that way",
     );
@@ -485,7 +485,7 @@ function addDeployment(
   if (lost !== undefined) contents.warnEphemeralQuorum(lost.line);
   const [ignored] = layout === "bitnami" ? volatileIn([values]) : [];
   if (ignored !== undefined)
-    contents.warn(
+    contents.remark(
       ignored.line,
       "since version 24, Bitnami's chart ignores a top-level persistence",
     );
@@ -522,7 +522,7 @@ function addTopics({ values, contents, seen }: Chart, plain: Tree | undefined): 
   const listed = isOn ? at(provisioning, "topics") : plain;
   const off = itemsOf(at(provisioning, "topics"))[0];
   if (!isOn && off !== undefined)
-    contents.warn(
+    contents.remark(
       off.line,
       "these topics are not created, because provisioning.enabled is not true",
     );

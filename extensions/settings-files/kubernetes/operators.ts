@@ -88,7 +88,7 @@ export function addOperatorResources(all: readonly Tree[], contents: FileContent
   const [foreign, ...more] = all.filter(isForeign);
   if (foreign !== undefined) {
     const subject = more.length > 0 ? `and ${more.length} more resources are` : "is";
-    contents.warn(
+    contents.remark(
       foreign.line,
       `${nameOf(foreign)} ${subject} left out, because the label strimzi.io/cluster is not ${name}`,
     );
@@ -271,7 +271,7 @@ export function addStorage(
   const [volatile, lost] = [volumes.find(isVolatile), quorum.flatMap(volumesOf).find(isVolatile)];
   if (volatile !== undefined) contents.setEphemeral(at(volatile, "type")?.line ?? volatile.line);
   if (volatile !== undefined && !volumes.every(isVolatile)) {
-    contents.warn(
+    contents.remark(
       volatile.line,
       "only some volumes are ephemeral, but an audit treats all of them that way",
     );

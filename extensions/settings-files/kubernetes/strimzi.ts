@@ -63,7 +63,7 @@ export function allowedByStrimzi(resource: Tree, contents: FileContents): Tree {
         name,
       );
     } else if (name === "broker.rack" || isSimulated(name, "broker")) {
-      contents.warn(line, `Strimzi ignores ${name} in config, and so does this trial`, name);
+      contents.remark(line, `Strimzi ignores ${name} in config, and so does this trial`, name);
     }
     return false;
   });

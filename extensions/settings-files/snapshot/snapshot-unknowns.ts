@@ -57,7 +57,7 @@ export function addUnknowns(
     "the reassignments, so some replicas may be temporary",
   );
   if (!isUnread(reassigning) && reassigning > 0)
-    contents.warn(
+    contents.remark(
       null,
       `the replicas that are being added to ${plural(reassigning, "partition")} are left out until they are in sync`,
     );

@@ -71,7 +71,7 @@ export function addTerraform(
   const ordered = isAudited ? ranked(candidates, all, contents) : candidates;
   const [cluster, ...others] = ordered;
   if (cluster?.line === 0)
-    contents.warn(null, `the cluster ${cluster.label} is taken from another file in the folder`);
+    contents.remark(null, `the cluster ${cluster.label} is taken from another file in the folder`);
   for (const { tree, line } of all.filter(
     (one) => one.line > 0 && one.type === "confluent_kafka_cluster_config",
   )) {
@@ -358,7 +358,10 @@ function accountForUnattached(
   contents: FileContents,
 ): void {
   if (!isDisabled)
-    contents.warn(line, `the cluster has no configuration_info for it, so ${label} is not applied`);
+    contents.remark(
+      line,
+      `the cluster has no configuration_info for it, so ${label} is not applied`,
+    );
   if (line === 0) return;
   contents.parts.push({ name: `${type}.${label}`, line, status: "irrelevant" });
   for (const entry of settingsIn(find(tree, /^server_properties$/, line), contents))

@@ -49,7 +49,7 @@ export async function checkRepeatable(): Promise<boolean> {
 
 /** Returns the fingerprint of each seed that passed. */
 async function fingerprints(workers: number, env: NodeJS.ProcessEnv): Promise<Map<string, string>> {
-  const flags = ["--real", "--workers", String(workers)];
+  const flags = ["--real", "--kafka", "4.4", "--workers", String(workers)];
   const campaign = new RunningCampaign({ seeds: SEEDS, flags, env });
   try {
     await once(campaign.child, "exit");
@@ -63,7 +63,7 @@ async function fingerprints(workers: number, env: NodeJS.ProcessEnv): Promise<Ma
 
 /** Kills a campaign while its JVMs run, and returns the processes and folders that remain. */
 async function leftAfterKill(folder: string): Promise<string[]> {
-  const flags = ["--real", "--workers", "1"];
+  const flags = ["--real", "--kafka", "4.4", "--workers", "1"];
   const campaign = new RunningCampaign({ seeds: SEEDS, flags, env: { TMPDIR: folder } });
   let processes: number[] = [];
   // The command, the folder's guard, a controller and three brokers.

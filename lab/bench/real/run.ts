@@ -91,13 +91,16 @@ interface Options {
 }
 
 async function benchmark({ baseline, patch, only }: Options): Promise<void> {
-  const warm = { flags: ["--real"], skipped: 8, measured: 12 };
-  const patched = patch && { ...warm, flags: ["--real", "--patch", resolve(patch)] };
+  const warm = { flags: ["--real", "--kafka", "4.4"], skipped: 8, measured: 12 };
+  const patched = patch && {
+    ...warm,
+    flags: ["--real", "--kafka", "4.4", "--patch", resolve(patch)],
+  };
   const rows: Row[] = [
     ...(baseline === undefined ? [] : [{ name: "baseline", checkout: baseline, ...warm }]),
     { name: "warm", ...warm },
     ...(patched ? [{ name: "patched", ...patched }] : []),
-    { name: "cold", flags: ["--real", "--cold"], skipped: 1, measured: 1 },
+    { name: "cold", flags: ["--real", "--kafka", "4.4", "--cold"], skipped: 1, measured: 1 },
     { name: "model", flags: ["--kafka", "4.4", "--mode", "kraft"], skipped: 40, measured: 80 },
   ].filter(({ name }) => ["baseline", "patched"].includes(name) || (only?.includes(name) ?? true));
   const costs = await measureAll(rows);

@@ -107,9 +107,11 @@ rollout: { controllers: 1, patience: 4s, steps: [${start}, ${steps}] }`,
   });
 
   test("names the steps and faults that found their server out of service", () => {
-    expect(run("forgotten-start.yaml").warnings.join("\n")).toMatch(
-      /(?=.*skipped ctl1)(?=.*had no effect: ctl1 was not running)/s,
-    );
+    expect(
+      run("forgotten-start.yaml")
+        .untested.map(({ reason }) => reason)
+        .join("\n"),
+    ).toMatch(/(?=.*skipped ctl1)(?=.*had no effect: ctl1 was not running)/s);
   });
 
   const SMALL = "--set brokers=1 --set zookeeper=1 --set rollout.controllers=1";

@@ -16,6 +16,7 @@ import { stagesOf } from "../../../extensions/real-kafka/runbook/stages.ts";
 import { validate } from "../../../extensions/real-kafka/runbook/validation.ts";
 import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
 import { clusterFacts } from "../../../src/scenario/facts.ts";
+import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
 import { overrideArguments } from "../../../src/ui/report/terminal/commands.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "runbooks-"));
@@ -302,7 +303,9 @@ describe.skipIf(missingTools().length > 0)("Kafka's classes", { timeout: 300_000
   test("accept every stage of a secured cluster, and warn of a name that they ignore", () => {
     const plan = planOf(scenarioWith("migration-revert", [`${SECURED} num.io.thread=3`]));
     expect(rejectionsIn(plan)).toEqual([]);
-    expect(plan.warnings).toEqual(["Kafka 3.9.2 itself ignores num.io.thread in a.properties"]);
+    expect(settingWarnings(plan.notes)).toEqual([
+      "Kafka 3.9.2 itself ignores num.io.thread in a.properties",
+    ]);
   });
 
   test("get each server's file as it is written", () => {
@@ -329,7 +332,9 @@ describe.skipIf(missingTools().length > 0)("Kafka's classes", { timeout: 300_000
       expect.stringMatching(/^0 .* needs remote.log.storage.manager/),
       expect.stringMatching(/^3 inter.broker.protocol.version in a.properties/),
     ]);
-    expect(plan.warnings.join()).toContain("another file's inter.broker.protocol.version");
+    expect(settingWarnings(plan.notes).join()).toContain(
+      "another file's inter.broker.protocol.version",
+    );
   });
 
   test("follow an upgrade from 2.8, with its edits of the protocol", () => {
@@ -342,7 +347,7 @@ describe.skipIf(missingTools().length > 0)("Kafka's classes", { timeout: 300_000
       "3.9",
     ]);
     expect(rejectionsIn(plan)).toEqual([expect.stringMatching(/3.9.2 .*no class .*SimpleAcl/)]);
-    expect(plan.warnings).toEqual([
+    expect(settingWarnings(plan.notes)).toEqual([
       expect.stringMatching(/ends any effect of quota.producer.default/),
     ]);
   });

@@ -382,9 +382,7 @@ describe("after an upgrade", () => {
         { type: "FeatureLevel", name: "eligible.leader.replicas.version", featureLevel: 1 },
       );
     expect(seen.at(-1)).toEqual(clusterFacts(resolved("kafka: 4.4").scenario).features);
-    expect(deployments.warnings).toEqual([
-      "the rollout did not upgrade b1, which already ran 4.4.0",
-    ]);
+    expect(deployments.notes).toEqual(["the rollout did not upgrade b1, which already ran 4.4.0"]);
   });
 
   test("the waiver of a fixed bug covers only the records that it had damaged", () => {

@@ -100,7 +100,7 @@ const RUNTIMES: readonly Runtime[] = [
     name: "real Kafka",
     scenario: {},
     tools: ["mvn"],
-    options: isFull ? ["--real"] : ["--real", "--cold"],
+    options: isFull ? ["--real", "--kafka", "4.4"] : ["--real", "--kafka", "4.4", "--cold"],
     copied: ["kafka-4.4.0/jars"],
     records: /the JDK/,
   }),

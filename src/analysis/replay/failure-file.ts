@@ -17,12 +17,15 @@ import { mapSchemaFiles } from "../../scenario/applications/record-schemas.ts";
 import { kindOfService } from "../../scenario/applications/services-schema.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Drawn } from "../../scenario/random/draw.ts";
+import { ASPECTS, type UntestedRequirement } from "../../scenario/requirement.ts";
 import type { Expected, Scenario } from "../../scenario/scenario.ts";
 import { formatPath, ScenarioError } from "../../scenario/scenario-error.ts";
 import { scenarioSchema } from "../../scenario/schema/scenario-schema.ts";
+import { untestedSettings } from "../../scenario/settings/setting-requirements.ts";
 import type { Dependencies, ServiceEngine } from "../../trial/applications/records.ts";
 import type { PropertyFailure } from "../../trial/failure/property.ts";
 import { FAIL_ON_FORMS, parseFailOn, unmetDemands } from "../../trial/failure/requirements.ts";
+import { notesOfTrial } from "../../trial/judge/settings.ts";
 import { HARM_NAMES } from "../../trial/outcome/harm-names.ts";
 import type { OutsideInput } from "../../trial/outside-clients.ts";
 import type { OutsideFinding, TrialResult, Verdict } from "../../trial/result.ts";
@@ -74,7 +77,9 @@ export interface FailureFile extends KafkaChanges {
   readonly violations: readonly PublicFinding[];
   /** `withKind` restores the fields that follow from the name of the waiver. */
   readonly outside: readonly Omit<OutsideFinding, "kind" | "reason" | "bug">[];
-  /** Facts that limit what the result shows, such as settings that were not simulated. */
+  /** The settings of the input that the trial did not test, and that its scenario no longer shows. */
+  readonly untested?: readonly UntestedRequirement[];
+  /** What files of earlier releases have in place of `untested`. */
   readonly warnings?: readonly string[];
   /** The `--set` options of the original run. The scenario already includes them. */
   readonly overrides: readonly Override[];
@@ -225,6 +230,19 @@ export const failureFileSchema = z.strictObject({
       }),
     ),
   ),
+  untested: z
+    .array(
+      z.strictObject({
+        kind: z.literal("setting"),
+        name: z.string(),
+        state: z.literal("untested"),
+        reason: z.string(),
+        remedy: z.string(),
+        bearsOn: z.array(z.enum(ASPECTS)).optional(),
+        isOnceEnough: z.literal(true).optional(),
+      }),
+    )
+    .optional(),
   warnings: z.array(z.string()).optional(),
   overrides: z.array(z.strictObject({ key: z.string(), value: z.string() })),
   drawn: z.array(z.strictObject({ path: z.string(), value: z.unknown() })),
@@ -304,6 +322,11 @@ export function failureFile(
     isCustomCheck(violation) &&
     result.narrative.find(({ kind }) => kind === "finding");
   const departed = result.variantReport?.decisions.filter(({ differed }) => differed > 0);
+  // A replay derives these from the scenario again, which it may have changed.
+  const derived = untestedSettings(notesOfTrial({ scenario, drawn: result.drawn }, result.real));
+  const untested = result.requirements
+    .filter((requirement) => requirement.state === "untested")
+    .filter(({ kind, name }) => kind === "setting" && !derived.some((one) => one.name === name));
   const namesFiles =
     scenario.apps.length + scenario.checks.length > 0 || scenario.clients?.module !== undefined;
   return {
@@ -320,7 +343,7 @@ export function failureFile(
     events: result.events,
     violations: result.violations,
     outside: result.outside.map(({ kind: _kind, reason: _reason, bug: _bug, ...stored }) => stored),
-    ...(result.warnings.length === 0 ? {} : { warnings: result.warnings }),
+    ...(untested.length > 0 && { untested }),
     overrides: overrides.map(({ key, value }) => ({ key, value })),
     drawn: result.drawn,
     plan: planToJson(result.plan),

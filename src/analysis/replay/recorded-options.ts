@@ -1,5 +1,8 @@
 /** Turns a failure file back into the options of its trial. */
-import { warningNote } from "../../scenario/settings/read-settings.ts";
+import {
+  notesOfRequirements,
+  notesOfWarnings,
+} from "../../scenario/settings/setting-requirements.ts";
 import { recordedStartDate } from "../../trial/assemble/recorded-date.ts";
 import { RECORDED } from "../../trial/judge/warnings.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
@@ -7,8 +10,8 @@ import type { FailureFile } from "./failure-file.ts";
 
 /** The caller adds real Kafka and external clients, if the file has them. */
 export function recordedOptions(file: FailureFile): TrialOptions {
-  const { scenario, drawn, seed, variant, plan, isShipped, warnings = [] } = file;
-  const notes = warnings.map((text) => warningNote(RECORDED, text));
+  const { scenario, drawn, seed, variant, plan, isShipped, untested = [], warnings = [] } = file;
+  const notes = [...notesOfRequirements(untested), ...notesOfWarnings(warnings, RECORDED)];
   return {
     scenario: { scenario, drawn, notes, ...(isShipped && { isShipped }) },
     seed,

@@ -11,6 +11,7 @@ import { TOOL } from "../../campaign/version.ts";
 import { isUnder, WAIVERS, waiversOf } from "../../checks/waivers/table.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
+import { rejectIgnoredInput } from "../../scenario/settings/setting-requirements.ts";
 import { parseDuration } from "../../sim/index.ts";
 import { brokenBy, type FailOn } from "../../trial/failure/requirements.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
@@ -257,6 +258,7 @@ class TestTrials {
     const plan = this.#planned?.recorded ?? null;
     // A recorded plan only repeats its trial if the scenario is unchanged.
     const trial = planned !== undefined && plan === null ? planned : this.#prepared.trialFor(seed);
+    rejectIgnoredInput([trial.scenario]);
     const result = runTrial({
       ...trial,
       plan,

@@ -16,6 +16,7 @@ import type { ChangedCode } from "../../cluster/real-evidence.ts";
 import type { Crash } from "../../scenario/applications/crashes.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Expected } from "../../scenario/scenario.ts";
+import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
 import { statusOf } from "../../trial/judge/status-rules.ts";
 import type { Verdict } from "../../trial/result.ts";
@@ -50,7 +51,9 @@ export interface JournalHeader extends KafkaChanges {
   readonly crashes?: { readonly [scenario: string]: readonly Crash[] };
   /** True if the only scenario is a grid. The range of seeds then selects its cells by position. */
   readonly isGrid?: boolean;
-  /** The warnings from reading the settings files. */
+  /** The notes from reading the settings files. */
+  readonly notes?: readonly SettingNote[];
+  /** What journals of earlier releases have in place of `notes`. */
   readonly warnings?: readonly string[];
   readonly budgetMs?: number | null;
   readonly failOn?: readonly string[];

@@ -9,6 +9,7 @@
 import { randomUUID } from "node:crypto";
 import type { RealKafka } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import type { ScenarioSource } from "../library.ts";
 import type { Batch, SeedTask, StoredTrial } from "../workers/task.ts";
@@ -27,8 +28,8 @@ export interface CampaignScenario {
   readonly crashSeeds?: readonly string[];
   /** Values from `--set` and `--config`. */
   readonly overrides?: readonly Override[];
-  /** The warnings from reading the settings files. */
-  readonly warnings?: readonly string[];
+  /** The notes from reading the settings files. */
+  readonly notes?: readonly SettingNote[];
   /** Seeds that ran before the campaign was interrupted. */
   readonly done?: { readonly seeds: ReadonlySet<string>; readonly wallMs: number };
 }
@@ -178,10 +179,10 @@ export class Schedule {
   #batch(lane: Lane, seeds: readonly SeedTask[]): Batch {
     const ms = lane.msPerTrial === 0 ? FIRST_GUESS_MS : lane.msPerTrial;
     lane.spent += (seeds.length * ms) / lane.scenario.weight;
-    const { source, overrides = [], warnings = [] } = lane.scenario;
+    const { source, overrides = [], notes = [] } = lane.scenario;
     return {
       ...{ scenario: lane.index, source, variant: this.#variant, overrides, seeds },
-      ...(warnings.length === 0 ? {} : { warnings }),
+      ...(notes.length === 0 ? {} : { notes }),
       ...(this.#verdictOnly ? { verdictOnly: true } : {}),
       ...(this.#failOn.length === 0 ? {} : { failOn: this.#failOn }),
       ...(seeds.some(({ seed }) => lane.scenario.crashSeeds?.includes(seed)) && {

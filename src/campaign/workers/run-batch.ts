@@ -24,7 +24,6 @@ import { applicationFlaws } from "../../analysis/summary/headline.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { nameFromFile } from "../../scenario/scenario-name.ts";
-import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { expectedOfEach, unmetDemands } from "../../trial/failure/requirements.ts";
 import { otherTrialOf } from "../../trial/judge/change-coverage.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
@@ -71,9 +70,8 @@ export function runBatch(
   otherwise: Otherwise = {},
   runCompared?: RunCompared,
 ): TrialSummary[] {
-  const notes = (batch.warnings ?? []).map((warning) => warningNote("", warning));
   const { extensions = [] } = otherwise;
-  const prepared = prepare({ ...batch, notes, extensions }, parseOnce(batch.source, extensions));
+  const prepared = prepare({ ...batch, extensions }, parseOnce(batch.source, extensions));
   const name = String(prepared.file.value["name"] ?? nameFromFile(prepared.file.file));
   return batch.seeds.flatMap((task) => {
     const { seed, stored = [], storedOnly = false } = task;

@@ -52,15 +52,13 @@ export interface Rerun {
   readonly isExtra: boolean;
 }
 
-export interface Batch extends Omit<TrialRequest, "notes" | "implied">, KafkaChanges {
+export interface Batch extends TrialRequest, KafkaChanges {
   /** Position of the scenario in the campaign. */
   readonly scenario: number;
   readonly variant: string | null;
   readonly seeds: readonly SeedTask[];
   /** Batches with the same key belong to one campaign, so their crashes may share their twins. */
   readonly twinKey?: string;
-  /** The warnings from reading the settings files, which qualify each result. */
-  readonly warnings?: readonly string[];
   /** The values of `--fail-on`. A trial that meets one gets a failure file. */
   readonly failOn?: readonly string[];
   /** End each trial at its first violation, without an outcome or a failure file. */

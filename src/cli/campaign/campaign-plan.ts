@@ -45,11 +45,20 @@ import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { isGrid } from "../../scenario/overlaps/index.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
 import type { Override } from "../../scenario/overrides.ts";
-import { type Expected, resolveScenario, type Scenario } from "../../scenario/scenario.ts";
+import {
+  type Expected,
+  type ResolvedScenario,
+  resolveScenario,
+  type Scenario,
+} from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
-import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
+import { isWarning } from "../../scenario/settings/names/relevance.ts";
 import { type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
+import {
+  notesOfWarnings,
+  rejectIgnoredInput,
+} from "../../scenario/settings/setting-requirements.ts";
 import type { ServiceEngine } from "../../trial/applications/records.ts";
 import { untestedConditions } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -185,7 +194,7 @@ export function planCampaign(
     },
     io,
   );
-  const warnings = settingWarnings(notes);
+  const stored = notes.filter(isWarning);
   const plan = {
     scenarios: names.length === 0 ? inOrderOfWorth(loaded) : loaded,
     range,
@@ -198,7 +207,7 @@ export function planCampaign(
   };
   const header = {
     ...headerOf(plan),
-    ...(warnings.length === 0 ? {} : { warnings }),
+    ...(stored.length === 0 ? {} : { notes: stored }),
     ...(isTour && { isTour }),
     ...crashesIn(loaded),
     ...(hasGrid && { isGrid: true }),
@@ -296,14 +305,17 @@ function load(
   const { range, gate } = under;
   const scenarios: LoadedScenario[] = [];
   const samples: Scenario[] = [];
+  const firsts: ResolvedScenario[] = [];
   for (const source of sources) {
     const file = parseOnce(source, extensions);
     const historical = under.isTour ? releaseShownBy(file) : null;
     const overrides = under.overrides.filter(
       ({ key }) => historical === null || (key !== "kafka" && key !== "mode"),
     );
-    const { notes, scenarioFor } = prepare({ ...under, source, overrides, extensions }, file);
-    const { scenario, drawn, expected = {}, unenforced } = scenarioFor(String(range.from));
+    const { scenarioFor } = prepare({ ...under, source, overrides, extensions }, file);
+    const first = scenarioFor(String(range.from));
+    firsts.push(first);
+    const { scenario, drawn, expected = {}, unenforced } = first;
     const { name, expect, nemesis } = scenario;
     if (scenarios.some((other) => other.name === name)) {
       throw new UsageError(`two scenarios are named "${name}": the second is ${source.file}`);
@@ -324,7 +336,10 @@ function load(
       clients: scenario.clients,
       crashes: crashesOf(scenario),
       overrides,
-      warnings: [...settingWarnings(notes), ...untested],
+      notes: [
+        ...(under.notes ?? []).filter(isWarning),
+        ...untested.map((text) => warningNote("--fail-on", text, { bearsOn: [], isOfCost: true })),
+      ],
       weight: nemesis === undefined ? 1 : NEMESIS_WEIGHT,
       knownSeeds: [],
       ...(gate && planReruns(known(), { source, ownFor }, cwd, gate)),
@@ -334,6 +349,7 @@ function load(
       ...(historical !== null && { historical }),
     });
   }
+  if (under.isNew) rejectIgnoredInput(firsts);
   if (under.isNew) refuseUnmeasured(under.failOn, samples);
   return scenarios;
 }
@@ -383,6 +399,7 @@ function resumedPlan(
   rejectRunning(path, shown);
   const range = parseSeedRange(header.seeds);
   const { overrides = [], failOn = [], warnings = [], isTour = false } = header;
+  const notes = header.notes ?? notesOfWarnings(warnings, "file");
   const wanted = names.length > 0 ? names : (header.arguments ?? header.scenarios);
   const gate = options.runs === false ? null : gateOf(io);
   if (gate !== null) requireJournalCode(header, names, shown, io.cwd, gate);
@@ -411,14 +428,14 @@ function resumedPlan(
   return {
     scenarios: loaded.map((one) => ({
       ...one,
-      warnings,
+      notes,
       stored: (one.stored ?? []).filter(({ file }) => !rerunFiles.has(file)),
       ...doneOf(done.get(one.name)),
     })),
     range,
     variant,
     overrides,
-    notes: warnings.map((warning) => warningNote("", warning)),
+    notes,
     failOn,
     budgetMs,
     shard: header.shard ? parseShard(header.shard) : null,

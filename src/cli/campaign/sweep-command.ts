@@ -21,7 +21,6 @@ import { modelRunner } from "../../campaign/workers/work.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
-import { isWarning } from "../../scenario/settings/names/relevance.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
 import { campaignJson } from "../../ui/report/files/json.ts";
 import { sweepTables } from "../../ui/report/sweep-table.ts";
@@ -105,7 +104,7 @@ export async function sweepCommandLine(
   const coverage = summary.coverage.coverage();
   const checked = verbose ? formatCoverage(coverage) : formatExemptions(coverage, summary.status);
   const setup = [
-    ...settingLines(plan.notes.filter((note) => !isWarning(note))),
+    ...settingLines(plan.notes, verbose),
     field("Campaign", title),
     ...(checked === "" ? [] : [field("Checked", checked)]),
   ];
@@ -139,7 +138,7 @@ function alternativesOf(
   combinations: readonly (readonly Override[])[],
   io: Io,
 ) {
-  return scenarios.flatMap(({ name: scenario, source, warnings = [] }) => {
+  return scenarios.flatMap(({ name: scenario, source, notes = [] }) => {
     return combinations.map((settings) => {
       const all = [...overrides, ...settings];
       checkSettings({ source, overrides: all, variant }, String(range.from), settings, io);
@@ -150,7 +149,7 @@ function alternativesOf(
         source,
         settings,
         overrides: all,
-        warnings,
+        notes,
         weight: 1,
         knownSeeds: [],
         // The file's `expect:` only applies to the file's own settings.

@@ -25,7 +25,7 @@ const OF_TRIALS: Labels = {
   "also failed": "The other checks that failed, often as a consequence of the first.",
   reason: "Why a trial could not be completed or checked.",
   warning: "A fact that limits what the result shows, such as a fault that never fired.",
-  note: "A clause that the scenario expects, but that did not occur with this seed.",
+  note: "A remark that cannot change the result, such as a setting that Kafka ignores too, or an expected clause that did not occur.",
   cause: "The waiver or known bug that explains the first line, if that is not about records.",
   evidence: "The event in this trial that made the waiver apply.",
   "by design": "The documented Kafka behavior behind a waiver.",

@@ -9,7 +9,6 @@ import type { CampaignSummary } from "../../campaign/results/summary.ts";
 import { prepare } from "../../campaign/trial-request.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
-import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { expectedOfEach } from "../../trial/failure/requirements.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
 import { type CampaignTrial, findTrial, worstFirst } from "../../ui/report/files/campaign-trial.ts";
@@ -89,8 +88,7 @@ function seedReport(
   const scenario = scenarios.find(({ name }) => name === trial.scenario);
   // A campaign that is only summarized from its journal has no scenario text.
   if (!scenario?.source.text || fingerprint === null) return null;
-  const { source, overrides = [], warnings = [] } = scenario;
-  const notes = warnings.map((warning) => warningNote("", warning));
+  const { source, overrides = [], notes = [] } = scenario;
   const commands = trialCommands(
     { scenario: source.argument, seed, variant, overrides, fingerprint },
     null,

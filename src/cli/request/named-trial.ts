@@ -21,6 +21,7 @@ import { prepare } from "../../campaign/trial-request.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
+import { rejectIgnoredInput } from "../../scenario/settings/setting-requirements.ts";
 import { whyFaultsNeedReal } from "../../trial/assemble/real-only.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
@@ -104,6 +105,7 @@ export async function trialOfRequest(
 ): Promise<NamedTrial> {
   const { file, trialFor } = prepare({ ...request, extensions: io.extensions });
   const trial = trialFor(seed);
+  rejectIgnoredInput([trial.scenario]);
   printWarnings(sizeWarnings(trial.scenario.scenario), io);
   const { backend, kafka } = await backendFor(request.kafka, io, logs);
   const overrides = [...request.given, ...realOverrides(kafka)];
@@ -148,7 +150,9 @@ export function printWarnings(warnings: readonly string[], io: Io): void {
 /** For a command that shows no result screen. Only a whole run shows which faults never fired. */
 export function runAndWarn(trial: TrialOptions, io: Io): TrialResult {
   const result = runTrial(trial);
-  printWarnings(result.warnings, io);
+  // These commands decide no result, so nothing else would name the untested requirements.
+  const untested = result.requirements.filter((requirement) => requirement.state === "untested");
+  printWarnings([...untested.map(({ reason }) => reason), ...result.warnings], io);
   return result;
 }
 

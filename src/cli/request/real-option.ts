@@ -1,8 +1,8 @@
 /** Parses `--real`, the options that go with it, and `--kafka`. */
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
-import type { ImpliedCluster } from "../../campaign/extension.ts";
 import { isFolder } from "../../campaign/files/paths.ts";
+import { parseText, type ScenarioSource } from "../../campaign/library.ts";
 import {
   changesOf,
   type JvmStart,
@@ -11,9 +11,9 @@ import {
 } from "../../cluster/backend.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
 import { releaseNamed, zooKeeperNamed } from "../../cluster/real-releases.ts";
-import { findRelease, newestWith } from "../../scenario/cluster/kafka-release.ts";
+import { DEFAULT_KAFKA, findRelease, newestWith } from "../../scenario/cluster/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
-import type { Scenario } from "../../scenario/scenario.ts";
+import { releaseOfTrial, type Scenario } from "../../scenario/scenario.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
@@ -93,10 +93,10 @@ export function readJvmStart({ cold }: Pick<RealOptions, "cold">): JvmStart {
 
 function codeOf(
   real: string | true,
-  { kafka, mode }: RealOptions,
+  { kafka = DEFAULT_KAFKA.name }: RealOptions,
   { cwd }: Pick<Io, "cwd">,
 ): string {
-  if (real === true) return fixable(() => releaseNamed(kafka ?? defaultRelease(mode)));
+  if (real === true) return fixable(() => releaseNamed(kafka));
   const folder = resolve(cwd, real);
   if (isFolder(folder)) return folder;
   throw new UsageError(
@@ -110,9 +110,46 @@ function withSetRelease<O extends Pick<SettingsOptions, "kafka" | "set">>(option
   return kafka !== undefined && findRelease(kafka) !== undefined ? { ...options, kafka } : options;
 }
 
-/** Returns the newest release that supports the metadata mode. */
-function defaultRelease(mode: string | undefined): string {
-  return newestWith(mode === "zookeeper" ? mode : "kraft").name;
+/** How many seeds show whether a scenario leaves its release to the seed. */
+const SAMPLED_SEEDS = 32;
+
+const NO_SCENARIO: ScenarioSource = { argument: "", file: "", text: "{}" };
+
+/**
+ * Returns the release that `--real` runs, which is the model's unless jars or a patch have their own.
+ * `given` has the overrides of all flags. Throws UsageError or ScenarioError.
+ */
+export function realRelease(
+  options: RealOptions & SettingsOptions & { readonly seed?: string },
+  sources: readonly ScenarioSource[],
+  given: readonly Override[],
+  { cwd }: Pick<Io, "cwd">,
+): string {
+  const { kafka, real, patch, mode, seed } = withSetRelease(options);
+  if (kafka !== undefined) return kafka;
+  // A patch, or a build of trunk, is for the newest release.
+  const newest = newestWith(mode === "zookeeper" ? mode : "kraft").name;
+  if (typeof real === "string") return releaseOfJars(resolve(cwd, real)) ?? newest;
+  if (patch !== undefined) return newest;
+  const seeds =
+    seed === undefined ? Array.from({ length: SAMPLED_SEEDS }, (_, i) => `${i + 1}`) : [seed];
+  const overrides = [...given, { key: "fit", value: "real" }];
+  const names = (sources.length === 0 ? [NO_SCENARIO] : sources).flatMap((source) => {
+    const file = { ...parseText(source), isShipped: source.isShipped };
+    return seeds.map((one) => releaseOfTrial(file, one, overrides).name);
+  });
+  const [name = DEFAULT_KAFKA.name, other] = new Set(names);
+  if (other === undefined) return name;
+  throw new UsageError(
+    `these trials run on Kafka ${name} and on ${other}, but real Kafka runs one release at a time. Choose it with --kafka`,
+  );
+}
+
+function releaseOfJars(folder: string): string | undefined {
+  const versions = orElse(() => readdirSync(folder), []).flatMap(
+    (name) => /^kafka_[\d.]+-(\d+\.\d+\.\d+)/.exec(name)?.[1] ?? [],
+  );
+  return findRelease(versions[0] ?? "")?.name;
 }
 
 /** True if the flags select a release on which trials run only with ZooKeeper. */
@@ -120,25 +157,11 @@ export function needsZooKeeper(options: Pick<SettingsOptions, "kafka" | "set">):
   return findRelease(withSetRelease(options).kafka ?? "")?.modes.includes("kraft") === false;
 }
 
-/** False if the user's jars lack ZooKeeper, or if a patch is for the default release. */
-export function canRunZooKeeper({ real, patch }: RealKafka, options: RealOptions): boolean {
-  if (typeof options.real !== "string")
-    return patch === undefined || withSetRelease(options).kafka !== undefined;
-  return orElse(() => readdirSync(real), []).some((name) => /^zookeeper-\d/.test(name));
-}
-
-/** Real Kafka defaults to KRaft, if its release has that. */
-export function forRealCode(
-  given: SettingsOptions & RealOptions,
-): SettingsOptions & { readonly implied: ImpliedCluster } {
-  const options = withSetRelease(given);
-  const { mode = needsZooKeeper(options) ? "zookeeper" : "kraft", kafka = defaultRelease(mode) } =
-    options;
-  const implied = {
-    ...(options.kafka === undefined && typeof options.real !== "string" && { kafka }),
-    ...(options.mode === undefined && mode === "kraft" && { mode }),
-  };
-  return { ...options, mode, kafka, implied, set: ["fit=real", ...(options.set ?? [])] };
+/** Adds the flags that `--real` implies. A release with both control planes leaves the choice to the scenario. */
+export function forRealCode(given: SettingsOptions & { readonly kafka: string }): SettingsOptions {
+  const [only, other] = findRelease(given.kafka)?.modes ?? [];
+  const mode = only !== undefined && other === undefined && { mode: only };
+  return { ...mode, ...given, set: ["fit=real", ...(given.set ?? [])] };
 }
 
 /** Returns the `--mode` and `--kafka` that select a recorded trial's cluster. */
@@ -146,7 +169,7 @@ export function clusterOptionsOf({ cluster, kafka }: Scenario): { mode: string; 
   const mode = cluster.zookeeper > 0 ? "zookeeper" : "kraft";
   return {
     mode,
-    kafka: (typeof kafka === "object" ? kafka.version : kafka) ?? defaultRelease(mode),
+    kafka: (typeof kafka === "object" ? kafka.version : kafka) ?? DEFAULT_KAFKA.name,
   };
 }
 

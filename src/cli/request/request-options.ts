@@ -6,7 +6,6 @@ import type { TrialRequest } from "../../campaign/trial-request.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import { ZOOKEEPER_ALONE } from "../../cluster/backend.ts";
 import { ZOOKEEPER_RELEASE } from "../../model/zookeeper/config.ts";
-import { lacksZooKeeper, namedMode } from "../../scenario/cluster/named-mode.ts";
 import { isFields } from "../../scenario/fields.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { TRIAL_COMMAND } from "../../util/trial-command.ts";
@@ -16,10 +15,10 @@ import type { Io } from "../io.ts";
 import { readVariant } from "../options.ts";
 import type { RolloutRequest } from "./extension.ts";
 import {
-  canRunZooKeeper,
   forRealCode,
   needsZooKeeper,
   type RealOptions,
+  realRelease,
   wantedKafka,
 } from "./real-option.ts";
 import { flagOverrides, readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
@@ -36,25 +35,31 @@ export interface RequestFlags extends Required<Omit<TrialRequest, "source" | "is
   readonly given: readonly Override[];
 }
 
-/** Pass the scenarios, because a rollout reads `--config` in its own way. Throws UsageError or ScenarioError. */
+/**
+ * Pass the scenarios, because they decide the release of `--real`, and a rollout reads `--config` in its own
+ * way. `system` has the overrides of files that the caller has read. Throws UsageError or ScenarioError.
+ */
 export function readRequest(
   written: RequestOptions,
   io: Pick<Io, "cwd" | "extensions">,
   sources: readonly ScenarioSource[] = [],
+  system: readonly Override[] = [],
 ): RequestFlags {
   const options = written.zookeeper === undefined ? written : { mode: "zookeeper", ...written };
-  const kafka = wantedKafka(options, io);
+  const isReal = wantedKafka(options, io) !== null;
   const { config = [] } = options;
   const rollout = config.length === 0 ? null : rolloutRequest(sources, options);
-  const files = readSettingsOptions({ config }, io, kafka !== null, rollout);
+  const files = readSettingsOptions({ config }, io, isReal, rollout);
   const given = [...files.overrides, ...flagOverrides(options)];
   const variant = readVariant(options.variant, io.cwd);
-  if (kafka !== null && variant !== null) {
+  if (isReal && variant !== null) {
     throw new UsageError(`--variant ${variant}: changes the model, so it cannot run on real Kafka`);
   }
-  const real = kafka === null ? null : forRealCode(options);
-  const overrides = real === null ? given : [...files.overrides, ...flagOverrides(real)];
-  return { variant, overrides, notes: files.notes, implied: real?.implied ?? {}, kafka, given };
+  const { notes } = files;
+  if (!isReal) return { variant, overrides: given, notes, kafka: null, given };
+  const real = { ...options, kafka: realRelease(options, sources, [...system, ...given], io) };
+  const overrides = [...files.overrides, ...flagOverrides(forRealCode(real))];
+  return { variant, overrides, notes, kafka: wantedKafka(real, io), given };
 }
 
 function rolloutRequest(
@@ -70,7 +75,7 @@ function rolloutRequest(
 }
 
 /**
- * A rollout starts in the mode and on the release of its file, whereas `--real` defaults to the newest.
+ * A rollout starts in the mode and on the release of its file, also with jars or a patch.
  * Returns the flags for these scenarios. Throws UsageError.
  */
 export function forScenarios(
@@ -80,10 +85,7 @@ export function forScenarios(
   io: Pick<Io, "cwd" | "extensions">,
 ): RequestFlags {
   const rollout = sources.find((source) => "rollout" in parseText(source).value);
-  if (rollout === undefined) {
-    const named = inNamedMode(flags, sources, options, io);
-    return forEnsembles(named, sources, options, io);
-  }
+  if (rollout === undefined) return forEnsembles(flags, sources, options, io);
   if (options.real === undefined) {
     throw new UsageError(
       `the model cannot migrate or upgrade a cluster. Add --real, as in: ${TRIAL_COMMAND} run ${shellWord(rollout.argument)} --real`,
@@ -98,27 +100,8 @@ export function forScenarios(
   }
   const { variant: _, ...others } = options;
   const mode = needsZooKeeper(options) && { mode: "zookeeper" };
-  const { overrides, kafka, implied } = readRequest({ ...start, ...mode, ...others }, io, sources);
-  return { ...flags, overrides, kafka, implied };
-}
-
-/** Replaces the default of `--real` if every scenario names ZooKeeper, and the code to run has it. */
-function inNamedMode(
-  flags: RequestFlags,
-  sources: readonly ScenarioSource[],
-  options: RequestOptions,
-  io: Pick<Io, "cwd" | "extensions">,
-): RequestFlags {
-  const { kafka, given, implied } = flags;
-  if (kafka === null || implied.mode === undefined || sources.length === 0) return flags;
-  const namesZooKeeper = sources
-    .map((source) => ({ ...parseText(source), isShipped: source.isShipped }))
-    .every(
-      (file) => namedMode(file, given)?.mode === "zookeeper" && !lacksZooKeeper(file.value, given),
-    );
-  if (!namesZooKeeper || !canRunZooKeeper(kafka, options)) return flags;
-  const { variant: _, real = true, ...others } = options;
-  return { ...readRequest({ ...others, real, mode: "zookeeper" }, io), variant: flags.variant };
+  const { overrides, kafka } = readRequest({ ...start, ...mode, ...others }, io, sources);
+  return { ...flags, overrides, kafka };
 }
 
 /** ZooKeeper's clients imply that mode, and an ensemble without brokers needs no Kafka. */
@@ -130,7 +113,7 @@ function forEnsembles(
 ): RequestFlags {
   const files = flags.kafka === null ? [] : sources.map((source) => parseText(source).value);
   if (files.length === 0 || !files.every((file) => "zookeeperClients" in file)) return flags;
-  const request = readRequest({ mode: "zookeeper", ...options }, io);
+  const request = readRequest({ mode: "zookeeper", ...options }, io, sources);
   const { overrides, kafka } = request;
   const hasBrokers =
     files.some(({ cluster }) => !isFields(cluster) || cluster["brokers"] !== 0) ||

@@ -135,14 +135,13 @@ async function search(
     isVariantPath(name) ? variantPath(name as string, io.cwd) : (name ?? null);
   // The exploration loads a variant's file itself, within its budget.
   const own = isVariantPath(variant) && options.real === undefined ? others : options;
-  const { overrides, notes, implied, kafka } = await readSearchRequest(own, source, io);
+  const { overrides, notes, kafka } = await readSearchRequest(own, source, io);
   const { backend } = await backendFor(kafka, io);
   const store = new Store(io.cwd);
   const exploration = new Exploration({
     source,
     overrides,
     notes,
-    implied,
     variant: fromHere(variant),
     faults,
     budgetMs: givenBudgetMs ?? (kafka && searchBudgetMs(kafka)),

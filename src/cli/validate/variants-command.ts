@@ -9,7 +9,10 @@ import { prepare } from "../../campaign/trial-request.ts";
 import type { SearchName } from "../../campaign/variants/searches.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { VARIANT_IDS, VARIANTS, type VariantId } from "../../model/variants/registry.ts";
-import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
+import {
+  rejectIgnoredInput,
+  untestedSettings,
+} from "../../scenario/settings/setting-requirements.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";
 import { fitted, grouped, plural, wall } from "../../ui/report/terminal/text.ts";
 import { detectionPage, killTableJson, ROW_HEAD, rowLine } from "../../validate/mutation/format.ts";
@@ -59,10 +62,10 @@ export async function variantsCommandLine(
   const budgetMs = readBudget(options.budget);
   const source = findScenario(options.scenario, io.cwd, io.extensions);
   // Report an invalid file before anything runs.
+  const { scenario } = prepare({ source, extensions: io.extensions }).trialFor("1");
+  rejectIgnoredInput([scenario]);
   printWarnings(
-    settingWarnings(
-      prepare({ source, extensions: io.extensions }).trialFor("1").scenario.notes ?? [],
-    ),
+    untestedSettings(scenario.notes ?? []).map(({ reason }) => reason),
     io,
   );
   const say = printerOf(io, options.json === true);

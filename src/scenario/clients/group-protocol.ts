@@ -10,7 +10,7 @@ import { type Override, overrideAt } from "../overrides.ts";
 import { withConcerned } from "../random/concerned.ts";
 import { drawValues, isPick } from "../random/draw.ts";
 import { GROUP_PROTOCOLS } from "../schema/scenario-schema.ts";
-import { type SettingNote, warningNote } from "../settings/read-settings.ts";
+import { remark, type SettingNote } from "../settings/read-settings.ts";
 
 const PROTOCOL = "group.protocol";
 
@@ -121,9 +121,7 @@ function withoutClassicSettings(
   const kept = Object.entries(config).filter(([key]) => !dropped.includes(key));
   if (assignor !== undefined && assignor !== "range") dropped.push("assignor");
   for (const name of member["group"] === undefined ? [] : dropped) {
-    notes.push(
-      warningNote(name, `the scenario's ${name} does not apply to group.protocol=consumer`),
-    );
+    notes.push(remark(name, `the scenario's ${name} does not apply to group.protocol=consumer`));
   }
   const remote = assignor === "range" ? { "group.remote.assignor": "range" } : {};
   return { ...member, config: { ...remote, ...Object.fromEntries(kept) } };

@@ -249,6 +249,7 @@ export function kafkaOf(
     return value === undefined ? null : releaseNamed(value, "--set");
   });
   const { kafka: written, ...rest } = file;
+  rejectOtherFields(written);
   if (requested !== undefined) {
     const release = setVersion ?? releaseNamed(requested.value, requested.from ?? "--kafka");
     const own = keepsFrom && isFields(written) ? written["from"] : undefined;
@@ -273,6 +274,14 @@ export function kafkaOf(
   const release = releaseNamed(String(version), "kafka");
   const former = from === undefined ? null : releaseNamed(String(from), "kafka.from");
   return { kafka: { release: setVersion ?? release, from: setFrom ?? former }, file: rest, others };
+}
+
+function rejectOtherFields(kafka: unknown): void {
+  if (!isFields(kafka) || isPick(kafka)) return;
+  const fields = ["version", "from"];
+  const other = Object.keys(kafka).find((field) => !fields.includes(field));
+  if (other === undefined) return;
+  throw new ScenarioError("kafka", null, other, "unknown field. Expected version or from");
 }
 
 /**

@@ -60,7 +60,10 @@ export function withExtras(
   for (const [name, extra] of Object.entries(EXTRAS).filter(isChosen)) {
     const next = isPossible ? withExtra(trial, name, extra, request) : null;
     if (next !== null) added.push(name);
-    else if (!isDrawn) notes.push(warningNote("extras", `${name} does not apply to this trial`));
+    else if (!isDrawn) {
+      const consequence = { remedy: `Remove ${name} from extras`, isOnceEnough: true } as const;
+      notes.push(warningNote("extras", `${name} does not apply to this trial`, consequence));
+    }
     trial = next ?? trial;
   }
   if (added.length === 0) return scenario;

@@ -6,7 +6,7 @@ import { retargetFault } from "../cluster/mode.ts";
 import type { Override } from "../overrides.ts";
 import type { Drawn } from "../random/draw.ts";
 import { type ParsedScenario, scenarioSchema } from "../schema/scenario-schema.ts";
-import { type SettingNote, warningNote } from "../settings/read-settings.ts";
+import { remark, type SettingNote } from "../settings/read-settings.ts";
 import { SITUATIONS } from "../situations/index.ts";
 import { unmetNeed } from "../situations/needs.ts";
 import { type Shape, shapeOf } from "../situations/shape.ts";
@@ -51,7 +51,7 @@ export function withRounds(
     stage.endRound();
   }
   const opening = fitsOpening(shape, trial) ? scenario : { faults: [], admin: [] };
-  if (opening !== scenario) notes.push(warningNote("focus", OPENING_LEFT_OUT));
+  if (opening !== scenario) notes.push(remark("focus", OPENING_LEFT_OUT));
   const { faults, admin } = stage.played(trial.start);
   const [fields, once] = [scenarioSchema.shape, { jitless: true }];
   const isGiven = (field: string): boolean => overrides.some(({ key }) => key === field);
@@ -78,7 +78,7 @@ function fitsOpening({ brokerIds, servers, isKRaft }: Shape, trial: Draft): bool
   return hasBrokers && servers >= Math.min(3, trial.servers) && isKRaft === trial.isKRaft;
 }
 
-/** Records why each of the focus's other situations does not apply, and warns if the user is the cause. */
+/** Records why each of the focus's other situations does not apply, with a note if the user is the cause. */
 function applicable(shape: Shape, { name, drawn }: Rounds, notes: SettingNote[]): Situation[] {
   const all = SITUATIONS.filter(({ focuses }) => focuses.some((one) => one === name));
   const left = all.flatMap((situation) => {
@@ -88,8 +88,7 @@ function applicable(shape: Shape, { name, drawn }: Rounds, notes: SettingNote[])
   for (const [reason, some] of groupBy(left, (one) => one.reason)) {
     const value = `${some.map(({ situation }) => situation.name).join("; ")}. ${reason}`;
     drawn.push({ path: "inapplicable", value });
-    if (some[0]?.isTooSmall)
-      notes.push(warningNote("focus", `situations that do not apply: ${value}`));
+    if (some[0]?.isTooSmall) notes.push(remark("focus", `situations that do not apply: ${value}`));
   }
   return all.filter((one) => !left.some(({ situation }) => situation === one));
 }

@@ -1,12 +1,14 @@
 /** Passes the broker and topic settings that the model does not know on to real Kafka, in `properties`. */
 
 import { REPLICA_SELECTOR } from "../../model/kafka/config.ts";
+import { groupBy } from "../../util/group-by.ts";
 import { type Fields, isFields } from "../fields.ts";
 import type { Override } from "../overrides.ts";
 import { authorizerSettings, withoutSecrets } from "../rollout/files.ts";
 import { controllerCount } from "../rollout/steps.ts";
 import { ScenarioError } from "../scenario-error.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
+import { bearingOf } from "../settings/names/bearing.ts";
 import { isSimulated, meaningOf, modelKeyOf } from "../settings/names/spelling.ts";
 import { whyWithheld } from "../settings/names/withheld.ts";
 import { type SettingNote, warningNote } from "../settings/read-settings.ts";
@@ -23,19 +25,22 @@ export function propertyOf(name: string, owner: Owner): string | null {
   return meaning !== null && "withoutEffect" in meaning ? meaning.withoutEffect : null;
 }
 
-/** Names the settings that real Kafka does not get, with one warning for each reason. */
+/** Names the settings that real Kafka does not get, with one note for those that have the same reason and bearing. */
 export function withheldNotes(
   settings: readonly (readonly [string, unknown])[],
   why: typeof whyWithheld = whyWithheld,
 ): SettingNote[] {
-  const reasons = settings.map(([key, value]) => why(key, value));
-  return [...new Set(reasons)].flatMap((reason) => {
-    const keys = new Set(settings.filter((_, i) => reasons[i] === reason).map(([key]) => key));
-    if (reason === null) return [];
-    return warningNote(
-      "properties",
-      `not passed to real Kafka: ${[...keys].join(", ")} (${reason})`,
-    );
+  const withheld = settings.flatMap(([key, value]) => {
+    const reason = why(key, value);
+    return reason === null ? [] : { key, reason, bearsOn: bearingOf(key, value) };
+  });
+  const alike = groupBy(withheld, ({ reason, bearsOn }) => `${reason} ${bearsOn}`);
+  return [...alike.values()].map((some) => {
+    const [{ reason, bearsOn }] = some;
+    const keys = [...new Set(some.map(({ key }) => key))].join(", ");
+    const remedy = `Remove ${keys}, to test the system without that`;
+    const text = `not passed to real Kafka: ${keys} (${reason})`;
+    return warningNote("properties", text, { bearsOn, remedy });
   });
 }
 

@@ -1,7 +1,9 @@
 /** Finds the sections of a scenario that hold Kafka settings, and normalizes them. */
+
 import type { Fields } from "../fields.ts";
 import { splitLibrarySettings } from "./clients/library-settings.ts";
 import type { SettingOwner } from "./names/aliases.ts";
+import { isWarning } from "./names/relevance.ts";
 import { type ReadSettings, readSettings, type SettingNote } from "./read-settings.ts";
 
 export interface SettledScenario {
@@ -25,7 +27,11 @@ export function placeOf(path: readonly PropertyKey[]): SettingOwner | null {
 }
 
 /** Converts all of a scenario's settings to Kafka's names and types. A real client library keeps more of them. */
-export function settleSettings(value: Fields, hasLibrary = false): SettledScenario {
+export function settleSettings(
+  value: Fields,
+  hasLibrary = false,
+  locate?: (path: readonly PropertyKey[]) => string,
+): SettledScenario {
   const notes: SettingNote[] = [];
   const names = new Map<string, ReadSettings["names"]>();
   const settle = (inner: unknown, path: readonly PropertyKey[]): unknown => {
@@ -35,7 +41,10 @@ export function settleSettings(value: Fields, hasLibrary = false): SettledScenar
     if (place !== null) {
       const [own, others] = hasLibrary ? splitLibrarySettings(inner as Fields, place) : [{}, inner];
       const read = readSettings(others as Fields, place);
-      notes.push(...read.notes);
+      for (const note of read.notes)
+        notes.push(
+          locate && isWarning(note) ? { ...note, place: locate([...path, note.name]) } : note,
+        );
       if (read.names.size > 0) names.set(path.join("/"), read.names);
       return { ...read.config, ...own };
     }

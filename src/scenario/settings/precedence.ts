@@ -1,7 +1,7 @@
 /**
  * Decides between a settings file and the parts of a scenario that Kafka would prefer to it, such
  * as a topic's own `min.insync.replicas`. The user did not write a shipped scenario, so the file
- * wins there. In the user's own scenario Kafka's precedence applies, with a warning.
+ * wins there. In the user's own scenario Kafka's precedence applies, with a note.
  */
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { findRelease } from "../cluster/kafka-release.ts";
@@ -10,7 +10,7 @@ import { applyOverrides, type Override, overrideAt, settled } from "../overrides
 import { serverFiles } from "../rollout/files.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { BROKER_SETTINGS } from "../schema/setting-schema.ts";
-import { type SettingNote, warningNote } from "./read-settings.ts";
+import { HARMLESS, mistake, remark, type SettingNote, warningNote } from "./read-settings.ts";
 
 const MIN_ISR = "min.insync.replicas";
 const FACTOR = "default.replication.factor";
@@ -79,7 +79,9 @@ export function yieldToVoterChanges(
   const hasObservers = voters !== undefined && voters !== controllers;
   if (!hasObservers && !changesVoters(admin)) return overrides;
   const warning = `${implied.from} has a static quorum, whose voters cannot change. The scenario needs dynamic voters, so it keeps the release's ${LEVEL}`;
-  notes.push(warningNote(LEVEL, warning));
+  notes.push(
+    warningNote(LEVEL, warning, { remedy: `Add --set ${LEVEL}=1, to test a dynamic quorum` }),
+  );
   return others;
 }
 
@@ -166,7 +168,7 @@ export function fitTopics(
       factor = brokers;
       fitted = { ...topic, replicationFactor: factor };
       const warning = `${name} has replication factor ${factor}, because ${sized} has no more brokers`;
-      notes.push(warningNote("replicationFactor", warning));
+      notes.push(remark("replicationFactor", warning));
     }
     const isTooStrict = isFields(config) && Number(config[MIN_ISR]) > factor;
     if (!isShipped || !isTooStrict || isGiven("config", MIN_ISR)) return fitted;
@@ -184,7 +186,7 @@ const INTERNAL = [
 
 /**
  * Fits the internal topics to a cluster that a file made smaller. Some container images lower these
- * defaults, and with the others no group or transaction would work, so the change gets a warning.
+ * defaults, and with the others no group or transaction would work, so an outage of theirs is untested.
  */
 export function fitInternalTopics(
   scenario: ParsedScenario,
@@ -202,7 +204,8 @@ export function fitInternalTopics(
     if (config[key] !== undefined || BROKER_DEFAULTS[key] <= cluster.brokers) continue;
     config[key] = cluster.brokers;
     const warning = `${from} has too few brokers for Kafka's default ${key}=${BROKER_DEFAULTS[key]}. This trial uses ${cluster.brokers}`;
-    notes.push(warningNote(key, warning));
+    const remedy = `Set ${key}=${cluster.brokers} in ${from}`;
+    notes.push(warningNote(key, warning, { bearsOn: ["outage", "lag"], remedy }));
   }
   return { ...scenario, cluster: { ...cluster, config } };
 }
@@ -229,7 +232,7 @@ export function hiddenSettings(
     const hide = (overriddenBy: "topic" | "broker", holder: string, name: string, own: unknown) => {
       if (own === undefined || String(own) === value || isDefault) return;
       const warning = `${key}=${value} in ${from} is overridden: ${holder} has ${name}=${own}`;
-      notes.push({ ...warningNote(key, warning), overriddenBy });
+      notes.push({ ...remark(key, warning), overriddenBy });
     };
     const topicKey = topicKeyOf(key);
     topics.forEach((topic, i) => {
@@ -258,7 +261,7 @@ export function hiddenSettings(
     const own = topic.config[MIN_ISR] ?? cluster.config[MIN_ISR] ?? 1;
     if (own === 1 || topicOverride(overrides, i, topic, ["config", MIN_ISR]) !== null) return;
     const warning = `the scenario gives ${topic.name} ${MIN_ISR}=${own}, but ${file} does not set it, and Kafka's default is 1`;
-    notes.push(warningNote(MIN_ISR, warning));
+    notes.push(remark(MIN_ISR, warning));
   });
   return notes;
 }
@@ -282,7 +285,9 @@ export function withCommitPolicies(
       overrideAt(["consumers", i, ...path], overrides) !== null;
     if (isGiven("config", key) && !isGiven("commit")) return { ...member, commit: "auto" as const };
     const warning = `${key}=true is overridden: group ${member.group} has commit: ${member.commit}`;
-    notes.push(warningNote(key, warning));
+    notes.push(
+      warningNote(key, warning, isGiven("commit") ? HARMLESS : mistake("Remove one of them")),
+    );
     return member;
   });
   return { ...scenario, consumers };

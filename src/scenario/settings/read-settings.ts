@@ -15,26 +15,51 @@ import {
 } from "../../model/kafka/config.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
 import { isBetween, isPick } from "../random/draw.ts";
+import type { Aspect } from "../requirement.ts";
 import { ASSIGNORS, assignorNames } from "./clients/assignors.ts";
 import { CHOOSES } from "./control-plane.ts";
 import type { Alias, SettingOwner } from "./names/aliases.ts";
 import { allowedValues } from "./names/allowed-values.ts";
+import { bearingOf } from "./names/bearing.ts";
 import { meaningOf } from "./names/spelling.ts";
 
 /** Explains how a setting was interpreted, if it was renamed or has no effect. */
-export interface SettingNote {
+export interface SettingNote extends Consequence {
   /** The name as written. */
   readonly name: string;
   /** The Kafka setting it was read as, or null if it has no effect. */
   readonly key: string | null;
   /** Why it has no effect, if the reason is something other than not being simulated. */
   readonly why?: string;
-  /** A sentence for the top of the result, if the trial differs from the user's system. */
+  /** Says how the trial differs from what was written. */
   readonly warning?: string;
   /** What has its own value for this broker setting, which takes precedence. */
   readonly overriddenBy?: "topic" | "broker";
   /** The values that could not be determined, for the reason in `warning`. */
   readonly unknown?: Unknown;
+}
+
+/** What a note means for a result. Without `bearsOn`, its `warning` can change any answer. */
+export interface Consequence {
+  /** The questions whose answer it can change. If there are none, the setting is met. */
+  readonly bearsOn?: readonly Aspect[];
+  /** The one change that would let a trial test it. */
+  readonly remedy?: string;
+  /** The file that has it, with the line if that is known, as in `server.properties:12`. */
+  readonly place?: string;
+  /** True for a field or a flag that a trial would ignore, which a command rejects. */
+  readonly isMistake?: true;
+  /** True if it is enough that one trial of a campaign applies it. */
+  readonly isOnceEnough?: true;
+  /** True if it is about the cost of a trial, and so remains a warning. */
+  readonly isOfCost?: true;
+}
+
+/** The consequence of what Kafka does in the same way, or what cannot change any answer. */
+export const HARMLESS: Consequence = { bearsOn: [] };
+
+export function mistake(remedy: string): Consequence {
+  return { isMistake: true, isOnceEnough: true, remedy };
 }
 
 /** The values that depend on something that is not read or not evaluated. */
@@ -68,8 +93,23 @@ export type EnsembleFailure =
   /** Of `voters` servers, one of the numbers in `failed` is away. Without them, any number counts. */
   | { readonly of: "servers"; readonly voters?: number; readonly failed?: readonly number[] };
 
-export function warningNote(name: string, warning: string): SettingNote {
-  return { name, key: null, warning };
+export function warningNote(name: string, warning: string, consequence?: Consequence): SettingNote {
+  return { name, key: null, warning, ...consequence };
+}
+
+/** A note that only `--verbose` and an audit show. */
+export function remark(name: string, text: string): SettingNote {
+  return warningNote(name, text, HARMLESS);
+}
+
+/** A note on a setting that is not simulated. Only its value can make one that matters harmless. */
+export function unsimulatedSetting(name: string, value: unknown): SettingNote {
+  const isHarmless = bearingOf(name).length > 0 && bearingOf(name, value).length === 0;
+  return { name, key: null, ...(isHarmless && HARMLESS) };
+}
+
+export function formatPlace(file: string, line: number | null | undefined): string {
+  return line ? `${file}:${line}` : file;
 }
 
 export interface ReadSettings {
@@ -102,7 +142,7 @@ export function readSettings(
       continue;
     }
     if ("withoutEffect" in meaning) {
-      notes.set(name, unsimulatedNote(name, meaning.withoutEffect, place));
+      notes.set(name, unsimulatedNote(name, value, meaning.withoutEffect, place));
       continue;
     }
     const { key, rank = 0 } = meaning.alias;
@@ -142,16 +182,27 @@ interface Synonym {
 function overriddenNote({ name, rank, value }: Synonym, winner: Synonym): SettingNote {
   const why = `overridden by ${winner.name}`;
   const isContradiction = rank === winner.rank && value !== winner.value;
-  return isContradiction ? warningNote(name, `${name} is ${why}`) : { name, key: null, why };
+  if (!isContradiction) return { name, key: null, why };
+  return warningNote(name, `${name} is ${why}`, mistake("Remove one of them"));
 }
 
-function unsimulatedNote(name: string, setting: string, place: SettingOwner): SettingNote {
+function unsimulatedNote(
+  name: string,
+  value: unknown,
+  setting: string,
+  place: SettingOwner,
+): SettingNote {
   const owners = Object.entries(DEFAULTS).flatMap(([owner, keys]) =>
     setting in keys ? `${owner}s` : [],
   );
-  if (owners.length === 0) return { name, key: CHOOSES[setting] ?? null };
+  if (owners.length === 0)
+    return { ...unsimulatedSetting(name, value), key: CHOOSES[setting] ?? null };
   const reason = `it is simulated only for ${owners.join(" and ")}`;
-  return warningNote(name, `${name} has no effect as a ${place} setting: ${reason}`);
+  const text = `${name} has no effect as a ${place} setting: ${reason}`;
+  // Brokers have a limit of their own with this name. Kafka ignores the others too.
+  const isOwn = place === "broker" && setting === "fetch.max.bytes";
+  if (!isOwn) return remark(name, text);
+  return warningNote(name, text, { bearsOn: bearingOf(setting, value) });
 }
 
 function typed(value: unknown, alias: Alias, like: unknown): unknown {

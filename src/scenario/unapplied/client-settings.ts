@@ -1,9 +1,12 @@
 /** Finds the settings of producers, consumers and transfers that their clients do not apply as written. */
+
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS, withDefaults } from "../../model/clients/config.ts";
 import { releaseOfScenario, withClientDefaults } from "../cluster/kafka-release.ts";
 import { TIMEOUTS } from "../cluster/timeouts.ts";
 import type { Fields } from "../fields.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
+import { TIMING } from "../settings/names/bearing.ts";
+import { mistake } from "../settings/read-settings.ts";
 import { missingInRelease } from "./releases.ts";
 import type { Path, Unapplied } from "./unapplied.ts";
 
@@ -56,6 +59,21 @@ export function* unappliedClientSettings(scenario: ParsedScenario): Iterable<Una
       overriddenBy: ["streams", "config", "processing.guarantee"],
     };
   }
+  if (streams?.config["processing.guarantee"] === "exactly_once_v2")
+    yield* expiringTransactions(streams.config);
+}
+
+/** Finds a commit interval with which no transaction of a stream application can ever commit. */
+function* expiringTransactions(config: Fields): Iterable<Unapplied> {
+  const [interval, timeout] = ["commit.interval.ms", "transaction.timeout.ms"];
+  const limit = Number(config[timeout] ?? DEFAULTS.producer[timeout]);
+  if (Number(config[interval] ?? 0) <= limit) return;
+  yield {
+    path: ["streams", "config", timeout in config ? timeout : interval],
+    outcome: "makes transactions time out before they commit",
+    reason: `Kafka Streams does not start if ${interval}=${config[interval]} exceeds ${timeout}=${limit}`,
+    consequence: mistake(`Lower ${interval}`),
+  };
 }
 
 function* ofClient(
@@ -77,7 +95,13 @@ function* ofClient(
     const limit = LIMITS[key];
     if (limit === undefined || Number(value) <= Number(config[limit])) continue;
     const origin = limit in preset && !(limit in own) ? ` with timeouts: ${scenario.timeouts}` : "";
-    yield { path, outcome: `is lowered to ${config[limit]}`, reason: `that is ${limit}${origin}` };
+    const isAsOnKafka = origin === "" || value === DEFAULTS[owner][key];
+    yield {
+      path,
+      outcome: `is lowered to ${config[limit]}`,
+      reason: `that is ${limit}${origin}`,
+      consequence: { bearsOn: isAsOnKafka ? [] : TIMING, remedy: "Set timeouts: default" },
+    };
   }
 }
 
@@ -97,7 +121,10 @@ function* ofGroup(
     yield* unused.map((path) => ({ path, reason: WITHOUT_GROUP }));
     return;
   }
-  if (id !== group) yield { path, reason: `group is ${group}`, overriddenBy: [...entry, "group"] };
+  if (id !== group) {
+    const consequence = mistake("Remove one of them");
+    yield { path, reason: `group is ${group}`, overriddenBy: [...entry, "group"], consequence };
+  }
   // With `enable.auto.commit=false` next to it, the interval is unused in Kafka too.
   if (commit === "auto" || config["enable.auto.commit"] === false) return;
   for (const path of changed(["auto.commit.interval.ms"])) {

@@ -1,10 +1,19 @@
 /** Describes the values of `--set` and `--config` that reach fewer nodes than their names suggest. */
+
 import { missingPart, type Override, overrideAt, settled } from "../overrides.ts";
 import { formatPath } from "../scenario-error.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
-import { isSimulated } from "../settings/names/spelling.ts";
+import { FOLLOWED, isSimulated } from "../settings/names/spelling.ts";
 import { topicKeyOf } from "../settings/precedence.ts";
-import { selectorWarning } from "../settings/read-settings.ts";
+import {
+  type Consequence,
+  HARMLESS,
+  mistake,
+  remark,
+  selectorWarning,
+  type SettingNote,
+  warningNote,
+} from "../settings/read-settings.ts";
 import { type Path, valueAt } from "./unapplied.ts";
 
 /** The fields of a topic that have a default among the brokers' settings. */
@@ -16,7 +25,7 @@ export const TOPIC_FIELDS: { readonly [key: string]: string } = {
 export function* unappliedFlags(
   scenario: ParsedScenario,
   overrides: readonly Override[],
-): Iterable<string> {
+): Iterable<SettingNote> {
   for (const override of overrides.filter(({ isDefault }) => !isDefault)) {
     const { path, value } = settled(override);
     const [section, key] = [String(path[0]), String(path.at(-1))];
@@ -30,25 +39,42 @@ export function* unappliedFlags(
         missing !== section
           ? "topics that the scenario lacks"
           : `${missing}, but the scenario has none`;
-      yield `${source} has ${override.from === undefined ? "a value" : "settings"} for ${part}`;
+      const text = `${source} has ${override.from === undefined ? "a value" : "settings"} for ${part}`;
+      const consequence = missed.length > 0 ? inOwnConfig(missed) : HARMLESS;
+      const isFlag = override.from === undefined;
+      yield warningNote("scenario", text, { ...consequence, ...(isFlag && mistake("Remove it")) });
     } else if (missed.length > 0) {
       const reached = section === "cluster" ? "brokers" : section;
-      yield `${source} applies to the ${reached}, but not to the ${missed.join(" or ")}, which have their own config`;
+      const text = `${source} applies to the ${reached}, but not to the ${missed.join(" or ")}, which have their own config`;
+      if (override.from !== undefined) yield warningNote("scenario", text, inOwnConfig(missed));
+      else yield warningNote("scenario", text, section === "cluster" ? ambiguity(key) : HARMLESS);
     }
     // `hiddenSettings` reports the rest for a settings file.
     if (override.from !== undefined) continue;
     const isForRealKafka = path.includes("properties") || path.includes("brokerProperties");
     const unusable = isForRealKafka ? null : selectorWarning(key, value);
-    if (unusable) yield unusable;
+    if (unusable) yield warningNote(key, unusable);
     if (overrideAt(["cluster", "config", key], overrides) !== override) continue;
     const hiding = narrowerPlaces(scenario, key).filter(
       (place) =>
         (valueAt(scenario, place) ?? value) !== value && overrideAt(place, overrides) === null,
     );
     if (hiding.length > 0) {
-      yield `--set ${override.key} is overridden by ${hiding.map(formatPath).join(", ")}`;
+      const places = hiding.map(formatPath).join(", ");
+      yield remark("scenario", `--set ${override.key} is overridden by ${places}`);
     }
   }
+}
+
+function inOwnConfig(workloads: readonly unknown[]): Consequence {
+  const sections = workloads.map((name) => `${name}.config`).join(" and ");
+  return { remedy: `Move these settings from the file to ${sections}` };
+}
+
+/** A bare name that Kafka's brokers and clients both have could mean either. */
+function ambiguity(key: string): Consequence {
+  if (!FOLLOWED.producer.includes(key) && !FOLLOWED.consumer.includes(key)) return HARMLESS;
+  return mistake(`Give its path, as in cluster.config.${key} or producers[*].config.${key}`);
 }
 
 /** Returns the other workloads that have a setting, if the user did not say whose setting it is. */

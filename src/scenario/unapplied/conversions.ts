@@ -6,6 +6,7 @@ import { type Fields, isFields } from "../fields.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { kraftSettings } from "../settings/control-plane.ts";
 import { settingOf } from "../settings/names/spelling.ts";
+import { HARMLESS } from "../settings/read-settings.ts";
 import { type Path, type Unapplied, valueAt } from "./unapplied.ts";
 
 /** Explains why the other control plane is not in use. */
@@ -46,7 +47,7 @@ function* ofControlPlane(scenario: ParsedScenario, file: Fields): Iterable<Unapp
     for (const [field, value] of Object.entries(retargetFault(fault) as Fields)) {
       if (value === fault[field]) continue;
       const outcome = `is changed from ${fault[field]} to ${value}`;
-      yield { path: ["faults", i, field], outcome, reason };
+      yield { path: ["faults", i, field], outcome, reason, consequence: HARMLESS };
     }
   }
 }
@@ -75,10 +76,7 @@ function* ofRoles(scenario: ParsedScenario, file: Fields): Iterable<Unapplied> {
 
 function* ofUpgrade({ kafka }: Fields): Iterable<Unapplied> {
   if (!isFields(kafka) || kafka["version"] === undefined) return;
-  const { version, from, ...unknown } = kafka;
-  for (const field of Object.keys(unknown)) {
-    yield { path: ["kafka", field], reason: "kafka has only the fields version and from" };
-  }
+  const { version, from } = kafka;
   const [release, former] = [version, from].map((name) => findRelease(String(name)));
   if (release !== undefined && former !== undefined && isBefore(release, former.name)) {
     const reason = `the cluster gets the feature levels of ${former.name}, which ${release.name} may not support`;

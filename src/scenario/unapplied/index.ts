@@ -1,14 +1,22 @@
 /**
- * Warns of the values that the user wrote and the trial does not apply. The rules look at the whole
+ * Describes the values that the user wrote and the trial does not apply. The rules look at the whole
  * scenario, and this file leaves out what came from defaults, generators and shipped scenarios.
  */
 
+import { distinctBy, groupBy } from "../../util/group-by.ts";
 import type { Fields } from "../fields.ts";
 import { type Override, overrideAt } from "../overrides.ts";
 import { isPick } from "../random/draw.ts";
 import { formatPath } from "../scenario-error.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
-import { type SettingNote, warningNote } from "../settings/read-settings.ts";
+import {
+  type Consequence,
+  formatPlace,
+  HARMLESS,
+  mistake,
+  type SettingNote,
+  warningNote,
+} from "../settings/read-settings.ts";
 import { unappliedClientSettings } from "./client-settings.ts";
 import { unappliedFlags } from "./command-line.ts";
 import { conversions } from "./conversions.ts";
@@ -29,12 +37,16 @@ export interface Sources {
   readonly overrides: readonly Override[];
   /** True if a flag or the seed chose the mode or the release. */
   readonly isConverted: boolean;
+  /** True if a settings file chose the mode or the release. */
+  readonly hasClusterFile: boolean;
+  /** Returns the file and line of a field. */
+  readonly locate: (path: Path) => string;
   /** True if the trial may run on real Kafka. */
   readonly fitsReal: boolean;
 }
 
 export function unappliedNotes(scenario: ParsedScenario, sources: Sources): SettingNote[] {
-  const { file, given, overrides, isConverted, fitsReal } = sources;
+  const { file, given, overrides, isConverted, hasClusterFile, locate, fitsReal } = sources;
   if (file === null && overrides.length === 0) return [];
   if (scenario.description === PROPERTY_DESCRIPTION) return [];
   const overrideOf = (path: Path): Override | null =>
@@ -45,9 +57,9 @@ export function unappliedNotes(scenario: ParsedScenario, sources: Sources): Sett
   const isChosen = (path: Path): boolean =>
     overrideOf(path) === null && path.some((_, i) => isPick(valueAt(file, path.slice(0, i + 1))));
   const found = [
-    ...(file === null ? [] : conversions(scenario, file)),
+    ...(file === null ? [] : conversions(scenario, file)).map(asField),
     ...[
-      ...[...unappliedFields(scenario, given)].filter(({ path }) => !isChosen(path)),
+      ...[...unappliedFields(scenario, given)].filter(({ path }) => !isChosen(path)).map(asField),
       ...unappliedServerSettings(scenario, fitsReal),
       ...(fitsReal ? ignoredByRealKafka(scenario) : []),
       ...unappliedClientSettings(scenario),
@@ -76,28 +88,47 @@ export function unappliedNotes(scenario: ParsedScenario, sources: Sources): Sett
     if (from !== undefined && path.at(-1) === "group.id") return null;
     return from === undefined ? `--set ${key}` : `${name} in ${from}`;
   };
-  const warnings = [...formatWarnings(found, nameOf), ...unappliedFlags(scenario, overrides)];
-  return [...new Set(warnings)].map((warning) => warningNote("scenario", warning));
+  const consequenceOf = (value: Unapplied): Consequence => {
+    const { path, isConversion, overriddenBy, consequence = HARMLESS } = value;
+    const override = overrideOf(path);
+    // A settings file takes precedence over the scenario, and describes more than one scenario uses.
+    const isOfFile =
+      override?.from !== undefined ||
+      (isConversion && hasClusterFile && override === null) ||
+      (overriddenBy && overrideOf(overriddenBy)?.from !== undefined);
+    if (consequence.isMistake && isOfFile) return HARMLESS;
+    if (override === null) return { ...consequence, place: locate(path) };
+    const { from, line } = override;
+    return from === undefined ? consequence : { ...consequence, place: formatPlace(from, line) };
+  };
+  const named = found.flatMap((value) => {
+    const name = nameOf(value);
+    return name === null ? [] : { ...value, name, consequence: consequenceOf(value) };
+  });
+  const notes = [...notesOf(named), ...unappliedFlags(scenario, overrides)];
+  return distinctBy(notes, ({ warning }) => warning);
 }
 
-/** The values that have no effect for the same reason share a warning. */
-function formatWarnings(
-  found: readonly Unapplied[],
-  nameOf: (value: Unapplied) => string | null,
-): string[] {
-  const changed: string[] = [];
-  const unused = new Map<string, Set<string>>();
-  for (const value of found) {
-    const { outcome, reason } = value;
-    const name = nameOf(value);
-    if (name === null) continue;
-    if (outcome === undefined)
-      unused.set(reason, (unused.get(reason) ?? new Set<string>()).add(name));
-    else changed.push(`${name} ${outcome}: ${reason}`);
-  }
-  const grouped = [...unused].map(
-    ([reason, names]) =>
-      `${[...names].join(", ")} ${names.size === 1 ? "has" : "have"} no effect: ${reason}`,
+function asField(value: Unapplied): Unapplied {
+  return { consequence: mistake("Change or remove it"), ...value };
+}
+
+/** The values that have no effect for the same reason share a note. */
+function notesOf(found: readonly (Unapplied & { readonly name: string })[]): SettingNote[] {
+  const changed = found.filter(({ outcome }) => outcome !== undefined);
+  const unused = groupBy(
+    found.filter(({ outcome }) => outcome === undefined),
+    ({ reason, consequence }) => `${reason} ${consequence?.bearsOn}`,
   );
-  return [...changed, ...grouped];
+  return [
+    ...changed.map(({ name, outcome, reason, consequence }) =>
+      warningNote("scenario", `${name} ${outcome}: ${reason}`, consequence),
+    ),
+    ...[...unused.values()].map((some) => {
+      const [{ reason, consequence }] = some;
+      const names = [...new Set(some.map(({ name }) => name))];
+      const text = `${names.join(", ")} ${names.length === 1 ? "has" : "have"} no effect: ${reason}`;
+      return warningNote("scenario", text, consequence);
+    }),
+  ];
 }

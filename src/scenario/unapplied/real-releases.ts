@@ -53,7 +53,10 @@ function whyIgnored(
     return { reason: "KRaft uses the level of metadata.version instead" };
   if (key.startsWith("zookeeper.") && cluster.zookeeper === 0 && rollout !== undefined)
     return { reason: "the cluster has no ZooKeeper" };
-  if (key.startsWith("feature.")) return { reason: "only the model has such switches" };
+  if (key.startsWith("feature.")) {
+    const consequence = { remedy: `Remove ${key}, and select a release that behaves that way` };
+    return { reason: "only the model has such switches", consequence };
+  }
   if (reaches4 && !startsOn4 && LEVEL_SETTINGS.some((name) => name === key))
     return { reason: "in Kafka 4, it is a feature level, which a features step sets" };
   return null;

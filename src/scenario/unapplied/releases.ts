@@ -48,5 +48,7 @@ export function missingInRelease(
   if (since === undefined || !isBefore(release, since)) return [];
   const outcome = `${isByDuration ? "has a value that " : ""}does not exist in Kafka ${release.name}`;
   const reason = isReal ? `it needs ${since} or later` : `the model applies it as ${since} does`;
-  return [{ path, outcome, reason }];
+  const remedy = `Remove ${key}, or select Kafka ${since} or later`;
+  // Only a real broker ignores it, as the user's would.
+  return [{ path, outcome, reason, ...(!isReal && { consequence: { remedy } }) }];
 }

@@ -5,6 +5,7 @@ import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
 import { coordinatorsOf } from "../random/dense.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { ASSIGNORS } from "../settings/clients/assignors.ts";
+import { HARMLESS } from "../settings/read-settings.ts";
 import { shortInternalTopics } from "../validation/internal-topics.ts";
 import { WITHOUT_GROUP } from "./client-settings.ts";
 import { type Path, type Unapplied, valueAt } from "./unapplied.ts";
@@ -22,13 +23,23 @@ export function* unappliedFields(scenario: ParsedScenario, given: unknown): Iter
   }
   for (const { index, setting, needed } of shortInternalTopics(scenario)) {
     const reason = `${setting} is ${needed}, so some clients would have no coordinator`;
-    yield { path: ["topics", index, "partitions"], outcome: "is too low", reason };
+    yield {
+      path: ["topics", index, "partitions"],
+      outcome: "is too low",
+      reason,
+      consequence: HARMLESS,
+    };
   }
   const { racks = [], brokers } = cluster;
   const empty = racks.filter((rack) => racks.indexOf(rack) >= brokers);
   if (empty.length > 0) {
     const reason = `no broker is left for ${empty.join(", ")}`;
-    yield { path: ["cluster", "racks"], outcome: "is used only in part", reason };
+    yield {
+      path: ["cluster", "racks"],
+      outcome: "is used only in part",
+      reason,
+      consequence: HARMLESS,
+    };
   }
   if (zones?.names.length === 1)
     yield { path: ["zones", "latency"], reason: "there is only one zone" };
@@ -60,7 +71,8 @@ function* ofProducers({
       const replaced = ["rate", "start", "keys", "key", "partitioner"];
       if (sends.some(({ to }) => !topics?.includes(to.replace(/-\d+$/, ""))))
         replaced.push("topics");
-      yield* replaced.map((field) => ({ path: at(field), reason }));
+      // A shrunk scenario keeps these beside its `sends`.
+      yield* replaced.map((field) => ({ path: at(field), reason, consequence: HARMLESS }));
     } else if (key !== undefined) {
       yield { path: at("keys"), reason: "key gives each record's key", overriddenBy: at("key") };
     }
@@ -109,6 +121,7 @@ function* ofAddedPartitions({ admin, topics, consumers }: ParsedScenario): Itera
       path: ["admin", i, field],
       outcome: `adds partitions that ${unaware.join(", ")} will never read`,
       reason: WITHOUT_GROUP,
+      consequence: { bearsOn: ["skip", "lag"], remedy: `Give ${unaware.join(", ")} a group` },
     };
   }
 }
@@ -120,18 +133,21 @@ function* afterLoad(scenario: ParsedScenario): Iterable<Unapplied> {
   if (scenario.rollout !== undefined) return;
   const end = micros(duration);
   const reason = `the load ends after ${duration}`;
+  const consequence = { remedy: "Raise duration", isOnceEnough: true } as const;
   const late = (path: Path, time: string | undefined): Unapplied[] =>
-    micros(time) >= end ? [{ path, outcome: "is never reached", reason }] : [];
+    micros(time) >= end ? [{ path, outcome: "is never reached", reason, consequence }] : [];
   for (const [i, { sends, start }] of producers.entries()) {
     if (sends === undefined) yield* late(["producers", i, "start"], start);
     const unsent = sends?.filter(({ at }) => micros(at) > end).length ?? 0;
     if (unsent === 0) continue;
     const outcome = `has ${unsent} ${unsent === 1 ? "record that is" : "records that are"} never sent`;
-    yield { path: ["producers", i, "sends"], outcome, reason };
+    yield { path: ["producers", i, "sends"], outcome, reason, consequence };
   }
   for (const [i, consumer] of consumers.entries()) {
     for (const field of ["reassignEvery", "resubscribeEvery"] as const) {
-      yield* late(["consumers", i, field], consumer[field]);
+      // An interval that is longer than the load applies as it is written.
+      for (const value of late(["consumers", i, field], consumer[field]))
+        yield { ...value, consequence: HARMLESS };
     }
   }
   yield* late(["nemesis", "after"], nemesis?.after);
@@ -143,6 +159,7 @@ function* afterLoad(scenario: ParsedScenario): Iterable<Unapplied> {
       path: ["faults", i, "for"],
       outcome,
       reason: `all faults end with the load, after ${duration}`,
+      consequence: HARMLESS,
     };
   }
 }

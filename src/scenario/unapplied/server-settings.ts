@@ -1,4 +1,5 @@
 /** Finds the settings of brokers, topics and ZooKeeper that no server applies as written. */
+
 import { BROKER_DEFAULTS, type BrokerConfig, brokerConfig } from "../../model/kafka/config.ts";
 import { zooKeeperConfig } from "../../model/zookeeper/config.ts";
 import { MILLISECOND, parseDuration } from "../../sim/index.ts";
@@ -8,7 +9,9 @@ import { TIMEOUTS } from "../cluster/timeouts.ts";
 import type { Fields } from "../fields.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { isControllerOnly } from "../settings/control-plane.ts";
+import { bearingOf, TIMING } from "../settings/names/bearing.ts";
 import { FOLLOWED } from "../settings/names/spelling.ts";
+import { mistake } from "../settings/read-settings.ts";
 import { controlPlaneReason } from "./conversions.ts";
 import { missingInRelease } from "./releases.ts";
 import type { Path, Unapplied } from "./unapplied.ts";
@@ -71,7 +74,8 @@ export function* unappliedServerSettings(
     for (const [key, value] of Object.entries(section.config)) {
       const path = [...section.path, key];
       if (!fitsReal && !FOLLOWED[section.owner].includes(key)) {
-        yield { path, reason: "the model does not simulate it. Use --real" };
+        const consequence = { bearsOn: bearingOf(key, value), remedy: "Add --real" };
+        yield { path, reason: "the model does not simulate it. Use --real", consequence };
       }
       if (key === "zookeeper.session.timeout.ms") yield* negotiated(scenario, path, Number(value));
       const inherited: Fields = section.broker === undefined ? BROKER_DEFAULTS : common;
@@ -88,11 +92,20 @@ export function* unappliedServerSettings(
     yield* negotiated(scenario, ["zookeeperClients", "sessionTimeout"], session / MILLISECOND);
   yield* overflowingTicks(scenario);
   if (!fitsReal && cluster.scheduler === "seeded")
-    yield { path: ["cluster", "scheduler"], reason: "the model has no threads. Use --real" };
+    yield {
+      path: ["cluster", "scheduler"],
+      reason: "the model has no threads",
+      consequence: mistake("Add --real"),
+    };
   if (common["feature.effectiveMinIsrCapped"]) yield* cappedMinIsr(scenario);
   for (const key of cluster.zookeeper === 0 ? Object.keys(cluster.zookeeperConfig) : []) {
     const reason = controlPlaneReason(scenario);
-    yield { path: ["cluster", "zookeeperConfig", key], reason, isConversion: true };
+    yield {
+      path: ["cluster", "zookeeperConfig", key],
+      reason,
+      isConversion: true,
+      consequence: mistake("Remove it"),
+    };
   }
 }
 
@@ -114,10 +127,18 @@ function unusedByBroker(
   }
   if (broker === undefined) return null;
   const position = brokerIds(scenario.cluster).map(String).indexOf(broker);
-  if (position < 0) return { reason: `write the broker's ID as ${Number(broker)}` };
+  if (position < 0)
+    return {
+      reason: `write the broker's ID as ${Number(broker)}`,
+      consequence: mistake("Correct it"),
+    };
   if (isAmong(FEATURE_LEVELS)) {
-    const reason = "in Kafka, it applies to the whole cluster. Set it in cluster.config";
-    return { outcome: "is a feature level", reason };
+    const reason = "in Kafka, it applies to the whole cluster";
+    return {
+      outcome: "is a feature level",
+      reason,
+      consequence: mistake("Set it in cluster.config"),
+    };
   }
   if (controllers === undefined || (combined && position < controllers && key !== MIN_ISR))
     return null;
@@ -142,7 +163,14 @@ function negotiated(
   const granted = Math.min(Math.max(wanted, least * tickTime), most * tickTime);
   if (granted === wanted || cluster.zookeeper === 0) return [];
   const reason = `ZooKeeper allows ${least} to ${most} ticks of ${tickTime} ms. Change cluster.zookeeperConfig.tickTime`;
-  return [{ path, outcome: `is ${granted < wanted ? "lowered" : "raised"} to ${granted}`, reason }];
+  const outcome = `is ${granted < wanted ? "lowered" : "raised"} to ${granted}`;
+  // With its own ticks, the user's ZooKeeper does the same. Shortened timeouts replace every default.
+  const isAsOnKafka =
+    timeouts === "default" ||
+    "tickTime" in cluster.zookeeperConfig ||
+    wanted === BROKER_DEFAULTS["zookeeper.session.timeout.ms"];
+  const consequence = { bearsOn: isAsOnKafka ? [] : TIMING, remedy: "Set timeouts: default" };
+  return [{ path, outcome, reason, consequence }];
 }
 
 function* overflowingTicks({ cluster, timeouts }: ParsedScenario): Iterable<Unapplied> {
@@ -153,6 +181,7 @@ function* overflowingTicks({ cluster, timeouts }: ParsedScenario): Iterable<Unap
       path: ["cluster", "zookeeperConfig", key in cluster.zookeeperConfig ? key : "tickTime"],
       outcome: "works only on the model",
       reason: `on real ZooKeeper, ${key} times tickTime overflows a 32-bit integer`,
+      consequence: { remedy: `Lower ${key}` },
     };
   }
 }

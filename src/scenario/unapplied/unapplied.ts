@@ -1,5 +1,6 @@
 /** Describes a value that a trial does not apply as it is written. */
 import type { Fields } from "../fields.ts";
+import type { Consequence } from "../settings/read-settings.ts";
 
 export type Path = readonly (string | number)[];
 
@@ -8,6 +9,8 @@ export interface Unapplied {
   /** What becomes of the value, such as `is cut short`. Without this, it has no effect. */
   readonly outcome?: string;
   readonly reason: string;
+  /** Absent if it has the default of its rules: a setting is harmless, and a field is a mistake. */
+  readonly consequence?: Consequence;
   /** True if it follows from the mode or the release, which a flag or the seed may have chosen. */
   readonly isConversion?: boolean;
   /** The field that takes precedence. If `--set` or the seed gives that field, the user meant it to. */

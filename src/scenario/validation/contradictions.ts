@@ -19,7 +19,6 @@ import { APPLICATION, impossibleStreams } from "../clients/streams.ts";
 import { brokerIds, reservedIdIn, unknownBroker } from "../cluster/broker-ids.ts";
 import { ALL_BROKERS } from "../cluster/capacity.ts";
 import { scaleOf } from "../cluster/timeouts.ts";
-import { ZOOKEEPER_SERVER } from "../cluster/zookeeper-faults.ts";
 import { applicationNames, streamNames, transferNames, zooKeeperClientNames } from "../facts.ts";
 import { checkProperties } from "../real/real-settings.ts";
 import { checkRollout, controllerCount } from "../rollout/steps.ts";
@@ -250,7 +249,7 @@ function impossibleTarget(target: Target, scenario: Scenario): string | null {
     case "node": {
       const names = nodeNames(scenario);
       if (names.includes(target.name)) return null;
-      if (ZOOKEEPER_SERVER.test(target.name) && scenario.cluster.zookeeper === 0)
+      if (/^zk\d+$/.test(target.name) && scenario.cluster.zookeeper === 0)
         return `no node "${target.name}", because this cluster runs KRaft. ZooKeeper needs --mode zookeeper, and Kafka 3.9 or earlier`;
       return `no node "${target.name}" in this scenario.${suggestion(target.name, names)}`;
     }

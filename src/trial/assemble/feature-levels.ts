@@ -1,25 +1,17 @@
-/** Warns of the release, feature levels and settings that a trial's backend does not get. */
+/** Describes the feature levels and settings that a trial's backend does not get. */
 
 import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
 import { FEATURES, LEVEL_SETTINGS } from "../../scenario/cluster/feature-levels.ts";
-import { findRelease, releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
-import { propertyNames } from "../../scenario/real/real-settings.ts";
+import { findRelease } from "../../scenario/cluster/kafka-release.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
-
-/** Names the release that the model runs in place of one that it lacks. */
-export function imitatedRelease({ scenario }: ResolvedScenario): string[] {
-  const { name, imitates } = releaseOfScenario(scenario);
-  if (imitates === undefined) return [];
-  return [
-    `the model does not have Kafka ${name}, and imitates ${imitates}. Add --real to run ${name} itself`,
-  ];
-}
+import { bearingOf } from "../../scenario/settings/names/bearing.ts";
+import { HARMLESS, type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
 
 /** `real` is a release or a folder of jars, and undefined for the model. */
 export function unusedFeatureLevels(
   { scenario, drawn, isShipped }: ResolvedScenario,
   real: string | undefined,
-): string[] {
+): SettingNote[] {
   const { features = {} } = scenario.cluster;
   if (real === undefined) {
     const isSimulated = (name: string): boolean =>
@@ -27,12 +19,21 @@ export function unusedFeatureLevels(
         (key) =>
           FEATURES[key] === name && Number(scenario.cluster.config[key] ?? 0) === features[name],
       );
-    const names = [
-      ...propertyNames(scenario.cluster),
-      ...new Set(scenario.topics.flatMap(({ properties = {} }) => Object.keys(properties))),
-      ...Object.keys(features).filter((name) => !isSimulated(name)),
+    const { properties, brokerProperties = {} } = scenario.cluster;
+    const sections = [
+      properties,
+      ...Object.values(brokerProperties),
+      ...scenario.topics.map((topic) => topic.properties),
     ];
-    return names.length === 0 ? [] : [`applied only with --real: ${names.join(", ")}`];
+    return [
+      ...sections.flatMap((section = {}) => Object.entries(section)),
+      ...Object.entries(features).filter(([name]) => !isSimulated(name)),
+    ].map(([name, value]) =>
+      warningNote(name, `${name} is applied only with --real`, {
+        bearsOn: bearingOf(name, value),
+        remedy: "Add --real",
+      }),
+    );
   }
   const release = findRelease(real) ?? findRelease(String(scenario.kafka));
   const actual = { ...BROKER_DEFAULTS, ...release?.levels };
@@ -44,6 +45,7 @@ export function unusedFeatureLevels(
       key === "transaction.version" && actual[key] > 0
         ? "only selects the protocol of the built-in producers"
         : "is not used";
-    return `${key}=${wanted} ${effect}: real Kafka keeps its release's default, ${actual[key]}`;
+    const text = `${key}=${wanted} ${effect}: real Kafka keeps its release's default, ${actual[key]}`;
+    return warningNote(key, text, isShipped ? HARMLESS : { remedy: `Remove ${key}` });
   });
 }

@@ -8,9 +8,9 @@ import { realKafkaOf } from "../../cluster/backend.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import { CRASH } from "../../scenario/applications/crashes.ts";
 import { isLimitedForSpeed } from "../../scenario/search-limit.ts";
+import { settingRemarks } from "../../scenario/settings/setting-requirements.ts";
 import type { Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
-import { imitatedRelease, unusedFeatureLevels } from "../assemble/feature-levels.ts";
 import type { Assembly } from "../assembly.ts";
 import { NO_ZNODE_WRITE } from "../ensemble/znode-clients.ts";
 import type { ActionResult } from "../outcome/actions/action-result.ts";
@@ -39,9 +39,10 @@ import type { HarmedRecords } from "./lost-records.ts";
 import { UNREACHED, whyUnreached } from "./overlap-proof.ts";
 import { type Damage, RecordAccount } from "./record-account.ts";
 import { requirementsOfTrial } from "./requirements.ts";
+import { notesOfTrial } from "./settings.ts";
 import { statusOf } from "./status-rules.ts";
 import { judgeStuckClients } from "./stuck-clients.ts";
-import { unscaledReconnects, warningsOf } from "./warnings.ts";
+import { warningsOf } from "./warnings.ts";
 
 const NOT_LEARNED =
   'effects: learn needs the "trial" command, or expectTrial from "kafka-trial/testing"';
@@ -382,7 +383,6 @@ export class Judge {
         // An inconclusive result already has its reason in the headline.
         ...livelock.warnings.filter((warning) => warning !== why || found.violations.length > 0),
         ...parts.restarts.warnings,
-        ...(parts.cluster.rollout?.warnings ?? []),
       ]),
     };
   }
@@ -393,9 +393,11 @@ export class Judge {
     const outcome = (): Outcome => this.#outcome();
     const verdict = this.#verdict();
     const notes = [cluster, ...this.#contributions].flatMap((source) => source.notes ?? []);
-    notes.unshift(...unusedFeatureLevels(options.scenario, cluster.real));
-    if (cluster.real === undefined) notes.unshift(...imitatedRelease(options.scenario));
-    else notes.unshift(...unscaledReconnects(options.scenario));
+    const remarks = [
+      ...settingRemarks(notesOfTrial(options.scenario, cluster.real)),
+      ...(cluster.rollout?.notes ?? []),
+      ...notes,
+    ];
     const ran = {
       plan: parts.injector.recorded(),
       phases: parts.phases,
@@ -419,7 +421,7 @@ export class Judge {
       verdict,
       ...this.#limits(notes),
       why: verdict === "unknown" ? reporter.why : null,
-      ...(notes.length === 0 ? {} : { notes }),
+      ...(remarks.length === 0 ? {} : { notes: remarks }),
       violations,
       outside,
       findings: Object.fromEntries(reporter.found.counts),

@@ -1,18 +1,15 @@
 /** Warnings that qualify a result, such as a fault that was planned but never fired. */
 
 import type { FaultInjector } from "../../faults/injector.ts";
-import { effectsOf, type Fault, type FaultPlan } from "../../faults/plan.ts";
+import type { Fault, FaultPlan } from "../../faults/plan.ts";
 import { namesIn, parseTarget } from "../../faults/targets.ts";
 import { formatFault } from "../../faults/written.ts";
-import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
-import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { PROPERTY_DESCRIPTION } from "../../scenario/unapplied/index.ts";
 import { planWarnings } from "../outcome/actions/plan-warnings.ts";
 import type { ClusterWatch } from "../outcome/health/cluster-watch.ts";
 import type { OperatorLog } from "../outcome/health/operator-log.ts";
 import type { TrialResult } from "../result.ts";
-import { expiringSessions } from "../settle/blocking-settings.ts";
 
 type Planned = Pick<TrialResult, "plan" | "phases" | "virtualMicros">;
 
@@ -47,35 +44,6 @@ export function unusedProducerSettings({ producers }: Scenario): string[] {
   if (keys.length === 0) return [];
   const why = "a scenario's producers choose their partitions and use no transactions";
   return [`not simulated, but could matter: ${keys.join(", ")} (${why})`];
-}
-
-/** Describes a commit interval with which no transaction of a stream application can ever commit. */
-export function expiringTransactions({ streams }: Scenario): string[] {
-  if (streams?.config["processing.guarantee"] !== "exactly_once_v2") return [];
-  const key = "transaction.timeout.ms";
-  const { "commit.interval.ms": interval = 0, [key]: timeout = PRODUCER_DEFAULTS[key] } =
-    streams.config;
-  if (interval <= timeout) return [];
-  return [
-    `commit.interval.ms=${interval} exceeds ${key}=${timeout}, so transactions time out before they commit. Kafka Streams refuses to start with these settings`,
-  ];
-}
-
-/** Describes written packet loss that is out of proportion to shortened timeouts. */
-function exaggeratedLoss({ scenario, drawn }: ResolvedScenario): string[] {
-  const { timeouts, scaleTcp, faults } = scenario;
-  if (timeouts === "default" || scaleTcp !== undefined || isGenerated(drawn, "faults")) return [];
-  if (!faults.some((fault) => effectsOf(fault).link?.lostPerMille)) return [];
-  return [
-    `packet loss does more harm than with Kafka's own timeouts, because timeouts: ${timeouts} leaves TCP's timers at full length. Set scaleTcp: true`,
-  ];
-}
-
-/** For trials on real Kafka. */
-export function unscaledReconnects({ scenario }: ResolvedScenario): string[] {
-  const { scaleReconnects, timeouts, cluster } = scenario;
-  if (!scaleReconnects || timeouts === "default" || cluster.controllers !== undefined) return [];
-  return ["scaleReconnects has no effect on real ZooKeeper clients, whose pause is fixed"];
 }
 
 function isGenerated(drawn: ResolvedScenario["drawn"], list: "faults" | "admin"): boolean {
@@ -194,12 +162,7 @@ export function warningsOf(
 ): string[] {
   const { scenario, drawn, notes: ofSettings = [] } = trial.options.scenario;
   const all = [
-    ...settingWarnings(ofSettings),
-    ...unusedProducerSettings(scenario),
-    ...expiringTransactions(scenario),
-    ...expiringSessions(scenario),
-    ...(trial.options.plan == null ? exaggeratedLoss(trial.options.scenario) : []),
-    ...ignoredReconfigurations(scenario),
+    ...ofSettings.flatMap(({ isOfCost, warning }) => (isOfCost ? (warning ?? []) : [])),
     ...notes,
     ...missedInputs(trial),
     ...(isGenerated(drawn, "admin") || scenario.cluster.formerMoves

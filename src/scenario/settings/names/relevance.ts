@@ -1,26 +1,10 @@
-/**
- * Separates the settings that are not simulated into those that cannot change a result and those
- * that could. A Kafka setting counts as relevant unless it is listed here.
- */
+/** Decides what a note about a setting can bear on. */
+import { REPLICA_SELECTOR } from "../../../model/kafka/config.ts";
+import { ASPECTS, type Aspect } from "../../requirement.ts";
 import { isOfFramework } from "../clients/frameworks.ts";
-import type { SettingNote } from "../read-settings.ts";
+import type { SettingNote, Unknown } from "../read-settings.ts";
+import { bearingOf, listedBearing, PROCESSING } from "./bearing.ts";
 import { isSimulated, meaningOf, settingOf } from "./spelling.ts";
-
-/** Parts of names that concern addresses, security, encoding, monitoring or performance tuning. */
-const IRRELEVANT_PARTS = `
-  listeners listener.name listener.names advertised host port bootstrap brokers broker.list dns
-  address broker.id node.id client.id group.id consumer.id zookeeper.connect connector topic$
-  ssl sasl security jaas auth authorizer acl super.users principal delegation password https
-  serializer deserializer serde schema schemas json specific compression compressed crcs
-  metric metrics jmx telemetry statistics stats debug log.level cb health devservices confluent.support
-  threads buffer socket index purgatory preallocate config.providers api.version share
-  application.id observation destination content.type group$ binder$ default.binder subject.name
-  confluent.license confluent.metadata metadata.log.dir state.dir enable.metrics.push definition
-  function.bindings use.native
-`;
-const IRRELEVANT = new RegExp(
-  `(^|\\.)(${IRRELEVANT_PARTS.trim().replaceAll(".", "\\.").replace(/\s+/g, "|")})(\\.|$)`,
-);
 
 const PLACES = ["broker", "topic", "producer", "consumer"] as const;
 
@@ -31,24 +15,40 @@ export function isRelevantName(name: string): boolean {
   return endings.some(
     (ending) =>
       /^(replication\.factor|min\.insync\.replicas)$/.test(ending) ||
-      (!IRRELEVANT.test(ending) &&
+      (bearingOf(ending).length > 0 &&
         (isSimulated(ending, "producer") || isSimulated(ending, "consumer"))),
   );
 }
 
-function isRelevant({ name, key, why, warning }: SettingNote): boolean {
-  if (key !== null || why !== undefined || warning !== undefined) return false;
+/** Returns the questions whose answer the subject of a note can change. */
+export function bearingOfNote(note: SettingNote): readonly Aspect[] {
+  const { name, key, why, warning, unknown, bearsOn } = note;
+  if (bearsOn !== undefined) return bearsOn;
+  if (unknown !== undefined) return bearingOfUnknown(unknown);
+  if (warning !== undefined) return name === REPLICA_SELECTOR ? bearingOf(name) : ASPECTS;
   // Only the production profile is read.
-  if (/^%(?!prod\.)/.test(name)) return false;
+  if (key !== null || why !== undefined || /^%(?!prod\.)/.test(name)) return [];
   const meanings = PLACES.flatMap((place) => meaningOf(name, place) ?? []);
-  const isKnown = isOfFramework(name) || meanings.length > 0;
-  if (!isKnown && /kafka.*\./i.test(name)) return isRelevantName(name);
   // A name that is simulated elsewhere was given to a component that Kafka does not apply it to.
-  if (!isKnown || meanings.some((one) => "alias" in one)) return false;
-  return !IRRELEVANT.test(settingOf(name.replace(/([a-z])([A-Z])/g, "$1.$2")));
+  if (meanings.some((one) => "alias" in one)) return [];
+  // A framework sends through Kafka's producer, so its own options concern the processing of records.
+  if (isOfFramework(name))
+    return listedBearing(name) ?? (isRelevantName(name) ? ASPECTS : PROCESSING);
+  if (meanings.length > 0) return bearingOf(name);
+  return /kafka.*\./i.test(name) && isRelevantName(name) ? ASPECTS : [];
 }
 
-/** True if the note limits what a result shows. */
+/** A scenario chooses its own topics and racks, so it does not matter which others a file may have. */
+function bearingOfUnknown({ keys }: Unknown): readonly Aspect[] {
+  const isOfScenario = (key: string): boolean => key === "topics" || key === "cluster.racks";
+  return keys.length > 0 && keys.every(isOfScenario) ? [] : ASPECTS;
+}
+
+function isRelevant(note: SettingNote): boolean {
+  return note.warning === undefined && bearingOfNote(note).length > 0;
+}
+
+/** True if the note says how a trial differs from what was written. */
 export function isWarning(note: SettingNote): boolean {
   return note.warning !== undefined || isRelevant(note);
 }

@@ -28,7 +28,7 @@ const UNFOLLOWED: { readonly [place in SettingOwner]: readonly string[] } = {
 export type Meaning = { readonly alias: Alias } | { readonly withoutEffect: string } | null;
 
 /** Reduces a name to lowercase letters and digits. */
-function squashed(name: string): string {
+export function squashed(name: string): string {
   return name.toLowerCase().replace(/[^a-z0-9]/g, "");
 }
 

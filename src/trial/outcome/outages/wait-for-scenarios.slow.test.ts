@@ -358,10 +358,8 @@ admin:
 ${[1, 2, 3].map((id) => `  - { at: 1s, reconfigure: b${id}, set: { min.insync.replicas: 3 } }`).join("\n")}
 faults: [{ rolling-restart: brokers, at: 2s, for: 1s, by: 3s }, { stop: b3, at: 20s, for: 8s }]`);
 
-  test("has no effect with eligible leader replicas, and the screen says so", () => {
-    expect(stricter("4.4").screen).toMatch(
-      /Warning +reconfiguring min.insync.replicas .* no effect/,
-    );
+  test("has no effect with eligible leader replicas", () => {
+    expect(stricter("4.4").screen).not.toContain("3 required");
   });
 
   test("makes the leader reject writes without them", () => {

@@ -10,7 +10,6 @@ import { tableRow } from "../../../analysis/summary/table.ts";
 import type { CampaignSummary, Occurrences } from "../../../campaign/results/summary.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { Override } from "../../../scenario/overrides.ts";
-import { settingWarnings } from "../../../scenario/settings/names/relevance.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
 import { RECORD_FIGURES } from "../../../trial/outcome/harm-names.ts";
 import { briefly } from "../../../trial/phrases.ts";
@@ -118,7 +117,7 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
       [headlineLine(opening, colors)],
       stepLines(summary.crashes),
       summary.grid === null ? [] : gridLines(summary.grid, verbose),
-      [...rowLines(shown), ...settingLines(screen.notes)],
+      [...rowLines(shown), ...settingLines(screen.notes, verbose)],
       commandLines(labeledOnce(commands, verbose).slice(0, limit("commands"))),
     ]);
   const full = linesOf(rows);
@@ -207,7 +206,7 @@ function scenarioRows({ scenarios }: CampaignSummary): SummaryRow[] {
 
 /** Without `--verbose`, one warning stands for those that say the same. */
 function warningsOf(
-  { summary, notes, unenforced = [], verbose }: CampaignScreen,
+  { summary, unenforced = [], verbose }: CampaignScreen,
   outcome: CampaignOutcome,
 ): string[] {
   const { end, scenarios } = summary;
@@ -215,10 +214,10 @@ function warningsOf(
   const unfinished = (end?.unfinished ?? []).map(
     ({ scenario, seed }) => `${scenario} seed ${seed}`,
   );
-  const ofFiles = settingWarnings(notes);
-  const ofTrials = outcome.warnings
-    .filter(({ warning }) => !ofFiles.includes(warning))
-    .map((one) => ({ about: one.warning, text: `${one.warning} (${formatOccurrences(one)})` }));
+  const ofTrials = outcome.warnings.map((one) => ({
+    about: one.warning,
+    text: `${one.warning} (${formatOccurrences(one)})`,
+  }));
   const ofScenarios = unenforced.map((text) => ({ about: text.replace(/^.*?: /, ""), text }));
   const alike = groupBy([...ofScenarios, ...ofTrials], ({ about, text }) =>
     verbose ? text : shapeOf(about),

@@ -4,7 +4,6 @@ import { withFailures } from "../../../analysis/summary/failed-summary.ts";
 import { inBriefForm } from "../../../analysis/summary/row.ts";
 import { type Summary, storyRow, summarize } from "../../../analysis/summary/summary.ts";
 import { isUnder } from "../../../checks/waivers/table.ts";
-import { isWarning } from "../../../scenario/settings/names/relevance.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { type Commands, commandLines, screenCommands } from "./commands.ts";
 import { type Details, detailLines } from "./detail-lines.ts";
@@ -70,8 +69,7 @@ function linesIn(layout: Layout, screen: RunScreen, summary: Summary, colors: Pa
     headlineLine(summary, colors),
     "",
     ...rowLines(rows),
-    // The summary begins with the settings that could change the result.
-    ...settingLines((resolved.notes ?? []).filter((note) => !isWarning(note))),
+    ...settingLines(resolved.notes ?? [], verbose),
     // An expectation that is not enforced has a warning in the summary.
     ...(resolved.unenforced === undefined ? unmetExpectationLines(result) : []),
     ...(isNamed && variant === null ? [] : [scenarioLine(setup, verbose)]),

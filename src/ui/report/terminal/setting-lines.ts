@@ -1,13 +1,14 @@
 /**
- * Lists the warnings about settings, the settings that were read under another name, and those that
+ * Lists the remarks about settings, the settings that were read under another name, and those that
  * have no effect in the simulation.
  */
 
-import { isWarning, settingWarnings } from "../../../scenario/settings/names/relevance.ts";
+import { isWarning } from "../../../scenario/settings/names/relevance.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
+import { settingRemarks } from "../../../scenario/settings/setting-requirements.ts";
 import { field, items, together } from "./fields.ts";
 
-export function settingLines(notes: readonly SettingNote[]): string[] {
+export function settingLines(notes: readonly SettingNote[], verbose = false): string[] {
   const read = new Set<string>();
   /** Settings without effect, grouped by reason. */
   const idle = new Map<string, Set<string>>();
@@ -16,7 +17,7 @@ export function settingLines(notes: readonly SettingNote[]): string[] {
     else if (!idle.get(why)?.add(name)) idle.set(why, new Set([name]));
   }
   return [
-    ...items("Warning", settingWarnings(notes)),
+    ...items("Note", verbose ? settingRemarks(notes) : []),
     ...(read.size === 0 ? [] : [field("Read as", [...read].join(", "))]),
     ...[...idle].map(([why, names]) => field("No effect", `${[...names].join(", ")} (${why})`)),
   ];

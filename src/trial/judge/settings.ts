@@ -1,0 +1,58 @@
+/** Collects the notes on the settings that only a trial can assess, because they depend on its backend. */
+import { effectsOf } from "../../faults/plan.ts";
+import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
+import { bearingOf } from "../../scenario/settings/names/bearing.ts";
+import { remark, type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
+import { unusedFeatureLevels } from "../assemble/feature-levels.ts";
+import { expiringSessions } from "../settle/blocking-settings.ts";
+import { ignoredReconfigurations, UNUSED_BY_PRODUCERS } from "./warnings.ts";
+
+/** `real` is a release or a folder of jars, and undefined for the model. */
+export function notesOfTrial(resolved: ResolvedScenario, real: string | undefined): SettingNote[] {
+  const { scenario } = resolved;
+  const remarks = [
+    ...expiringSessions(scenario),
+    ...ignoredReconfigurations(scenario),
+    ...exaggeratedLoss(resolved),
+    ...(real === undefined ? [] : unscaledReconnects(scenario)),
+  ];
+  return [
+    ...ofProducers(scenario),
+    ...unusedFeatureLevels(resolved, real),
+    ...remarks.map((text) => remark("scenario", text)),
+  ];
+}
+
+/** Without a transactional ID, Kafka ignores a transaction's timeout too. */
+function ofProducers({ producers }: Scenario): SettingNote[] {
+  return UNUSED_BY_PRODUCERS.filter((key) =>
+    producers.some(
+      ({ config, partitioner }) => config[key] && !(partitioner && key.startsWith("partitioner.")),
+    ),
+  ).map((key) =>
+    warningNote(
+      key,
+      `${key} is not simulated: a scenario's producers choose their partitions and use no transactions`,
+      {
+        bearsOn: key === "transaction.timeout.ms" ? [] : bearingOf(key),
+        remedy: `Remove ${key} from the producers' settings`,
+      },
+    ),
+  );
+}
+
+/** Describes written packet loss that is out of proportion to shortened timeouts. It only adds harm. */
+function exaggeratedLoss({ scenario, drawn }: ResolvedScenario): string[] {
+  const { timeouts, scaleTcp, faults } = scenario;
+  if (timeouts === "default" || scaleTcp !== undefined || drawn.length > 0) return [];
+  if (!faults.some((fault) => effectsOf(fault).link?.lostPerMille)) return [];
+  return [
+    `packet loss does more harm than with Kafka's own timeouts, because timeouts: ${timeouts} leaves TCP's timers at full length. Set scaleTcp: true`,
+  ];
+}
+
+/** The longer pause only adds harm. */
+function unscaledReconnects({ scaleReconnects, timeouts, cluster }: Scenario): string[] {
+  if (!scaleReconnects || timeouts === "default" || cluster.controllers !== undefined) return [];
+  return ["scaleReconnects has no effect on real ZooKeeper clients, whose pause is fixed"];
+}
