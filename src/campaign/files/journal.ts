@@ -7,8 +7,8 @@
 
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { withCurrentHeaderNames, withCurrentWaiver } from "../../analysis/replay/renamed.ts";
 import { withRenamedFields } from "../../analysis/replay/former-fields.ts";
+import { withCurrentHeaderNames, withCurrentWaiver } from "../../analysis/replay/renamed.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { type Outside, withKind } from "../../checks/waivers/outside.ts";
 import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";

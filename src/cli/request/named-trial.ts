@@ -59,7 +59,7 @@ export function readFailureArgument(
   if (!argument.endsWith(".json")) return null;
   rejectScenarioFlags(options);
   const file = readFailureFile(argument, io.cwd, gateOf(io), use);
-  printWarnings(file.warnings ?? [], io);
+  printWarnings(file.untested?.map(({ reason }) => reason) ?? file.warnings ?? [], io);
   return file;
 }
 

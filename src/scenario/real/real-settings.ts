@@ -25,7 +25,7 @@ export function propertyOf(name: string, owner: Owner): string | null {
   return meaning !== null && "withoutEffect" in meaning ? meaning.withoutEffect : null;
 }
 
-/** Names the settings that real Kafka does not get, with one note for those that have the same reason and bearing. */
+/** Names the settings that real Kafka does not get, with one note for each reason and bearing. */
 export function withheldNotes(
   settings: readonly (readonly [string, unknown])[],
   why: typeof whyWithheld = whyWithheld,

@@ -10,8 +10,8 @@ import {
   HARMLESS,
   mistake,
   remark,
-  selectorWarning,
   type SettingNote,
+  selectorWarning,
   warningNote,
 } from "../settings/read-settings.ts";
 import { type Path, valueAt } from "./unapplied.ts";

@@ -65,7 +65,8 @@ const TABLE: readonly Row[] = [
   row("auto.commit$ each.batch.auto.resolve", PROCESSING, ON),
   row("processing.guarantee", PROCESSING, /^at_least_once$/),
   row(
-    `ack.count ack.time async.acks auto.commit.threshold commit.strategy failure.strategy retry.topic
+    `ack.count ack.time listener.[a-z]+.acks auto.commit.threshold commit.strategy failure.strategy
+    retry.topic
     ^replication.factor$ partition.assigners rebalance.backoff.ms rebalance.max.retries consumer.timeout.ms
     commit.interval.ms num.standby.replicas deadletterqueue enable.dlq offset.store.method
     offsets.storage dual.commit.enabled group.consumer.migration.policy group.consumer.assignors`,
