@@ -345,7 +345,7 @@ it.each([
   const { code, screen, answers } = await exploreIn(folder, line);
   expect([code, screen]).toEqual([
     expected,
-    expect.stringMatching(/^\w+ (only in part: )?in a trial with 1 fault, writes stop until b\d/),
+    expect.stringMatching(/^\w+ (.*Not counted: )?in a trial with 1 fault, writes stop until b\d/),
   ]);
   const undo = folder.enter();
   const replay = await folder.trial("replay", answers[0].sample.found.file).finally(undo);

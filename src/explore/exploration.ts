@@ -43,7 +43,7 @@ import { POLL_MS, Threads } from "./running/threads.ts";
 export interface ExplorationRequest
   extends ScenarioRequest,
     PremiseRequest,
-    Pick<Demand, "faults" | "failOn"> {
+    Pick<Demand, "faults" | "failOn" | "allowKnownBugs"> {
   readonly variant: Variant | string | null;
   readonly property?: ExplorationPlan["property"] | undefined;
   /** The default is one. */
@@ -103,12 +103,17 @@ export class Exploration {
     const failOn = readFailOn(request.failOn);
     if (request.down !== undefined && variant === null && !failOn.includes(UNAVAILABLE))
       throw new UsageError("--down: needs --fail-on unavailable, or a variant");
+    if (request.down !== undefined && faults !== null && request.down > faults)
+      throw new UsageError(
+        `--faults ${faults} is too few for --down ${request.down}, because each crash is a fault`,
+      );
     this.#deadline = new Deadline(budgetMs);
     const located = loadCode({ variant, property }, this.#deadline);
     this.#savesFailures = located?.file !== null && typeof property !== "function";
     this.#plan = {
       ...scenarioOf(request, located),
       failOn,
+      allowKnownBugs: request.allowKnownBugs,
       variant,
       faults,
       hasBudget: budgetMs !== null && !request.hasRealPaths,
@@ -199,19 +204,17 @@ export class Exploration {
 
   /** Worst first. Call it after `run` has ended. Throws VariantError. */
   answers(): AnyAnswer[] {
-    const { resolved, down, faults } = this.#plan;
+    const { resolved, allowKnownBugs } = this.#plan;
     const warnings = (resolved.notes ?? []).flatMap(({ warning }) => warning ?? []);
-    if (this.#request.down !== undefined && down > (faults ?? down))
-      warnings.push(
-        `--faults ${faults} is too few for --down ${down}, because each crash is a fault`,
-      );
     const answers = this.#inquiries.map(({ inquiry, tracker }, index) =>
       inquiry.answer({
         reports: tracker.reports(),
         fileSample: inquiry.sought.length === 0 ? undefined : this.#sampleOf(index),
         stop: this.#stop,
         doubts: scenarioDoubts(resolved),
+        notes: [],
         warnings,
+        allowKnownBugs,
         save: (failure) => this.#save(failure),
       }),
     );

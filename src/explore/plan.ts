@@ -102,6 +102,10 @@ export function workOf(plan: ExplorationPlan, watch: Int32Array, sampler: Sample
     : [];
   if (property !== null && partitions.length === 0)
     throw new UsageError("--property: applies to a partition, and this search has only a quorum");
+  if (plan.premiseFlags.length > 0 && partitions.length === 0)
+    throw new UsageError(
+      `${plan.premiseFlags[0]}: applies to a partition, and this search has only a quorum`,
+    );
   const inquiries = [
     ...quorums.flatMap((question) => quorumInquiries(question, plan, host)),
     ...partitions.flatMap((question, index) => {

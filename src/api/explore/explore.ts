@@ -3,11 +3,11 @@ import * as z from "zod";
 import type { Extension } from "../../campaign/extension.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { findScenario } from "../../campaign/library.ts";
+import { decideSearch, type SearchDecision } from "../../explore/decision.ts";
 import type { Damage } from "../../explore/engine/answer.ts";
 import { listPhrase } from "../../explore/engine/answer-text.ts";
 import { MOST_FAULTS } from "../../explore/engine/inquiry.ts";
 import { Exploration } from "../../explore/exploration.ts";
-import type { Answer } from "../../explore/partition/partition-answer.ts";
 import { ALSO_WORDS } from "../../explore/partition/read-premise.ts";
 import type { Premise } from "../../explore/partition/rules/premise.ts";
 import type { AnyAnswer } from "../../explore/plan.ts";
@@ -44,6 +44,8 @@ export interface ExploreOptions {
   readonly atMost?: { readonly [fault: string]: number };
   /** The harms to search for, such as `["loss"]`, or the known bugs that must make the verdict `violated`. */
   readonly failOn?: readonly string[];
+  /** True if the harm of Kafka's known bugs does not count, even if `failOn` names it. */
+  readonly allowKnownBugs?: boolean;
   /** With `failOn: ["unavailable"]` or a variant, the most brokers that stay down. The default is 1. */
   readonly down?: number;
   /** Your claim: a function, the path of its file, or the name of a check such as `"EnoughCopies"`. */
@@ -53,9 +55,7 @@ export interface ExploreOptions {
 }
 
 /** What `explore` returns. */
-export interface ExploreResult {
-  /** The worst verdict of the answers. */
-  readonly verdict: Answer["verdict"];
+export interface ExploreResult extends SearchDecision {
   /** One for each searched quorum, and for each topic and producer whose settings differ, worst first. */
   readonly answers: readonly AnyAnswer[];
 }
@@ -77,6 +77,7 @@ const OPTIONS: { readonly [Name in keyof ExploreOptions]-?: z.ZodType } = {
   only: z.array(z.string()).min(1).describe('a list such as ["kill"]'),
   atMost: z.record(z.string(), z.int()).describe('an object such as { "power-off": 1 }'),
   failOn: z.array(z.string()).describe('a list such as ["loss"]'),
+  allowKnownBugs: z.boolean().describe("true or false"),
   down: z.int().min(0).describe("a whole number"),
   property: z
     .union([z.string(), z.function()])
@@ -112,6 +113,7 @@ export function exploreWith(
     only: options.only,
     atMost: Object.entries(options.atMost ?? {}).map(([word, most]) => `${word}=${most}`),
     failOn: options.failOn ?? [],
+    allowKnownBugs: options.allowKnownBugs,
     down: options.down,
     property: options.property,
     sampler: sampleVariant,
@@ -121,7 +123,7 @@ export function exploreWith(
   });
   for (const _ of exploration.run()) noteBlocking();
   const answers = exploration.answers();
-  return { verdict: (answers[0] as AnyAnswer).verdict, answers };
+  return { ...decideSearch(answers), answers };
 }
 
 /** A misspelled option must not produce a passing test. */

@@ -227,10 +227,6 @@ function caveatRows(answers: readonly AnyAnswer[]): SummaryRow[] {
     calls: own.reduce((sum, { calls }) => sum + calls, 0),
     differed: own.reduce((sum, { differed }) => sum + differed, 0),
   }));
-  const untested = ({ verdict, variant }: AnyAnswer): string[] =>
-    (verdict === "held" ? (variant?.decisions ?? []) : []).flatMap(({ decision, differed }) =>
-      differed === 0 ? `the search left your ${decision} untested` : [],
-    );
   const knownBugs = answers.flatMap((one) => (one.verdict === "violated" ? [] : one.knownBugs));
   return [
     { label: "Trials", lines: samples.length === 0 ? [] : [trials + how] },
@@ -238,7 +234,12 @@ function caveatRows(answers: readonly AnyAnswer[]): SummaryRow[] {
       label: "Your variant",
       lines: variant && decisions.length > 0 ? [variantSentence({ ...variant, decisions })] : [],
     },
-    warningRow(eachOnce(answers, (one) => [...one.doubts, ...one.warnings, ...untested(one)])),
+    { label: "Untested", lines: eachOnce(answers, ({ doubts }) => doubts) },
+    {
+      label: "To test it",
+      lines: eachOnce(answers, ({ untested }) => untested.map(({ remedy }) => remedy)),
+    },
+    warningRow(eachOnce(answers, ({ warnings }) => warnings)),
     ...reachRows({ leftOut: [], knownBugs: [...new Set(knownBugs)] }, false),
   ];
 }

@@ -1,4 +1,5 @@
 /** Reports the answers of `trial explore` to CI, as `run` reports a trial. */
+import type { UntestedRequirement } from "../../scenario/requirement.ts";
 import type { Status, Verdict } from "../../trial/status.ts";
 import { type Case, reportFailures } from "../campaign/ci-output.ts";
 import type { Io } from "../io.ts";
@@ -6,6 +7,7 @@ import { printerOf } from "../output.ts";
 
 export interface SearchCase extends Pick<Case, "name" | "file" | "wallMs" | "command"> {
   readonly verdict: Verdict;
+  readonly untested?: readonly UntestedRequirement[];
   readonly headline: string;
 }
 
@@ -20,9 +22,9 @@ export function reportSearches(
   { junit, json }: { readonly junit?: string; readonly json?: boolean },
   io: Io,
 ): void {
-  const cases = searches.map(({ verdict, headline, ...search }) => ({
+  const cases = searches.map(({ verdict, headline, untested = [], ...search }) => ({
     ...search,
-    failures: verdict === "held" ? [] : [headline],
+    failures: verdict === "held" ? [] : [headline, ...untested.map(({ remedy }) => remedy)],
     result: { status: STATUS_OF_VERDICT[verdict], why: null, violations: [], outside: [] },
     summary: headline,
     isExpected: false,

@@ -6,8 +6,9 @@ import { findScenario, isPath, shippedScenarios } from "../../campaign/library.t
 import { variantPath } from "../../campaign/variants/variant-files.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { catalogueEntry } from "../../checks/catalogue.ts";
+import { decideSearch } from "../../explore/decision.ts";
 import { MOST_FAULTS } from "../../explore/engine/inquiry.ts";
-import { Exploration, type ExplorationProgress, VERDICT_ORDER } from "../../explore/exploration.ts";
+import { Exploration, type ExplorationProgress } from "../../explore/exploration.ts";
 import {
   headlineOf,
   mainCounterexample,
@@ -21,12 +22,11 @@ import {
   quorumHeadline,
   quorumQuestionSentence,
 } from "../../explore/quorum/quorum-text.ts";
-import type { Verdict } from "../../trial/result.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { replayCommand } from "../../ui/report/terminal/commands.ts";
 import { compact, type Paint, plural, wall } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import { ExitCode } from "../exit-code.ts";
+import type { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import { readBudget, readCount } from "../options.ts";
@@ -48,6 +48,7 @@ export interface ExploreCommandOptions extends Omit<ProtocolOptions, "property">
   readonly only?: readonly string[];
   readonly atMost?: readonly string[];
   readonly failOn?: readonly string[];
+  readonly allowKnownBugs?: boolean;
   readonly down?: string;
   readonly verbose?: boolean;
 }
@@ -63,6 +64,7 @@ const SEARCH_FLAGS = [
   "only",
   "atMost",
   "failOn",
+  "allowKnownBugs",
   "down",
   "real",
   "cold",
@@ -73,12 +75,6 @@ const SEARCH_FLAGS = [
   "jvmOption",
 ] as const;
 const PROTOCOL_FLAGS = ["sizes", "by"] as const;
-
-const EXIT_CODES: { readonly [Name in Verdict]: ExitCode } = {
-  violated: ExitCode.VIOLATED,
-  held: ExitCode.HELD,
-  unknown: ExitCode.UNKNOWN,
-};
 
 export async function exploreCommandLine(
   subjects: readonly string[],
@@ -101,7 +97,7 @@ export async function exploreCommandLine(
     (searchFlag !== undefined || hasOwnVariant || hasClaim || hasScenario);
   if (!isSearch && searchFlag !== undefined) {
     throw new UsageError(
-      `--${searchFlag.replace(/[A-Z]/, "-$&").toLowerCase()}: applies to a scenario or a variant, and not to the protocol ${protocol}`,
+      `--${searchFlag.replace(/[A-Z]/g, "-$&").toLowerCase()}: applies to a scenario or a variant, and not to the protocol ${protocol}`,
     );
   }
   if (!isSearch)
@@ -150,6 +146,7 @@ async function search(
     only: options.only,
     atMost: options.atMost,
     failOn: options.failOn ?? [],
+    allowKnownBugs: options.allowKnownBugs,
     down: readCount("--down", options.down, 0) ?? undefined,
     property: fromHere(property?.[0]),
     sampler: sampleVariant,
@@ -166,9 +163,8 @@ async function search(
     (exploration.isInterrupted
       ? paths.answer()
       : await takeRealPaths(paths, () => exploration.isOutOfTime, io));
-  const verdict = VERDICT_ORDER.find(
-    (one) => one === worst.verdict || one === real?.verdict,
-  ) as Verdict;
+  const decision = decideSearch(real === null ? answers : [...answers, real]);
+  const { verdict } = decision;
   if (real !== null && verdict !== worst.verdict) say(worseOnRealKafka(real, answers, colors));
   else {
     say(screenOf(answers, colors, options.verbose === true));
@@ -180,8 +176,8 @@ async function search(
   const shared = { file: source?.file ?? variant ?? "", wallMs: io.now() - from };
   reportSearches(casesOf(answers, real, shared), options, io);
   if (options.json === true)
-    io.out(jsonLine({ tool: TOOL, verdict, answers, ...(real && { real }) }));
-  return EXIT_CODES[verdict];
+    io.out(jsonLine({ tool: TOOL, ...decision, answers, ...(real && { real }) }));
+  return decision.exitCode;
 }
 
 function readFaults(text: string | undefined): number | null {
@@ -216,6 +212,7 @@ function casesOf(
       name,
       headline,
       verdict: answer.verdict,
+      untested: answer.untested,
       command: failure === null ? "" : replayCommand(failure),
     };
   });
@@ -224,6 +221,7 @@ function casesOf(
       name: "the paths on real Kafka",
       headline: realHeadline(real),
       verdict: real.verdict,
+      untested: real.untested,
       command: "",
     });
   return cases.map((one) => ({ ...one, file, wallMs: wallMs / cases.length }));

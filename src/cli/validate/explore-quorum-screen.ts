@@ -44,7 +44,7 @@ export function quorumSummary(answer: QuorumAnswer, isVerbose: boolean): AnswerS
       causeRow(leading),
       { label: "Quorum", lines: hasNews && !isAboutOutages ? quorumSentences(answer) : [] },
       { label: "Outages", lines: hasNews || !isAboutOutages ? outageSentences(answer) : [] },
-      ...commonRows(answer, headline),
+      ...commonRows(answer, headline, isVerbose),
       { label: "Question", lines: [quorumQuestionSentence(answer)] },
       { label: "Searched", lines: isVerbose ? [searchedSentence(answer, scope)] : [] },
       // The bound in the headline means little without what counts as a fault.

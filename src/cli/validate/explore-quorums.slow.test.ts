@@ -111,7 +111,7 @@ describe("a change to a quorum", { timeout: 300_000 }, () => {
     async ({ name, modes }) => {
       const flag = variant("all-voters", "kraftCommit: (l) => l.voterEndOffsets[2]");
       const { code, screen, answers = [] } = await explore(`${flag} --kafka ${name} --faults 0`);
-      if (modes.includes("kraft")) expect([code, answers[0].warnings]).toEqual([0, []]);
+      if (modes.includes("kraft")) expect([code, answers[0].notes]).toEqual([0, []]);
       else expect([code, screen]).toEqual([64, expect.stringContaining("has no KRaft quorum")]);
     },
   );
@@ -126,7 +126,7 @@ describe("a change to a quorum", { timeout: 300_000 }, () => {
   });
 
   it.each([...Object.values(SEARCHED).flat(), "log.retention.ms", "tickTime"])(
-    "warns of the setting %s",
+    "has a note on the setting %s",
     async (key) => {
       const flag = variant("all-voters", "kraftCommit: (l) => l.voterEndOffsets[2]");
       const value = /enable/.test(key)
@@ -134,7 +134,7 @@ describe("a change to a quorum", { timeout: 300_000 }, () => {
         : ({ acks: 1, "min.insync.replicas": 3 }[key] ?? 4);
       const field = key === "tickTime" ? "cluster.zookeeperConfig.tickTime" : key;
       const { answers } = await explore(`${flag} --faults 0 --set ${field}=${value}`);
-      expect(answers[0].warnings.join()).toContain(key.replace("flush.messages", "flush"));
+      expect(answers[0].notes.join()).toContain(key.replace("flush.messages", "flush"));
     },
   );
 

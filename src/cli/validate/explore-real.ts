@@ -56,6 +56,10 @@ export function realLines(
   return [
     ...(reason === null ? [] : [headlineLine(openingOf(real, realHeadline(real)), colors), ""]),
     ...(finding === null ? [] : tableLines(finding)),
+    ...items(
+      "To test it",
+      real.untested.map(({ remedy }) => remedy),
+    ),
     ...items("Warning", warnings),
     ...items("Search", searches),
     ...items("Real paths", pathSentences(real)),

@@ -1,7 +1,6 @@
 /** Tests the screen of a search, with hand-built answers. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { UNDECIDED_OUTAGE } from "../../explore/engine/answer-text.ts";
 import { USUAL_PREMISE } from "../../explore/partition/rules/premise.ts";
 import { paint } from "../../ui/report/terminal/text.ts";
 import { screenOf as screenOfAnswers } from "./explore-answers.ts";
@@ -46,7 +45,7 @@ function answerOf(scale: number, changes = {}) {
     warnings: ["the search does not use retention.ms"],
     assumed: ["min.insync.replicas"],
     provisos: ["no segment rolls"],
-    ...{ doubts: [], claims: [], leftOut: [] },
+    ...{ doubts: [], untested: [], notes: [], claims: [], leftOut: [] },
     ...{ variant: null, outages: null, faultsWithRebalances: null },
     ...changes,
   };
@@ -78,12 +77,10 @@ test.each([
   expect(textOf(screenOf(10))).toMatch(new RegExp(words.replaceAll(" ", " (.* )?")));
 });
 
-test("trials that prove nothing are not said to agree", () => {
-  const sample = { trials: 0, found: null, harms: [], reductions: ["at 10% of the load"] };
-  expect(textOf(screenOf(1, { sample }))).toContain("no ordinary trial ran to its end Warning");
-  expect(textOf(screenOf(1, { warnings: [UNDECIDED_OUTAGE] }))).toContain(
-    "found no counterexample, but left an outage undecided",
-  );
+test("a pass has its notes only with --verbose, and no untested row", () => {
+  const answer = answerOf(1, { warnings: [], notes: ["the controllers run apart"] });
+  expect(textOf(linesOf([answer]))).not.toMatch(/run apart|Warning|Untested|To test it/);
+  expect(textOf(linesOf([answer], true))).toContain("Note the controllers run apart");
 });
 
 test("a pass that allows power loss says which harm has one, and ends with one command", () => {

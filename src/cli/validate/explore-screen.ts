@@ -114,7 +114,7 @@ export function partitionSummary(
           ? searchRows(answer)
           : [kafkaRow([...rows, timeouts])]),
       { label: "Outages", lines: outages === null ? [] : outageSentences(outages, answer) },
-      ...commonRows(answer, headline),
+      ...commonRows(answer, headline, isVerbose),
       { label: "Question", lines: [isVerbose ? question : inWords(question)] },
       { label: "Assumed", lines: [assumptionsOf(answer)] },
       { label: "Searched", lines: isVerbose ? [searchedSentence(answer, scope)] : [] },
@@ -163,12 +163,19 @@ export function kafkaRow(rows: Answer["rows"]): SummaryRow {
 }
 
 /** The first doubt of an inconclusive answer is its headline. */
-export function commonRows(answer: CommonAnswer, headline: string): SummaryRow[] {
-  const { verdict, doubts, warnings, variant } = answer;
+export function commonRows(
+  answer: CommonAnswer,
+  headline: string,
+  isVerbose: boolean,
+): SummaryRow[] {
+  const { verdict, doubts, untested, notes, warnings, variant } = answer;
   return [
     { label: "Trials", lines: sampleSentences(answer, headline) },
     { label: "Your variant", lines: variant?.decisions.length ? [variantSentence(variant)] : [] },
-    warningRow([...doubts.slice(verdict === "unknown" ? 1 : 0), ...warnings]),
+    { label: "Untested", lines: doubts.slice(verdict === "unknown" ? 1 : 0) },
+    { label: "To test it", lines: [...new Set(untested.map(({ remedy }) => remedy))] },
+    warningRow(warnings),
+    { label: "Note", lines: isVerbose || verdict === "unknown" ? notes : [] },
   ];
 }
 

@@ -26,7 +26,12 @@ describe("a known bug that only a trial shows", { timeout: 120_000 }, () => {
   const flags = "gap-between-segments --also power-off --faults 1";
   it.each([
     [" --fail-on loss", 1, "VIOLATED"],
-    ...soakOnly(["", 0, "HOLDS only in part:"], [" --fail-on gap-between-segments", 1, "VIOLATED"]),
+    ...soakOnly(
+      ["", 1, "VIOLATED"],
+      [" --fail-on duplicate", 1, "VIOLATED"],
+      [" --fail-on loss --allow-known-bugs", 0, "HOLDS .* Not counted:"],
+      [" --fail-on gap-between-segments", 1, "VIOLATED"],
+    ),
   ])("is in the headline, and with%s the exit code is %i", async (failOn, code, start) => {
     const run = await exploreIn(folder, flags + failOn);
     expect(run.code).toBe(code);
@@ -59,16 +64,16 @@ describe("a property", { timeout: 120_000 }, () => {
     expect((await explore(file, `${claim(kept)} --faults 0`)).code).toBe(0);
   });
 
-  it("sees the names and the brokers of the search, and only warns if it throws", async () => {
+  it("sees the names and the brokers of the search, and is untested if it throws", async () => {
     const shape = `now.assigned.join() === "1,2,3" && now.leader === 1 &&
       now.replicas.every(({ log }) => "abcd".startsWith(log.slice(0, 4).join(""))) &&
       (now.read.length < 30 || now.missing)`;
     // The search has no more than three records.
     const ordered = `now.read.length <= 3 || (${shape})`;
     const { code, answers } = await explore(load, `${claim(ordered)} --faults 0`);
-    expect(code).toBe(0);
-    expect(answers[0].warnings).toContainEqual(
-      expect.stringMatching(/^only in an ordinary trial, .*no field "missing"/),
+    expect(code).toBe(2);
+    expect(answers[0].doubts).toContainEqual(
+      expect.stringMatching(/^in an ordinary trial, .*no field "missing"/),
     );
   });
 });
@@ -83,6 +88,15 @@ describe("an outage", { timeout: 120_000 }, () => {
     const { code, screen } = await explore(`${TOPIC}\n${load}\n${cluster}`, flags);
     expect(code).toBe(1);
     expect(screen).toMatch(/^VIOLATED .* t1 could not write .* for as long as b\d was down/);
+  });
+
+  it.each([
+    "consumers: [{ group: g, config: { max.poll.interval.ms: 3600000 } }]",
+    ...soakOnly("producers: [{ rate: 1, config: { metadata.max.age.ms: 86400000 } }]"),
+  ])("is not hidden by another client's long timeout: %s", async (other) => {
+    const cluster = "cluster: { controllers: 1, config: { transaction.state.log.min.isr: 3 } }";
+    const load = "transfers: { count: 1, rate: 2 }";
+    expect((await explore(`${TOPIC}\n${load}\n${other}\n${cluster}`, flags)).code).toBe(1);
   });
 
   it("of a group is found among more brokers than the sample has trials", async () => {

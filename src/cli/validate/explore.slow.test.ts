@@ -73,21 +73,21 @@ describe("settings", { timeout: 300_000 }, () => {
     expect(screen.split("Fewest faults")[0]).toBe(
       `HOLDS no loss, reordering or duplicate with up to 0 faults ${scope}, in one partition with 3 records `,
     );
-    expect(answers[0].warnings).toEqual([]);
+    expect(answers[0].notes).toEqual([]);
   });
 
   it("that decide the answer are not called unused", async () => {
     const { answers } = await explore("--set default.replication.factor=2 --faults 0");
-    expect(answers).toMatchObject([{ replicas: 2, warnings: [] }]);
+    expect(answers).toMatchObject([{ replicas: 2, notes: [] }]);
   });
 
   it.each(["3.9", ...soakOnly("2.8", "4.0", "4.4")])(
     "of Kafka %s are named only if you gave them",
     async (kafka) => {
-      const warningsWith = async (more) =>
-        (await explore(`--kafka ${kafka} --faults 0${more}`)).answers[0].warnings;
-      expect(await warningsWith("")).toEqual([]);
-      expect(await warningsWith(" --set linger.ms=7")).toEqual([
+      const notesWith = async (more) =>
+        (await explore(`--kafka ${kafka} --faults 0${more}`)).answers[0].notes;
+      expect(await notesWith("")).toEqual([]);
+      expect(await notesWith(" --set linger.ms=7")).toEqual([
         expect.stringMatching(/: linger.ms$/),
       ]);
     },
@@ -205,7 +205,7 @@ describe("a variant", { timeout: 300_000 }, () => {
     const flag = variant("local", "acceptWrite: ({ replicas }) => replicas[0].rack !== null");
     const { answers } = await explore(`racks.yaml ${flag} --faults 0`);
     const racks = answers.map(
-      ({ warnings }) => /racks, which are always (.*)/.exec(warnings.join("\n"))[1],
+      ({ notes }) => /racks, which are always (.*)/.exec(notes.join("\n"))[1],
     );
     expect(racks).toEqual(expected);
   });

@@ -4,6 +4,7 @@ import { Option } from "commander";
 import { OWN_FILE, VARIANT_TABLE } from "../../campaign/files/output-kinds.ts";
 import { packageRoot } from "../../campaign/library.ts";
 import type { CheckCommandOptions } from "../inspect/check-command.ts";
+import { allowKnownBugsOption } from "../known-bugs-option.ts";
 import { junitOption, OutputOption } from "../output-flags.ts";
 import {
   JSON_HELP,
@@ -162,9 +163,10 @@ function registerExplore({ command, flags, end, io }: Registrar): void {
     .addOption(
       repeated(
         "--fail-on <what>",
-        "what to search for: loss, duplicate, reorder or unavailable, or known-bug to exit with 1 for one that needs a timeout; may be repeated",
+        "what to search for: loss, duplicate, reorder or unavailable, or known-bug to exit with 1 for any harm of a known bug; may be repeated",
       ),
     )
+    .addOption(allowKnownBugsOption())
     .option(
       "--down <count>",
       "for availability: the most brokers, racks or servers that stay down (default: 1)",

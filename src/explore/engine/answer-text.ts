@@ -4,9 +4,6 @@ import { grouped, plural } from "../../util/numbers.ts";
 import { type CommonAnswer, isKnownBug, isOutage, type SampledHarm } from "./answer.ts";
 import type { Doubt, Stop } from "./doubts.ts";
 
-export const UNDECIDED_OUTAGE =
-  "an ordinary trial has an outage that may last, but its timeouts are too long to wait for them";
-
 const STOPS: { readonly [Cause in Stop["cause"]]: string } = {
   interrupt: "the search was interrupted",
   budget: "the search used up its budget",
@@ -21,9 +18,7 @@ export function doubtText(doubt: Doubt): string {
       const { requiredFaults: faults } = doubt;
       const goal = faults === null ? "finished its trials" : `exhausted ${plural(faults, "fault")}`;
       const stopped = `${STOPS[cause]} before it had ${goal}`;
-      if (stuckIn !== undefined) return `your ${stuckIn} did not return, and ${stopped}`;
-      if (cause !== "budget") return stopped;
-      return `${stopped}. Give it more time${faults ? ", or ask about fewer faults" : ""}`;
+      return stuckIn === undefined ? stopped : `your ${stuckIn} did not return, and ${stopped}`;
     }
     case "unconfirmed":
       return `the search has a ${doubt.harm} that the full model does not show, after: ${doubt.steps.join(", ")}`;
@@ -37,9 +32,21 @@ export function doubtText(doubt: Doubt): string {
         ? neverDifferedText("variant", doubt.from)
         : `${neverDifferedText(listPhrase(doubt.decisions), doubt.from)}, so the search left that untested`;
     case "needs-all-acks":
-      return `${doubt.check} applies only with acks=all. To search for a loss, use --fail-on loss`;
+      return `${doubt.check} applies only with acks=all`;
     case "needs-usual-reads":
       return `${doubt.check} cannot be searched with a variant that replaces readLimit`;
+    case "undecided-outage": {
+      const why = doubt.timer === null ? "the trial was too large" : `${doubt.timer} is too long`;
+      return `in an ordinary trial, ${doubt.outage}, and ${why} to see whether that outage ends`;
+    }
+    case "mistake":
+      return `in an ordinary trial, ${doubt.problem}`;
+    case "no-finished-trial":
+      return `no ordinary trial ran to its end${doubt.why === null ? "" : `: ${doubt.why}`}`;
+    case "idle-trials":
+      return "no write was acknowledged in any ordinary trial";
+    case "larger-quorum":
+      return `the scenario has ${doubt.own}, and the search takes ${doubt.size}`;
     case "uncalled-decisions":
       return `the scenario has no topic, so the search never calls your ${doubt.decisions.join(", ")}`;
     case "brokers-differ":
@@ -64,7 +71,7 @@ export function doubtText(doubt: Doubt): string {
   }
 }
 
-export function neverDifferedText(part: string, from: string): string {
+function neverDifferedText(part: string, from: string): string {
   return `your ${part} never decided differently from ${from}`;
 }
 
@@ -72,15 +79,9 @@ export function listPhrase(names: readonly string[], conjunction: "and" | "or" =
   return [names.slice(0, -1).join(", "), names.at(-1)].filter(Boolean).join(` ${conjunction} `);
 }
 
-function untestedClause(decisions: readonly string[]): string {
-  return decisions.length === 0
-    ? ""
-    : `, but the search left your ${listPhrase(decisions)} untested`;
-}
-
 /** Completes the headline of an answer whose rows have no violation. `pass` states their bound. */
 export function unrefutedHeadline(
-  { verdict, doubts, variant, sample, outages }: CommonAnswer,
+  { verdict, doubts, rows, sample, outages }: CommonAnswer,
   pass: string,
 ): string {
   const [outage] = outages?.counterexamples ?? [];
@@ -90,13 +91,13 @@ export function unrefutedHeadline(
     outage &&
     `after ${plural(outage.faults, "fault")}, ${outage.description}, an outage that does not happen without your variant`;
   if (verdict === "violated") return ((found?.decides && sampled) || blocked) as string;
-  const idle = (variant?.decisions ?? []).flatMap(({ decision, differed }) =>
-    differed === 0 ? decision : [],
-  );
-  const own = verdict === "held" ? pass + untestedClause(idle) : (doubts[0] as string);
-  const besides = [sampled, blocked].filter(Boolean).join("; and ");
-  if (besides === "") return own;
-  return `${verdict === "held" ? "only in part: " : ""}${besides}. Apart from that, ${own}`;
+  const excused = rows
+    .flatMap(({ decides, counterexamples }) => (decides ? counterexamples : []))
+    .find(({ isTolerated }) => isTolerated);
+  const allowed = excused && `${excused.description} (known bug ${excused.cause})`;
+  const own = verdict === "held" ? pass : (doubts[0] as string);
+  const besides = [allowed, sampled, blocked].filter(Boolean).join("; and ");
+  return besides === "" ? own : `${own}. Not counted: ${besides}`;
 }
 
 export function sampledClause(found: SampledHarm): string {
@@ -106,17 +107,16 @@ export function sampledClause(found: SampledHarm): string {
 }
 
 /** The row `Trials`. A harm that is in the headline is not described again. */
-export function sampleSentences({ sample, warnings }: CommonAnswer, headline: string): string[] {
+export function sampleSentences({ sample }: CommonAnswer, headline: string): string[] {
   if (sample === null) return [];
   const { trials, harms, reductions } = sample;
-  if (trials === 0 && harms.length === 0) return ["no ordinary trial ran to its end"];
+  if (trials === 0 && harms.length === 0) return [];
   const ran =
     trials === 0 ? "trials that did not run to their end" : plural(trials, "ordinary trial");
   const found = harms.length === 0 ? "no counterexample" : plural(harms.length, "counterexample");
-  const doubt = warnings.includes(UNDECIDED_OUTAGE) ? ", but left an outage undecided" : "";
   const how = [...new Set(reductions)];
   return [
-    `${ran} found ${found}${doubt}${how.length > 0 ? `; they ran your scenario ${listPhrase(how)}` : ""}`,
+    `${ran} found ${found}${how.length > 0 ? `; they ran your scenario ${listPhrase(how)}` : ""}`,
     ...harms.map(sampledClause).filter((clause) => !headline.includes(clause)),
   ];
 }

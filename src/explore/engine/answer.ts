@@ -1,5 +1,6 @@
 /** The answer of an exhaustive search. It is plain data, which `--json` prints. */
 import { isBugName } from "../../checks/bugs/catalog.ts";
+import type { UntestedRequirement } from "../../scenario/requirement.ts";
 import type { Verdict } from "../../trial/result.ts";
 import type { Picture } from "../../trial/steps/pictures.ts";
 
@@ -37,8 +38,8 @@ export interface Counterexample<Kind = Harm | BrokenClaim, State = Picture> {
   /** The path of its failure file, or null if none could be written. */
   readonly file: string | null;
   /**
-   * True for a known bug that needs a timeout, unless `--fail-on` names it. It does not affect the
-   * verdict.
+   * True for a known bug that does not affect the verdict: any with `--allow-known-bugs`, or one that needs a
+   * timeout, loses nothing, and is not named in `--fail-on`.
    */
   readonly isTolerated?: boolean;
   /** True if the full model has shown such a bug only with other timeouts than those of the question. */
@@ -75,7 +76,7 @@ export interface SampledHarm
     Counterexample<Harm | BrokenClaim | "divergence">,
     "harm" | "description" | "faults" | "cause" | "file"
   > {
-  /** True for a known bug, unless `--fail-on` names it or its harm. */
+  /** True for a known bug that is allowed, or that loses nothing and is not named in `--fail-on`. */
   readonly isTolerated: boolean;
   /**
    * True if it makes the verdict `violated`. It must not be tolerated, or take more faults than the bound. An
@@ -106,7 +107,11 @@ export interface CommonAnswer<Found = Counterexample<unknown, unknown>> {
   readonly verdict: Verdict;
   /** Why the verdict is `unknown`. With another verdict, these still limit what the rows show. */
   readonly doubts: readonly string[];
-  /** What the search was given and did not use, and what a variant reads that it does not vary. */
+  /** The same doubts, each with the change that would remove it. */
+  readonly untested: readonly UntestedRequirement[];
+  /** How the search simplifies what it was given. A pass shows these only with `--verbose`. */
+  readonly notes: readonly string[];
+  /** The warnings about the scenario and its settings files. */
   readonly warnings: readonly string[];
   readonly kafka: string;
   readonly mode: "kraft" | "zookeeper";

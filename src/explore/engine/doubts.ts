@@ -29,6 +29,18 @@ export type Doubt =
     }
   | { readonly kind: "needs-all-acks" | "needs-usual-reads"; readonly check: string }
   | { readonly kind: "writes-rejected"; readonly because: string }
+  /** `timer` is the setting whose timeout is too long, or null if the trial that waited for it was cut short. */
+  | { readonly kind: "undecided-outage"; readonly outage: string; readonly timer: string | null }
+  /** The user's variant or property has thrown in an ordinary trial. */
+  | { readonly kind: "mistake"; readonly file: string; readonly problem: string }
+  | { readonly kind: "no-finished-trial"; readonly why: string | null }
+  /** `field` sets the number of servers. */
+  | {
+      readonly kind: "larger-quorum";
+      readonly own: string;
+      readonly field: string;
+      readonly size: number;
+    }
   | { readonly kind: "uncalled-decisions"; readonly decisions: readonly string[] }
   | { readonly kind: "brokers-differ"; readonly settings: readonly string[] }
   /** Without `settings`, the file has a part that could change any. */
@@ -36,6 +48,7 @@ export type Doubt =
   | {
       readonly kind:
         | "nothing-acknowledged"
+        | "idle-trials"
         | "later-writes-unacknowledged"
         | "nothing-replicated"
         | "no-lost-disks"

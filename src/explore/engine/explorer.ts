@@ -224,7 +224,7 @@ class Explorer<Step> {
       comparedPaths: this.#comparedPaths,
       decisions: subject.decisions(),
       doubts: subject.doubts().concat(this.#disagreement ?? []),
-      warnings: subject.warnings(),
+      notes: subject.notes(),
       provisos: subject.provisos?.() ?? [],
       ...more,
     };

@@ -23,6 +23,7 @@ export interface Demand {
   readonly down: number;
   /** The conditions of `--fail-on`, one in each string. */
   readonly failOn: readonly string[];
+  readonly allowKnownBugs?: boolean | undefined;
 }
 
 export interface Limits {
@@ -62,13 +63,14 @@ export interface Job {
 }
 
 /** What the jobs of an inquiry have found, and what limits every answer. */
-export interface Results {
+export interface Results extends Pick<Demand, "allowKnownBugs"> {
   /** One for each job. */
   readonly reports: readonly Report[];
   /** The ordinary trials of the whole scenario. Null if they were stopped, and absent if there are none. */
   readonly fileSample?: SampleReport | null | undefined;
   readonly stop: Stop | null;
   readonly doubts: readonly Doubt[];
+  readonly notes: readonly string[];
   readonly warnings: readonly string[];
   /** Returns the path of the file, or null if it cannot be written. */
   save(failure: UnsavedFailure): string | null;

@@ -46,7 +46,7 @@ export interface Report {
   readonly comparedPaths: number;
   readonly decisions: readonly DecisionCount[];
   readonly doubts: readonly Doubt[];
-  readonly warnings: readonly string[];
+  readonly notes: readonly string[];
   readonly provisos?: readonly string[];
 }
 
@@ -68,7 +68,7 @@ export function emptyReport(rows: readonly RowPlan[]): Report {
     comparedPaths: 0,
     decisions: [],
     doubts: [],
-    warnings: [],
+    notes: [],
   };
 }
 

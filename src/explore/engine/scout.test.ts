@@ -52,7 +52,7 @@ function subjectWith(length, isHarm, largeBound) {
     repeatEarlyCalls() {},
     decisions: nothing,
     doubts: nothing,
-    warnings: nothing,
+    notes: nothing,
   };
 }
 

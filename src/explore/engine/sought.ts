@@ -1,5 +1,6 @@
 /** What an inquiry asks of the ordinary trials that attack its answer, and what they return to it. */
 import type { Damage, Sample, SampledHarm } from "./answer.ts";
+import type { Doubt } from "./doubts.ts";
 
 /** A failure file that the calling thread has yet to write. */
 export interface UnsavedFailure {
@@ -35,5 +36,6 @@ export interface UnsavedHarm extends Omit<SampledHarm, "file" | "decides"> {
 /** The result of some ordinary trials for one inquiry. */
 export interface SampleReport extends Pick<Sample, "trials" | "reductions"> {
   readonly findings: readonly UnsavedHarm[];
-  readonly warnings: readonly string[];
+  /** What the trials left undecided. */
+  readonly doubts: readonly Doubt[];
 }

@@ -69,7 +69,7 @@ export interface Subject<Step> {
   repeatEarlyCalls(): void;
   decisions(): DecisionCount[];
   doubts(): Doubt[];
-  warnings(): string[];
+  notes(): string[];
   /** The conditions under which a pass holds, as far as they depend on what the variant has read. */
   provisos?(): string[];
 }

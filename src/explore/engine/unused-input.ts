@@ -14,7 +14,7 @@ const REPLACED_FIELDS = [
   "apps",
 ] as const;
 
-export function replacedFieldsWarning(scenario: Scenario): string | false {
+export function replacedFieldsNote(scenario: Scenario): string | false {
   const replaced = REPLACED_FIELDS.filter((field) => isPresent(scenario[field]));
   return (
     replaced.length > 0 &&

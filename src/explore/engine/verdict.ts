@@ -3,12 +3,19 @@
 import type { Verdict } from "../../trial/result.ts";
 import type { DecisionCount } from "../../trial/variant/report.ts";
 import { groupBy } from "../../util/group-by.ts";
-import type { AnswerRow, CommonAnswer, Counterexample, Sample } from "./answer.ts";
-import { doubtText, neverDifferedText } from "./answer-text.ts";
+import {
+  type AnswerRow,
+  type CommonAnswer,
+  type Counterexample,
+  isKnownBug,
+  type Sample,
+} from "./answer.ts";
+import { doubtText } from "./answer-text.ts";
 import type { Doubt } from "./doubts.ts";
 import type { Limits, Results } from "./inquiry.ts";
 import type { Found, Report, RowReport, Unconfirmed } from "./report.ts";
 import { joinedSample } from "./sample-answer.ts";
+import { untestedOf } from "./untested.ts";
 
 export interface Evidence extends Results {
   /** The rows of the answer, which the subject has put together from the reports. */
@@ -28,6 +35,8 @@ type Conclusion<Kind, State> = Pick<
   CommonAnswer<Counterexample<Kind, State>>,
   | "verdict"
   | "doubts"
+  | "untested"
+  | "notes"
   | "warnings"
   | "variant"
   | "rows"
@@ -44,25 +53,25 @@ export function verdictOf(isViolated: boolean, doubts: readonly unknown[]): Verd
 }
 
 /** `Kind` and `State` are those of the counterexamples that the subject has confirmed. */
-export function conclude<Kind, State>(given: Evidence): Conclusion<Kind, State> {
+export function conclude<Kind, State>(found: Evidence): Conclusion<Kind, State> {
+  const given = found.allowKnownBugs ? { ...found, rows: found.rows.map(withBugsAllowed) } : found;
   const evidence = withOutages(given);
   const { reports, rows, outages, variantName, unmodified, save } = evidence;
   const sample = sampleIn(evidence);
   const isViolated = sample?.found?.decides === true || rows.some(hasViolation);
   const decisions = totalDecisions(reports);
   const idle = decisions.filter(({ differed }) => differed === 0).map(({ decision }) => decision);
-  const isIdle = variantName !== null && idle.length === decisions.length;
   const doubts = doubtsIn(evidence);
-  if (isIdle && !isViolated && doubts.length === 0)
+  const hasIdlePart = variantName !== null && (idle.length > 0 || decisions.length === 0);
+  if (hasIdlePart && !isViolated && doubts.length === 0)
     doubts.push({ kind: "never-differed", from: unmodified, decisions: idle });
-  const warnings = [...evidence.warnings, ...reports.flatMap((report) => report.warnings)];
-  warnings.push(...(evidence.fileSample?.warnings ?? []));
-  if (idle.length > 0 && !isIdle && !isViolated)
-    warnings.push(neverDifferedText(idle.join(", "), unmodified));
+  const untested = untestedOf(doubts);
   return {
-    verdict: verdictOf(isViolated, doubts),
-    doubts: [...new Set(doubts.map(doubtText))],
-    warnings: [...new Set(warnings)],
+    verdict: verdictOf(isViolated, untested),
+    doubts: untested.map(({ reason }) => reason),
+    untested,
+    notes: [...new Set([...evidence.notes, ...reports.flatMap((report) => report.notes)])],
+    warnings: [...new Set(evidence.warnings)],
     variant: variantName === null ? null : { name: variantName, decisions },
     outages: outages === undefined ? null : answerRow<Kind, State>(outages.row, save),
     rows: given.rows.map((row) => answerRow<Kind, State>(row, save)),
@@ -72,15 +81,22 @@ export function conclude<Kind, State>(given: Evidence): Conclusion<Kind, State> 
   };
 }
 
+function withBugsAllowed(row: RowReport): RowReport {
+  const counterexamples = row.counterexamples.map((found) =>
+    isKnownBug(found) ? { ...found, isTolerated: true } : found,
+  );
+  return { ...row, counterexamples };
+}
+
 /** Unless its row decides, a search for outages can neither cause nor prevent a pass. */
 function withOutages(evidence: Evidence): Evidence {
-  const { outages, rows, reports, warnings } = evidence;
+  const { outages, rows, reports, notes } = evidence;
   if (outages === undefined) return evidence;
   if (outages.row.decides)
     return { ...evidence, rows: [...rows, outages.row], reports: [...reports, ...outages.reports] };
   return {
     ...evidence,
-    warnings: [...warnings, ...outages.row.unconfirmed.map(doubtOf).map(doubtText)],
+    notes: [...notes, ...outages.row.unconfirmed.map(doubtOf).map(doubtText)],
   };
 }
 
@@ -115,7 +131,7 @@ function doubtsIn({ reports, fileSample, rows, stop, limits, doubts: given }: Ev
     doubts.push({ kind: "stopped", stop, requiredFaults: lacksBound ? requiredFaults : null });
   }
   // The first doubt is the headline. Rejected writes, for example, also keep harm from being confirmed.
-  doubts.push(...reports.flatMap((report) => report.doubts));
+  doubts.push(...reports.flatMap((report) => report.doubts), ...(fileSample?.doubts ?? []));
   return [...doubts, ...rows.flatMap((row) => row.unconfirmed).map(doubtOf)];
 }
 

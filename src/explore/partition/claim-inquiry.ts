@@ -24,7 +24,7 @@ import {
   timeoutJob,
 } from "./partition-jobs.ts";
 import type { SharedQuestion } from "./question.ts";
-import { scenarioWarnings } from "./reach.ts";
+import { scenarioNotes } from "./reach.ts";
 
 const NO_TIMEOUTS = emptyReport([{ damage: "none", decides: false }]);
 
@@ -103,7 +103,7 @@ function answerOf(
   const { rows, ...conclusion } = conclude<BrokenClaim, Picture>({
     ...evidence,
     rows: [...besideTimeouts(usual, timeouts), timeouts],
-    warnings: [...evidence.warnings, ...alike.flatMap(scenarioWarnings)],
+    notes: [...evidence.notes, ...alike.flatMap(scenarioNotes)],
     limits: claimLimits(claim, context.demand),
     variantName: claim.variant?.variant.name ?? null,
     unmodified: "Kafka",

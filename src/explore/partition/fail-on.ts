@@ -2,8 +2,8 @@
 import { bugsThatDo, isBugName } from "../../checks/bugs/catalog.ts";
 import { conditionsIn, parseFailOn } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import { isKnownBug } from "../engine/answer.ts";
-import { UNAVAILABLE } from "../engine/inquiry.ts";
+import { isKnownBug, isOutage } from "../engine/answer.ts";
+import { type Demand, UNAVAILABLE } from "../engine/inquiry.ts";
 import type { Found } from "../engine/report.ts";
 import type { RecordHarmRule } from "./harms/harm-rule.ts";
 import { RECORD_HARMS } from "./harms/record-harms.ts";
@@ -44,12 +44,14 @@ export function selectedHarms(
   return named.length === 0 || (namesBug && producer["enable.idempotence"]) ? RECORD_HARMS : named;
 }
 
-/** Kafka's defaults have known bugs that timeouts and ordinary trials show. Those fail a search only on request. */
+export type BugDemand = Pick<Demand, "failOn" | "allowKnownBugs">;
+
+/** A known bug's loss always counts, and its other harm counts if a condition names it, as one does for any outage. */
 export function isTolerated(
   found: Pick<Found, "harm" | "cause">,
-  failOn: readonly string[],
+  { failOn, allowKnownBugs = false }: BugDemand,
 ): boolean {
-  return (
-    isKnownBug(found) && !failOn.some((word) => [ANY_BUG, found.harm, found.cause].includes(word))
-  );
+  const isNamed = failOn.some((word) => [ANY_BUG, found.harm, found.cause].includes(word));
+  const counts = found.harm === "loss" || isOutage(found) || isNamed;
+  return isKnownBug(found) && (allowKnownBugs || !counts);
 }

@@ -4,7 +4,7 @@ import { distinctBy } from "../../util/group-by.ts";
 import { DAMAGES, isKnownBug } from "../engine/answer.ts";
 import type { Found, Report, RowReport, Unconfirmed } from "../engine/report.ts";
 import { hasViolation } from "../engine/verdict.ts";
-import { isTolerated } from "./fail-on.ts";
+import { type BugDemand, isTolerated } from "./fail-on.ts";
 
 /** The same row from several searches. */
 export function mergedRow(rows: readonly RowReport[]): RowReport {
@@ -44,14 +44,14 @@ function shows({ counterexamples }: RowReport, found: Found): boolean {
 }
 
 /** A known bug that does not affect the verdict is reported even if it was shown only with other timeouts. */
-export function timeoutRow(rows: readonly RowReport[], failOn: readonly string[]): RowReport {
+export function timeoutRow(rows: readonly RowReport[], demand: BugDemand): RowReport {
   const row = mergedRow(rows);
   const confirmed = row.counterexamples.map((found) => ({
     ...found,
-    isTolerated: isTolerated(found, failOn),
+    isTolerated: isTolerated(found, demand),
   }));
   const isDoubt = ({ untimed }: Unconfirmed): boolean =>
-    untimed === null || !isTolerated(untimed, failOn);
+    untimed === null || !isTolerated(untimed, demand);
   // A further path to a harm that the row has already would change no statement of the answer.
   const addsTo = (shown: readonly Found[], path: Unconfirmed): boolean =>
     !shown.some(

@@ -29,7 +29,7 @@ import {
   timeoutJob,
 } from "./partition-jobs.ts";
 import type { SharedQuestion } from "./question.ts";
-import { knownBugsBeyond, scenarioWarnings } from "./reach.ts";
+import { knownBugsBeyond, scenarioNotes } from "./reach.ts";
 import { mostFaultsWithRebalances } from "./row-search.ts";
 import type { Claim } from "./rules/claim.ts";
 import { mostReassignments } from "./rules/reassignments.ts";
@@ -92,23 +92,23 @@ export class PartitionInquiry implements Inquiry<Answer> {
 
   answer(results: Results): Answer {
     const question = this.#question;
-    const { failOn } = this.#context.demand;
+    const { demand } = this.#context;
     const bySize = results.reports.slice(0, this.#recordSizes);
     const ofOutages = results.reports.slice(this.#firstOutageJob);
     // A pass needs both sizes of record, and one counterexample is enough.
     const refuting = bySize.find(({ refutedAt }) => refutedAt !== null);
     const counted = refuting === undefined ? bySize : [refuting];
-    const timeouts = timeoutRow((results.reports[this.#recordSizes] as Report).rows, failOn);
+    const timeouts = timeoutRow((results.reports[this.#recordSizes] as Report).rows, demand);
     const outages = {
       ...mergedRow(ofOutages.flatMap(({ rows }) => rows)),
-      decides: failOn.includes(UNAVAILABLE),
+      decides: demand.failOn.includes(UNAVAILABLE),
     };
     const { rows, ...conclusion } = conclude<Harm, Picture>({
       ...results,
       reports: results.reports.slice(0, this.#firstOutageJob),
       rows: [...besideTimeouts(mergedRows(counted), timeouts), timeouts],
       outages: ofOutages.length === 0 ? undefined : { row: outages, reports: ofOutages },
-      warnings: [...results.warnings, ...question.alike.flatMap(scenarioWarnings)],
+      notes: [...results.notes, ...question.alike.flatMap(scenarioNotes)],
       limits: this.#limits,
       variantName: question.claim.variant?.variant.name ?? null,
       // After the last fault, a search skips the states from which no decision can do harm.

@@ -20,7 +20,7 @@ import type { HarmRule } from "./harms/harm-rule.ts";
 import { OUTAGES } from "./harms/outage-harms.ts";
 import { KnownBugs } from "./known-bugs.ts";
 import type { Question } from "./question.ts";
-import { needsCoordinators, variantWarnings } from "./reach.ts";
+import { needsCoordinators, variantNotes } from "./reach.ts";
 import { rejectedWrites } from "./rejected-writes.ts";
 import { KafkaReasons, searchOf } from "./row-search.ts";
 import { SmallPartition } from "./small-partition.ts";
@@ -141,8 +141,8 @@ export class PartitionSubject implements Subject<Step> {
     ].filter((proviso) => proviso !== false);
   }
 
-  warnings(): string[] {
-    return variantWarnings(this.#question.claim, this.#partition.parts.tables);
+  notes(): string[] {
+    return variantNotes(this.#question.claim, this.#partition.parts.tables);
   }
 }
 

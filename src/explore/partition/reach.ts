@@ -7,7 +7,7 @@ import type { Harm } from "../engine/answer.ts";
 import { bugsOfCluster } from "../engine/bugs-beyond.ts";
 import type { Doubt } from "../engine/doubts.ts";
 import { unknownValues } from "../engine/unknown-values.ts";
-import { changedKeys, replacedFieldsWarning } from "../engine/unused-input.ts";
+import { changedKeys, replacedFieldsNote } from "../engine/unused-input.ts";
 import { isSearchedSetting, type Question, releaseOf } from "./question.ts";
 import type { Claim } from "./rules/claim.ts";
 import type { Premise } from "./rules/premise.ts";
@@ -170,10 +170,7 @@ function racksOf({ racks }: Claim): string {
   return `racks, which are always ${racks.join(", ")}`;
 }
 
-export function variantWarnings(
-  claim: Claim,
-  { inputsRead, assumptions }: VariantTables,
-): string[] {
+export function variantNotes(claim: Claim, { inputsRead, assumptions }: VariantTables): string[] {
   const inputs = new Set([...inputsRead].map((input) => UNVARIED_INPUTS[input](claim)));
   return [
     ...[...inputs].map((text) => `your variant reads ${text}`),
@@ -205,10 +202,9 @@ export function needsCoordinators(question: Question): boolean {
   );
 }
 
-export function scenarioWarnings(question: Question): string[] {
+export function scenarioNotes(question: Question): string[] {
   const { scenario, topic, claim } = question;
   const { cluster } = scenario;
-  const release = releaseOfScenario(scenario);
   const unused = unsearchedSettings(question);
   const perBroker = new Set(Object.values(cluster.brokerConfig).flatMap((own) => Object.keys(own)));
   const assigned =
@@ -216,8 +212,6 @@ export function scenarioWarnings(question: Question): string[] {
   const hasOnePartition = scenario.topics.length === 1 && scenario.topics[0]?.partitions === 1;
   const isRenumbered = assigned.some((id, index) => id !== claim.replicas[index]);
   return [
-    release.imitates !== undefined &&
-      `the model does not have Kafka ${release.name}, and imitates ${release.imitates}`,
     isRenumbered &&
       (hasOnePartition
         ? `the brokers ${assigned.join(", ")} have the IDs ${claim.replicas.join(", ")} in the search`
@@ -226,9 +220,9 @@ export function scenarioWarnings(question: Question): string[] {
       `not varied by the search, and used only in trials: ${[...new Set(unused)].join(", ")}`,
     perBroker.size > 0 &&
       `the settings of single brokers are not used: ${[...perBroker].join(", ")}`,
-    replacedFieldsWarning(scenario),
+    replacedFieldsNote(scenario),
     cluster.combined === true && "the controllers run apart from the brokers",
-  ].filter((warning) => warning !== false);
+  ].filter((note) => note !== false);
 }
 
 /** A trial of such a scenario can do more than any step of the search does. */
@@ -236,7 +230,9 @@ export function provisosOf({ scenario, claim: { broker, producer } }: Question):
   const mayExpire =
     producer["enable.idempotence"] &&
     broker["producer.id.expiration.ms"] <= producer["delivery.timeout.ms"];
+  const { name, imitates } = releaseOfScenario(scenario);
   return [
+    imitates !== undefined && `Kafka ${name} behaves like ${imitates}`,
     scenario.cluster.combined === true && "no controller fails with its broker",
     scenario.admin.length > 0 && "no operator action runs",
     scenario.capacity !== undefined && "no node's network is saturated",

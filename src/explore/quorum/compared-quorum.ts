@@ -51,7 +51,7 @@ export abstract class ComparedQuorum {
     return this.isSearchable ? [] : [{ kind: "nothing-replicated" }];
   }
 
-  warnings(): string[] {
+  notes(): string[] {
     return [];
   }
 }

@@ -120,20 +120,20 @@ function answerOf(
   const row = results.reports[0]?.rows[0] as RowReport;
   const ofOutages = results.reports[1];
   const doubts = [...results.doubts, ...question.doubts];
-  const warnings = [...results.warnings, ...question.warnings];
+  const notes = [...results.notes, ...question.notes];
   if (also.includes("wipe-disk")) doubts.push({ kind: "no-lost-disks" });
-  if (quorum === "kraft" && also.includes("power-off")) warnings.push(NO_POWER_LOSS);
+  if (quorum === "kraft" && also.includes("power-off")) notes.push(NO_POWER_LOSS);
   if (namesOtherHarm({ failOn }))
-    warnings.push("the search of a quorum fails on any harm, whatever --fail-on names");
+    notes.push("the search of a quorum fails on any harm, whatever --fail-on names");
   if (premiseFlags.length > 0)
-    warnings.push(`the search of a quorum does not use ${premiseFlags.join(", ")}`);
+    notes.push(`the search of a quorum does not use ${premiseFlags.join(", ")}`);
   const shown = [...row.counterexamples, ...row.ofKafka, ...(results.fileSample?.findings ?? [])];
   return {
     subject: "quorum",
     ...conclude<QuorumCounterexample["harm"], QuorumPicture>({
       ...results,
       doubts,
-      warnings,
+      notes,
       reports: results.reports.slice(0, 1),
       rows: [row],
       outages: ofOutages && { row: ofOutages.rows[0] as RowReport, reports: [ofOutages] },

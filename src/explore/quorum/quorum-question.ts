@@ -16,7 +16,7 @@ import { plural } from "../../util/numbers.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { isQuorumDecision, QUORUM_DECISIONS } from "../engine/decision-owners.ts";
 import type { Doubt } from "../engine/doubts.ts";
-import { changedKeys, replacedFieldsWarning } from "../engine/unused-input.ts";
+import { changedKeys, replacedFieldsNote } from "../engine/unused-input.ts";
 
 export interface QuorumQuestion {
   readonly quorum: Quorum;
@@ -30,7 +30,7 @@ export interface QuorumQuestion {
   readonly features: { readonly [key: string]: unknown };
   readonly variant: LocatedVariant | null;
   /** The ways in which the searched quorum is not the scenario's. */
-  readonly warnings: readonly string[];
+  readonly notes: readonly string[];
   /** Why an exhausted bound is no pass. */
   readonly doubts: readonly Doubt[];
 }
@@ -92,27 +92,28 @@ function questionOf(
     throw new UsageError(
       `the model of Kafka ${kafka} has no KRaft quorum. Add --kafka 3.9 or a later release`,
     );
-  const { size, warning, isEnlarged = false } = sizeOf(resolved, quorum);
+  const { size, note, enlarged } = sizeOf(resolved, quorum);
   const unused = unusedSettings(scenario, quorum, needsPartition(resolved, variant));
-  const warnings = [
-    warning,
+  const notes = [
+    note,
     unused.length > 0 && `the search of a quorum does not use ${unused.join(", ")}`,
     scenario.cluster.combined === true && "the controllers run apart from the brokers",
-    replacedFieldsWarning(scenario),
+    replacedFieldsNote(scenario),
   ].filter((text) => text !== false);
   const uncalled = decisionsOf(variant).filter((name) => !isQuorumDecision(name));
   const isUncalled = scenario.topics.length === 0 && uncalled.length > 0;
   const doubts: Doubt[] = isUncalled ? [{ kind: "uncalled-decisions", decisions: uncalled }] : [];
+  if (enlarged !== undefined && quorumOf(scenario).quorum === quorum) doubts.push(enlarged);
   const features = Object.entries(scenario.cluster.config).filter(([key]) => isFeature(key));
   return {
     quorum,
     size,
-    isEnlarged,
+    isEnlarged: enlarged !== undefined,
     kafka,
     scenario: quorumOf(scenario).quorum === quorum ? scenario : null,
     features: Object.fromEntries(features),
     variant,
-    warnings,
+    notes,
     doubts,
   };
 }
@@ -120,14 +121,14 @@ function questionOf(
 function sizeOf(
   { scenario, drawn }: ResolvedScenario,
   quorum: Quorum,
-): { size: number; warning: string | false; isEnlarged?: boolean } {
+): { size: number; note: string | false; enlarged?: Doubt } {
   const own = quorumOf(scenario);
   const field = SIZE_FIELDS[own.quorum];
   if (drawn.some(({ path }) => path === field)) {
     const size = FEWEST_SERVERS;
     return {
       size,
-      warning: `the scenario chooses ${field} at random, and the search takes ${size}`,
+      note: `the scenario chooses ${field} at random, and the search takes ${size}`,
     };
   }
   const voters = scenario.cluster.voters ?? own.size;
@@ -138,8 +139,10 @@ function sizeOf(
     );
   }
   const isOther = size !== voters || (own.quorum !== quorum && size !== FEWEST_SERVERS);
-  const warning = `the scenario has ${serversIn(own.quorum, voters)}, and the search takes ${serversIn(quorum, size)}`;
-  return { size, warning: isOther && warning, isEnlarged: size > voters };
+  const servers = serversIn(own.quorum, voters);
+  const note = `the scenario has ${servers}, and the search takes ${serversIn(quorum, size)}`;
+  const enlarged: Doubt = { kind: "larger-quorum", own: servers, field, size };
+  return { size, note: isOther && note, ...(size > voters && { enlarged }) };
 }
 
 function isFeature(key: string): boolean {

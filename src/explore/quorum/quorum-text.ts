@@ -21,12 +21,16 @@ export function mainQuorumCounterexample({
   rows,
   outages,
 }: QuorumAnswer): QuorumCounterexample | undefined {
-  return rows[0]?.counterexamples[0] ?? (outages?.decides ? outages.counterexamples[0] : undefined);
+  return violationIn(rows) ?? (outages?.decides ? outages.counterexamples[0] : undefined);
+}
+
+function violationIn([row]: QuorumAnswer["rows"]): QuorumCounterexample | undefined {
+  return row?.counterexamples.find(({ isTolerated }) => !isTolerated);
 }
 
 export function quorumHeadline(answer: QuorumAnswer): string {
   const { rows, outages, variant, mode, servers } = answer;
-  const main = rows[0]?.counterexamples[0];
+  const main = violationIn(rows);
   if (main !== undefined)
     return isKnownBug(main) ? `${main.description} (known bug ${main.cause})` : main.description;
   if (isAboutAvailability(answer))

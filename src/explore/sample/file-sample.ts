@@ -8,8 +8,8 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { distinctBy } from "../../util/group-by.ts";
-import { isOutage } from "../engine/answer.ts";
-import { UNDECIDED_OUTAGE } from "../engine/answer-text.ts";
+import { isKnownBug, isOutage } from "../engine/answer.ts";
+import type { Doubt } from "../engine/doubts.ts";
 import type { Demand } from "../engine/inquiry.ts";
 import { unsavedFailure } from "../engine/report.ts";
 import type { SampleReport, Sought, UnsavedHarm } from "../engine/sought.ts";
@@ -34,7 +34,9 @@ import {
   withFewerBrokers,
 } from "./trial-size.ts";
 
-export interface FileSampleRequest extends Host, Pick<Demand, "down" | "failOn"> {
+export interface FileSampleRequest
+  extends Host,
+    Pick<Demand, "down" | "failOn" | "allowKnownBugs"> {
   readonly scenario: Scenario;
   /** True if the user has given neither a scenario nor a number of brokers. */
   readonly isInvented: boolean;
@@ -67,7 +69,12 @@ class FileSample {
   readonly #questions: readonly (readonly FaultQuestion[])[];
   readonly #findings = new Map<FaultQuestion, UnsavedHarm[]>();
   readonly #reductions: string[];
-  readonly #warnings = new Set<string>();
+  /** They look for a known bug's loss in the trials of other questions, and get no trials of their own. */
+  readonly #ofBugs = new Set<FaultQuestion>();
+  readonly #undecided = new Map<FaultQuestion, Doubt>();
+  #hasWrites = false;
+  /** Why the first trial that did not run to its end was cut short. */
+  #why: string | null = null;
   /** The trials that ran to their end, without those that shrank a harm. */
   #trials = 0;
 
@@ -81,9 +88,17 @@ class FileSample {
     this.#runner = new FileRunner(request);
     this.#scenario = scenario;
     this.#reductions = [...runnable.reductions, ...(isInvented ? [] : fitted.reductions)];
-    this.#questions = request.sought.map((own) =>
-      own.map((sought) => ({ ...sought, scenario, premise, down })),
-    );
+    const asksLoss = request.sought
+      .flat()
+      .some(({ harm, inputs }) => harm === "loss" && inputs !== null);
+    this.#questions = request.sought.map((own) => {
+      const questions = own.map((sought) => ({ ...sought, scenario, premise, down }));
+      const [first] = questions;
+      if (asksLoss || request.allowKnownBugs || !first?.inputs) return questions;
+      const ofBugs = { ...first, harm: "loss" };
+      this.#ofBugs.add(ofBugs);
+      return [...questions, ofBugs];
+    });
   }
 
   *run(): Running<SampleReport[]> {
@@ -95,15 +110,30 @@ class FileSample {
       yield* this.#attack(this.#withPlan(question, faults, ++count));
     }
     if (count === 0 && this.#trials === 0) yield* this.#attack(this.#withPlan(null, [], 1));
-    const mistakes = [...this.#runner.mistakes.values()].map(
-      (mistake) => `only in an ordinary trial, ${mistake}`,
-    );
     return this.#questions.map((own) => ({
       trials: this.#trials,
       reductions: this.#reductions,
       findings: own.flatMap((question) => this.#findings.get(question) ?? []),
-      warnings: [...mistakes, ...this.#warnings],
+      doubts: this.#doubtsAbout(own),
     }));
+  }
+
+  #doubtsAbout(questions: readonly FaultQuestion[]): Doubt[] {
+    const doubts = [
+      ...[...this.#runner.mistakes].map(
+        ([file, problem]): Doubt => ({ kind: "mistake", file, problem }),
+      ),
+      ...questions.flatMap((question) => this.#undecided.get(question) ?? []),
+    ];
+    if (doubts.length > 0) return doubts;
+    if (this.#trials === 0) return [{ kind: "no-finished-trial", why: this.#why }];
+    const needsWrites = questions.some(({ inputs }) => inputs !== null);
+    return needsWrites && !this.#hasWrites ? [{ kind: "idle-trials" }] : [];
+  }
+
+  /** The open questions that choose the faults of the trials. */
+  get #asked(): FaultQuestion[] {
+    return this.#open.filter((question) => !this.#ofBugs.has(question));
   }
 
   /** The questions whose answers a further harm could make worse. */
@@ -129,7 +159,7 @@ class FileSample {
       if (this.#runner.cost >= budget) return;
       const result = yield* this.#attack({ scenario, seed: String(seed) });
       const injected = result === null ? [] : injectedFaults(result);
-      const lists = this.#open.map((question) => allowedFaults(question, injected));
+      const lists = this.#asked.map((question) => allowedFaults(question, injected));
       const partial = distinctBy(lists, (list) => JSON.stringify(list)).filter(
         ({ length }) => length > 0 && length < injected.length,
       );
@@ -142,7 +172,7 @@ class FileSample {
 
   /** The questions take turns. Those about records need the same plans, whichever harm they ask about. */
   *#generated(): Generator<{ question: FaultQuestion; faults: Fault[] }, void> {
-    const kinds = distinctBy(this.#open, (question) =>
+    const kinds = distinctBy(this.#asked, (question) =>
       JSON.stringify([isOutage(question), question.inputs]),
     );
     const sources = new Set(
@@ -180,6 +210,8 @@ class FileSample {
     const result = yield* this.#runner.run(input);
     if (result === null) return null;
     if (result.why === null) this.#trials++;
+    this.#why ??= result.why;
+    this.#hasWrites ||= result.outcome.acknowledged > 0;
     for (const question of this.#questions.flat()) yield* this.#examine(result, question);
     return result;
   }
@@ -190,9 +222,11 @@ class FileSample {
       const known = this.#findings.get(question) ?? [];
       const cause = seen.cause?.status === "violated" ? null : (seen.cause?.name ?? null);
       if (!this.#open.includes(question) || known.some((one) => one.cause === cause)) continue;
+      if (this.#ofBugs.has(question) && !isKnownBug({ cause })) continue;
       const suspect = new Suspect(this.#runner, question, result, seen);
       const shown = yield* suspect.examine();
-      if (suspect.isUndecided) this.#warnings.add(UNDECIDED_OUTAGE);
+      if (suspect.undecided !== null && !this.#undecided.has(question))
+        this.#undecided.set(question, suspect.undecided);
       if (shown === null) continue;
       const { description, faults, failOn } = shown;
       const label = this.#labelOf(harm);
@@ -201,7 +235,7 @@ class FileSample {
         description,
         faults,
         cause,
-        isTolerated: !isOutage(question) && isTolerated({ harm, cause }, this.#request.failOn),
+        isTolerated: isTolerated({ harm, cause }, this.#request),
         failure: unsavedFailure(shown.result, failOn, label),
       };
       this.#findings.set(question, [...known, finding]);

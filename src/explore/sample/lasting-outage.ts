@@ -2,6 +2,7 @@
 import { brokerConfigOf } from "../../cluster/backend.ts";
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
+import { producerNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { sizeOf } from "../../trial/assemble/size.ts";
@@ -37,22 +38,38 @@ export function recoveryTime(scenario: Scenario): Micros {
   return session + lag + request;
 }
 
-/** An outage that is longer than this waits for no timer. */
-export function patienceOf(scenario: Scenario): Micros {
+/** An outage, as far as it decides which timers matter. */
+export interface Waiting {
+  readonly harm: string;
+  /** The client that is blocked. */
+  readonly client: string | undefined;
+}
+
+/** An outage that is longer than `time` waits for no timer. `timer` is the setting with the longest. */
+export function patienceOf(
+  scenario: Scenario,
+  { harm, client }: Waiting,
+): { time: Micros; timer: string } {
   const { producers, consumers, transfers, streams, cluster } = scenario;
   const { producer, consumer } = clientDefaults(scenario, false);
-  const readers = [...consumers, ...(streams ? [streams] : [])];
-  const writers = [...producers, ...(transfers ? [transfers] : [])];
+  const own = producers.filter((_, i) =>
+    producerNames(scenario, i).some((name) => name === client),
+  );
+  // No write waits for a consumer or for another producer, and no read waits for a producer without transactions.
+  const isOfReads = harm === "read-outage";
+  const readers = [...(isOfReads ? consumers : []), ...(streams ? [streams] : [])];
+  const writers = [...own, ...(transfers ? [transfers] : [])];
   const configs: readonly object[] = [
     brokerConfigOf(scenario),
     ...Object.values(cluster.brokerConfig),
     ...writers.map(({ config }) => ({ ...PRODUCER_DEFAULTS, ...producer, ...config })),
     ...readers.map(({ config }) => ({ ...CONSUMER_DEFAULTS, ...consumer, ...config })),
   ];
-  const timers = configs
+  const [timer, longest] = configs
     .flatMap((config) => Object.entries(config))
-    .flatMap(([key, value]) => (TIMERS.includes(key) ? Number(value) * MILLISECOND : []));
-  return Math.max(...timers) + recoveryTime(scenario);
+    .filter(([key]) => TIMERS.includes(key))
+    .reduce((a, b) => (Number(b[1]) > Number(a[1]) ? b : a));
+  return { time: Number(longest) * MILLISECOND + recoveryTime(scenario), timer };
 }
 
 /** Continues a light load for `wait` after the last fault or operation. */

@@ -6,6 +6,7 @@ import type { TrialResult } from "../../trial/result.ts";
 import { CLUSTER_DOWN } from "../../trial/settle/stuck.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
 import { isOutage } from "../engine/answer.ts";
+import type { Doubt } from "../engine/doubts.ts";
 import { allowedFaults, type FaultQuestion, faultsWithin } from "./allowed-faults.ts";
 import { type FileRunner, type Running, withFaults } from "./file-runner.ts";
 import { injectedFaults, narrowerForms } from "./injected-faults.ts";
@@ -32,7 +33,7 @@ const LONGEST_PATIENCE: Micros = 3_600 * SECOND;
 
 export class Suspect {
   /** Set if it was an outage that no trial could wait out. */
-  isUndecided = false;
+  undecided: Doubt | null = null;
   readonly #runner: FileRunner;
   readonly #question: FaultQuestion;
   #best: TrialResult;
@@ -55,6 +56,8 @@ export class Suspect {
     } else if (isOutage(this.#question) && !(yield* this.#staysStuck())) return null;
     yield* this.#removeFaults();
     if (faultsWithin(this.#question, this.#faults) === null) return null;
+    const { time, timer } = this.#patience;
+    if (this.#mayEnd && time > LONGEST_PATIENCE) return yield* this.#giveUp(timer);
     if (this.#harm.openFor === undefined) yield* this.#removeLoad();
     else if (!(yield* this.#lasts())) return null;
     const faults = faultsWithin(this.#question, this.#faults);
@@ -64,6 +67,28 @@ export class Suspect {
 
   get #faults(): Fault[] {
     return injectedFaults(this.#best);
+  }
+
+  get #patience(): ReturnType<typeof patienceOf> {
+    const { harm } = this.#question;
+    return patienceOf(this.#best.scenario, { harm, client: this.#harm.client });
+  }
+
+  /** True for an outage that a timer might have ended after the trial. */
+  get #mayEnd(): boolean {
+    if (this.#harm.openFor !== undefined) return true;
+    const { scenario, outcome } = this.#best;
+    return (
+      isOutage(this.#question) &&
+      (outcome.stuck?.some(({ reason }) => reason === CLUSTER_DOWN) ?? false) &&
+      (parseDuration(scenario.converge) as Micros) < this.#patience.time
+    );
+  }
+
+  *#giveUp(timer: string | null): Running<null> {
+    if (yield* this.#isOwnHarm(KAFKA_TIMINGS))
+      this.undecided = { kind: "undecided-outage", outage: this.#harm.description, timer };
+    return null;
   }
 
   /** Harm counts against a variant if no waiver covers it, and Kafka does not have it in the same trial. */
@@ -81,26 +106,23 @@ export class Suspect {
 
   /** A client may count as stuck only because the scenario's `converge` is shorter than a timer. */
   *#staysStuck(): Running<boolean> {
-    if (!this.#best.outcome.stuck?.some(({ reason }) => reason === CLUSTER_DOWN)) return true;
+    if (!this.#mayEnd) return true;
     const { scenario, seed } = withFaults(this.#best, this.#faults);
-    const patience = Math.ceil(patienceOf(scenario) / SECOND) * SECOND;
-    if ((parseDuration(scenario.converge) as Micros) >= patience) return true;
-    this.isUndecided = patience > LONGEST_PATIENCE;
-    if (this.isUndecided) return false;
+    const patience = Math.ceil(this.#patience.time / SECOND) * SECOND;
+    // It is left undecided only once its faults are known to be within the question.
+    if (patience > LONGEST_PATIENCE) return true;
     const patient = { ...scenario, converge: formatDuration(patience) };
     return this.#keeps(yield* this.#runner.run({ scenario: patient, seed }));
   }
 
   *#lasts(): Running<boolean> {
     const { scenario, seed } = withFaults(this.#best, this.#faults);
-    const patience = patienceOf(scenario);
-    this.isUndecided = patience > LONGEST_PATIENCE;
-    if (this.isUndecided) return false;
+    const patience = this.#patience.time;
     // A client may first spend its timeouts on one request, and only then get stuck on another.
     const { delivery } = timeoutsOf(scenario, scenario.transfers?.config ?? {});
     const longest = prolonged(scenario, recoveryTime(scenario) + 2 * delivery + patience);
     const result = yield* this.#runner.run({ scenario: longest, seed }, MAX_EVENTS_OF_OUTAGE);
-    this.isUndecided = result !== null && result.why !== null;
+    if (result !== null && result.why !== null) yield* this.#giveUp(null);
     return this.#keeps(result) && (this.#harm.openFor ?? patience) >= patience;
   }
 

@@ -34,6 +34,8 @@ export interface TrialHarm {
   readonly failOn: readonly string[];
   /** For an outage that the end of the load cut short, how long it had lasted. It may yet end by itself. */
   readonly openFor?: Micros;
+  /** The client that an outage blocks. */
+  readonly client?: string;
 }
 
 interface Place extends Pick<PublicFinding, "topic" | "partition"> {
@@ -192,7 +194,14 @@ function outages(result: TrialResult, sought: Sought): TrialHarm[] {
       stuck.reason === CLUSTER_DOWN ? check === "Convergence" : reason === stuck.reason,
     );
     const cause = waived === undefined ? null : causeOf(waived);
-    return [{ description: formatStuckState(stuck), cause, failOn: ["unavailable"] }];
+    return [
+      {
+        description: formatStuckState(stuck),
+        cause,
+        failOn: ["unavailable"],
+        client: stuck.client,
+      },
+    ];
   }
   const end = phases.find(({ name }) => name === "chaos")?.to ?? Infinity;
   // The outages are in the order of their start, so this is the longest.
@@ -204,7 +213,9 @@ function outages(result: TrialResult, sought: Sought): TrialHarm[] {
   const until = untilPhrase(injectedFaults(result).filter(neverHeals));
   const limit = formatDuration(Math.floor((0.9 * openFor) / SECOND) * SECOND);
   const description = `${open.client} ${formatInability(open.of, open.partition)} ${until}`;
-  return [{ description, cause: null, failOn: [`unavailable>${limit}`], openFor }];
+  return [
+    { description, cause: null, failOn: [`unavailable>${limit}`], openFor, client: open.client },
+  ];
 }
 
 /** Clients cannot use what the operator has deleted for good. */

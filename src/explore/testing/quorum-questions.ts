@@ -80,6 +80,6 @@ export function quorumQuestions(
         variant: { name: "generated", ...change } as Variant,
         file: null,
       };
-      return { quorum, size, kafka, features: {}, variant, warnings: [], doubts: [] };
+      return { quorum, size, kafka, features: {}, variant, notes: [], doubts: [] };
     });
 }

@@ -1,4 +1,5 @@
 /** What real Kafka has shown on paths of the search. It is plain data, which `--json` prints as `real`. */
+import type { UntestedRequirement } from "../../../scenario/requirement.ts";
 import type { ChangeCoverage } from "../../../trial/judge/change-coverage.ts";
 import type { Verdict } from "../../../trial/result.ts";
 import type { Picture } from "../../../trial/steps/pictures.ts";
@@ -31,6 +32,8 @@ export interface RealAnswer {
   readonly kafka: string;
   /** Why the verdict is not `held`, or null. */
   readonly reason: string | null;
+  /** Why the verdict is `unknown`, with the change that would let the paths be tested. */
+  readonly untested: readonly UntestedRequirement[];
   readonly finding: RealFinding | null;
   readonly paths: { readonly taken: number; readonly agreed: number };
   readonly agreedSteps: number;

@@ -1,5 +1,6 @@
 /** Takes covering paths of the search on real Kafka, until one has a finding or the caller stops. */
 
+import { untested } from "../../../scenario/requirement.ts";
 import { type ChangeCoverage, changeCoverage } from "../../../trial/judge/change-coverage.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { type UnsavedFailure, unsavedFailure } from "../../engine/report.ts";
@@ -93,17 +94,28 @@ export class RealPaths {
   answer(): RealAnswer {
     const finding = this.#finding;
     const coverage = this.#changeCoverage();
+    const isViolated = this.#last?.verdict === "violated";
     const doubts = [
-      finding?.description,
-      this.#paths.agreed === 0 && "no path was taken to its end",
-      coverage?.executed === "none" && "your change never ran on these paths",
-    ].filter((doubt) => typeof doubt === "string");
+      finding && {
+        reason: finding.description,
+        remedy: "Replay the path, to see at which step real Kafka departs from the search",
+      },
+      this.#paths.agreed === 0 && {
+        reason: "no path was taken to its end",
+        remedy: "Raise --budget",
+      },
+      coverage?.executed === "none" && {
+        reason: "your change never ran on these paths",
+        remedy: "Test the change with trial campaign --real, on a scenario that uses it",
+      },
+    ].flatMap((why) => (why ? untested({ kind: "bound", name: "--real" }, why) : []));
     const sum = (count: (progress: Progress) => number): number =>
       this.#progress.reduce((total, progress) => total + count(progress), 0);
     return {
-      verdict: verdictOf(this.#last?.verdict === "violated", doubts),
+      verdict: verdictOf(isViolated, doubts),
       kafka: this.#request.kafka,
-      reason: doubts[0] ?? null,
+      reason: doubts[0]?.reason ?? null,
+      untested: isViolated ? [] : doubts,
       finding,
       paths: { ...this.#paths },
       agreedSteps: this.#agreedSteps,

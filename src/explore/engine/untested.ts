@@ -1,0 +1,85 @@
+/** Turns the doubts of a search into untested requirements, each with the change that would remove it. */
+import { type Needed, type UntestedRequirement, untested } from "../../scenario/requirement.ts";
+import { distinctBy } from "../../util/group-by.ts";
+import { doubtText, listPhrase } from "./answer-text.ts";
+import type { Doubt, Stop } from "./doubts.ts";
+
+const STOP_REMEDIES: { readonly [Cause in Stop["cause"]]: string } = {
+  interrupt: "Let the search finish",
+  budget: "Raise --budget, or lower --faults",
+  memory: "Lower --faults",
+  silence: "Lower --faults",
+};
+
+const KINDS: { readonly [Kind in Doubt["kind"]]?: Needed["kind"] } = {
+  "never-differed": "check",
+  "needs-all-acks": "check",
+  "needs-usual-reads": "check",
+  "uncalled-decisions": "check",
+  mistake: "check",
+  "undecided-outage": "condition",
+  "idle-trials": "condition",
+  "no-lost-disks": "fault",
+  "brokers-differ": "setting",
+  "unknown-values": "setting",
+  "larger-quorum": "setting",
+  "client-library": "setting",
+};
+
+export function untestedOf(doubts: readonly Doubt[]): UntestedRequirement[] {
+  const all = doubts.map((doubt) =>
+    untested(
+      { kind: KINDS[doubt.kind] ?? "bound", name: doubt.kind },
+      { reason: doubtText(doubt), remedy: remedyOf(doubt) },
+    ),
+  );
+  return distinctBy(all, ({ reason }) => reason);
+}
+
+function remedyOf(doubt: Doubt): string {
+  switch (doubt.kind) {
+    case "stopped": {
+      const { cause, stuckIn } = doubt.stop;
+      return stuckIn === undefined ? STOP_REMEDIES[cause] : `Make your ${stuckIn} return`;
+    }
+    case "needs-other-timeouts":
+      return "Use Kafka's defaults for these timeouts";
+    case "unconfirmed":
+    case "disagreement":
+      return "Test this with trial campaign, which runs only the full model";
+    case "never-differed":
+      return `Raise --faults, or test your ${listPhrase(doubt.decisions) || "variant"} with trial campaign instead`;
+    case "needs-all-acks":
+      return "To search for a loss, use --fail-on loss";
+    case "needs-usual-reads":
+      return "Remove readLimit from the variant";
+    case "undecided-outage":
+      return doubt.timer === null
+        ? "Give the scenario fewer partitions or clients"
+        : `Lower ${doubt.timer} to 30 minutes or less`;
+    case "mistake":
+      return `Correct ${doubt.file}, so that it also works with longer logs`;
+    case "no-finished-trial":
+    case "idle-trials":
+      return "Correct what trial run reports for this scenario";
+    case "larger-quorum":
+      return `Add --set ${doubt.field}=${doubt.size}`;
+    case "uncalled-decisions":
+      return "Add a topic to the scenario";
+    case "brokers-differ":
+      return `Give all brokers the same ${listPhrase(doubt.settings)}`;
+    case "unknown-values":
+      return doubt.settings.length === 0
+        ? `Pass a copy of ${doubt.file} without that part`
+        : `State ${listPhrase(doubt.settings)} in ${doubt.file}, or with --set`;
+    case "nothing-acknowledged":
+    case "writes-rejected":
+    case "later-writes-unacknowledged":
+    case "nothing-replicated":
+      return "Correct the setting or the decision of your variant that blocks the writes";
+    case "no-lost-disks":
+      return "Remove --also wipe-disk";
+    case "client-library":
+      return "Remove clients from the scenario, or test the library with trial campaign";
+  }
+}
