@@ -395,11 +395,6 @@ describe("style", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("has no more kinds of unknown value that can hold an audit's gate than 1.1.0 had", () => {
-    const kinds = PRODUCT.flatMap(({ text }) => text.match(/holdsGate: true/g) ?? []);
-    expect(kinds.length).toBeLessThanOrEqual(37);
-  });
-
   it("has no markers of unfinished work", () => {
     const word = new RegExp(["TO" + "DO", "FIX" + "ME", "X" + "XX", "HA" + "CK"].join("|"));
     const wrong = ALL.filter(({ text }) => word.test(text)).map(({ path }) => path);

@@ -22,10 +22,12 @@ test.each([
   [{ key: "topics" }, 0, 0, "is open"],
   [{ key: "cluster.racks" }, 5, 5, "fails"],
   [{ key: "topics" }, 5, 5, "fails"],
+  [{ key: "cluster.zookeeper" }, 0, 0, "is open"],
+  [{ key: "cluster.zookeeperConfig.tickTime" }, 0, 0, "passes"],
   [{ key: "consumers[*].config.session.timeout.ms" }, 0, 0, "passes"],
 ])("with %j, and %i or %i records lost, the gate %s", (guess, ifSafe, ifUnsafe, expected) => {
   const system = {
-    guesses: [{ ...guess, holdsGate: true }],
+    guesses: [guess],
     deployment: {},
     topics: [{ origins: [{}] }],
   };
@@ -40,7 +42,7 @@ test.each([
 test.each([null, "topics"])(
   "an unread resource that may change %s counts only with --strict",
   (key) => {
-    const system = { guesses: [{ key }], deployment: {}, topics: [] };
+    const system = { guesses: [{ key, onlyRefers: true }], deployment: {}, topics: [] };
     const isOpen = (isStrict) =>
       gateOf([{ of: "loss" }], { system, impacts: impactsWith(0) }, isStrict).isOpen;
     expect([isOpen(false), isOpen(true)]).toEqual([false, true]);

@@ -13,24 +13,27 @@ export interface Gate {
   readonly failures: readonly string[];
   /** True if some condition depends on an unknown value. */
   readonly isOpen: boolean;
+  /** The unknown values on which those conditions may depend. */
+  readonly open: readonly Guess[];
 }
 
-/** With `isStrict`, the unknown values that otherwise get only a warning count too. */
+/** With `isStrict`, the unread resources that only refer to Kafka count too. */
 export function gateOf(
   failOn: readonly FailOn[],
   { system, impacts, ifUnsafe = impacts }: Audit,
   isStrict = false,
 ): Gate {
   const unbounded = system.guesses.filter(
-    ({ readings, holdsGate }) => !readings && (isStrict || holdsGate),
+    ({ readings, onlyRefers }) => !readings && (isStrict || !onlyRefers),
   );
   const affects = ({ onlyIf }: Guess, [incident, { worst }]: [Incident, Impact]): boolean =>
     onlyIf === undefined || canCause(onlyIf, incident, worst.attack, system);
   const relevant = unbounded.filter(
     (guess) => guess.onlyIf === undefined || [...impacts].some((entry) => affects(guess, entry)),
   );
+  const bounded = system.guesses.filter(({ readings }) => readings);
   const isUnproven = ifUnsafe !== impacts && [...ifUnsafe.values()].some(boundsNothing);
-  const gates = failOn.map((condition): Gate => {
+  const gates = failOn.map((condition): Omit<Gate, "isOpen"> => {
     const failures = unmet(condition, impacts);
     const failsIfUnsafe = unmet(condition, ifUnsafe).length > 0;
     const standing = [...impacts].filter(
@@ -44,16 +47,16 @@ export function gateOf(
     );
     const certain =
       failsIfUnsafe && !restsOnAssumedTopic(system) ? unmet(condition, new Map(standing)) : [];
-    if (failures.length > 0) return { failures: certain, isOpen: certain.length === 0 };
-    return {
-      failures,
-      isOpen: failsIfUnsafe || isUnproven || relevant.some((guess) => mayCause(guess, condition)),
-    };
+    if (failures.length > 0 && certain.length > 0) return { failures: certain, open: [] };
+    const bearing = relevant.filter((guess) => mayCause(guess, condition));
+    const differs = failsIfUnsafe !== failures.length > 0 || isUnproven;
+    const open = [...(differs ? bounded : []), ...bearing];
+    // A doubt always rests on some unknown value, such as the list of topics.
+    const isUnexplained = open.length === 0 && (differs || failures.length > 0);
+    return { failures: [], open: isUnexplained ? system.guesses : open };
   });
-  return {
-    failures: gates.flatMap(({ failures }) => failures),
-    isOpen: gates.some(({ isOpen }) => isOpen),
-  };
+  const open = [...new Set(gates.flatMap((gate) => gate.open))];
+  return { failures: gates.flatMap(({ failures }) => failures), isOpen: open.length > 0, open };
 }
 
 /** A reading under which no write succeeds loses nothing, although a value between the two readings might. */
@@ -65,9 +68,13 @@ function isOfClient({ key }: Guess): boolean {
   return /^(producers|consumers)\[/.test(key ?? "");
 }
 
-/** Of a client's settings, only those with two readings decide whether an acknowledged record survives. */
+/**
+ * Of a client's settings, only those with two readings decide whether an acknowledged record survives.
+ * ZooKeeper's timeouts and snapshot sizes do not.
+ */
 function mayCause(guess: Guess, { of }: FailOn): boolean {
-  return of !== "loss" || !isOfClient(guess) || guess.isUnsafe;
+  const isTuning = guess.key?.startsWith("cluster.zookeeperConfig.") ?? false;
+  return of !== "loss" || !(isOfClient(guess) || isTuning) || guess.isUnsafe;
 }
 
 function mayPrevent({ key, onlyAdds }: Guess, { aim }: Incident, { deployment }: System): boolean {

@@ -87,9 +87,11 @@ export interface NodeFile extends Defined {
 }
 
 /** A value that matters, but was neither read nor supplied by a known source. */
-export interface Guess extends Pick<Unknown, "onlyAdds" | "onlyIf" | "holdsGate" | "remedy"> {
+export interface Guess extends Pick<Unknown, "onlyAdds" | "onlyIf" | "onlyRefers" | "remedy"> {
   /** Its path in a scenario, or null if what was not read could change anything. */
   readonly key: string | null;
+  /** Why it is unknown, if a file gives a reason. */
+  readonly reason?: string | undefined;
   /** The value that is audited, if there is a single one. */
   readonly value?: string | undefined;
   /** True if `value` is the unsafe reading, and not only a usual value. */
@@ -183,4 +185,9 @@ export function quorumZonesOf(system: Pick<System, "quorum" | "brokers" | "zones
     members[i] ??= shared ?? zones.toSorted((a, b) => load(a) - load(b))[0];
   }
   return members as string[];
+}
+
+/** Returns the file that leaves a value open, with the line if that is known. */
+export function placeOf({ from, line }: Guess): string {
+  return `${from}${line ? `:${line}` : ""}`;
 }

@@ -277,7 +277,7 @@ export class FileContents {
       return undefined;
     if (/^\d+$/.test(tree.text ?? "")) return Number(tree.text);
     // Kafka takes -1 as the broker's default.
-    if (tree.text !== "-1") this.warnComputed(tree.line, name, { keys: [key], holdsGate: true });
+    if (tree.text !== "-1") this.warnComputed(tree.line, name, { keys: [key] });
     return undefined;
   }
 
@@ -305,7 +305,7 @@ export class FileContents {
     const definition = `${this.locate(line).file} ${topic}`;
     if (this.#factors.has(definition) && this.#factors.get(definition) !== factor?.text)
       this.unknown(
-        { keys: [`topics[${topic}].replicationFactor`], holdsGate: true },
+        { keys: [`topics[${topic}].replicationFactor`] },
         line,
         `${topic} is defined with different replication factors`,
       );

@@ -110,7 +110,7 @@ export function unknownsOf(mentions: readonly Mention[]): Unknown[] {
   const keys = [...new Set(unsafe.map(({ subject }) => subject.key))];
   // A snapshot settles only those of the cluster.
   const groups = [...groupBy(keys, (key) => key.startsWith("producers")).values()];
-  return [ANYTHING, ...groups.map((own): Unknown => ({ keys: own, holdsGate: true }))];
+  return [ANYTHING, ...groups.map((own): Unknown => ({ keys: own }))];
 }
 
 /** Such a mention leaves only its own key open. */

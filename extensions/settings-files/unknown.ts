@@ -7,12 +7,12 @@ import type { Placed } from "./names/owners.ts";
 export type { Unknown };
 
 /** Something that may change any part of the system. */
-export const ANYTHING: Unknown = { keys: [], holdsGate: true };
+export const ANYTHING: Unknown = { keys: [] };
 /** Something that may add to the system, but leaves the parts that were read as they are. */
-export const MORE_PARTS: Unknown = { keys: [], onlyAdds: true, holdsGate: true };
+export const MORE_PARTS: Unknown = { keys: [], onlyAdds: true };
 /** There may be more topics than were read. */
-export const MORE_TOPICS: Unknown = { keys: ["topics"], holdsGate: true };
-export const RACKS: Unknown = { keys: ["cluster.racks"], holdsGate: true };
+export const MORE_TOPICS: Unknown = { keys: ["topics"] };
+export const RACKS: Unknown = { keys: ["cluster.racks"] };
 /** ZooKeeper's files leave the voters in doubt, so the brokers' addresses or the containers are counted. */
 export const VOTERS: Unknown = { keys: ["cluster.zookeeper"] };
 
@@ -24,7 +24,6 @@ export const BROKER_SETTINGS: Unknown = {
     (name) => `cluster.config.${name}`,
   ),
   unlessStated: true,
-  holdsGate: true,
 };
 
 /** Like `BROKER_SETTINGS`, for one topic. */
@@ -32,13 +31,12 @@ export function topicSettings(topic: string): Unknown {
   return {
     keys: PROTECTIVE.map((name) => `topics[${topic}].config.${name}`),
     unlessStated: true,
-    holdsGate: true,
   };
 }
 
 /** A topic that is created only under a condition. */
 export function topicExists(topic: string): Unknown {
-  return { keys: [`topics[${topic}].name`], holdsGate: true };
+  return { keys: [`topics[${topic}].name`] };
 }
 
 /** Returns the path of the section that holds an owner's settings. */
@@ -53,7 +51,7 @@ export function unknownSetting(
 ): Unknown | undefined {
   const meaning = meaningOf(name, owner.place);
   if (meaning === null || !("alias" in meaning)) return undefined;
-  return { keys: [`${sectionOf(owner)}.${meaning.alias.key}`], holdsGate: true };
+  return { keys: [`${sectionOf(owner)}.${meaning.alias.key}`] };
 }
 
 /** Every command shows `warning`, which says why. An audit also lists the values and tries their readings. */

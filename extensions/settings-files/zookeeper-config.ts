@@ -14,7 +14,7 @@ import { type Entry, readProperties } from "./text/properties.ts";
 import { ANYTHING, MORE_PARTS, type Unknown, unknownSetting, VOTERS } from "./unknown.ts";
 import { deviationsOf, GROUP_SETTING, groupsIn } from "./zookeeper-groups.ts";
 
-const DOUBTFUL: Unknown = { keys: [], onlyAdds: true };
+const DOUBTFUL: Unknown = { ...MORE_PARTS, onlyIf: { of: "servers" } };
 const SIZE = "cluster.zookeeper";
 const SERVER = /^server\.(.+)$/;
 const TYPICAL = /^(tickTime|initLimit|syncLimit|clientPort|dataDir|dynamicConfigFile)$/;
@@ -266,8 +266,9 @@ function addUnsimulated(
 /** ZooKeeper syncs its log unless `forceSync` is exactly `no`, which a placeholder may turn out to be. */
 function reachOf({ name, value }: Entry): Unknown | null {
   if (WITHOUT_EFFECT.test(name) || FIXED[name] === value.toLowerCase()) return null;
-  const mayNotSync = name === "forceSync" && (value === "no" || EXPRESSION.test(value));
-  return mayNotSync ? { ...MORE_PARTS, onlyIf: { of: "power" } } : DOUBTFUL;
+  if (name !== "forceSync") return DOUBTFUL;
+  const mayNotSync = value === "no" || EXPRESSION.test(value);
+  return mayNotSync ? { ...MORE_PARTS, onlyIf: { of: "power" } } : null;
 }
 
 /** Groups and weights matter only where they disagree with a majority about the servers that are left. */

@@ -2,11 +2,12 @@
 import fc from "fast-check";
 import pc from "picocolors";
 import { runAudit } from "../../extensions/audit/audit.ts";
+import { decideAudit } from "../../extensions/audit/decision.ts";
 import { type Edit, PLACEMENT, QUORUM_ZONES } from "../../extensions/audit/edits.ts";
 import type { Impact } from "../../extensions/audit/impact.ts";
 import { attacksOf, INCIDENTS, type Incident } from "../../extensions/audit/incidents.ts";
 import { LABELS } from "../../extensions/audit/screens/audit-amounts.ts";
-import { auditReport } from "../../extensions/audit/screens/audit-report.ts";
+import { auditReport, withDecision } from "../../extensions/audit/screens/audit-report.ts";
 import { briefAudit } from "../../extensions/audit/screens/audit-screen.ts";
 import type { System } from "../../extensions/audit/system.ts";
 import { type PlainSystem, plainSystems } from "../../extensions/audit/testing/generated.ts";
@@ -51,7 +52,8 @@ export async function followAdvice(
   const system = read(plain);
   const audit = await runAudit({ ...options, system, range: SEED, triesTradeOffs: false });
   const about = { warnings: [], rows: [], settle: [], seeds: "1" } as never;
-  const report = auditReport(about, audit, () => "incident.yaml");
+  const findings = auditReport(about, audit, () => "incident.yaml");
+  const report = withDecision(findings, decideAudit(audit, { failOn: [], remedyFor: () => "" }));
   // A screen without any room must still have the whole recommendation.
   const screen = briefAudit(report, pc.createColors(false), 0).join("\n");
   const rows = rowsOf(screen.split(/^recommendation$/m)[1] ?? "");

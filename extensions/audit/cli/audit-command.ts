@@ -25,6 +25,7 @@ import {
 } from "../../../src/cli/request/settings-option.ts";
 import { runningLibrary } from "../../../src/scenario/clients/library-overrides.ts";
 import { isWarning, settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { conditionsIn } from "../../../src/trial/failure/requirements.ts";
 import { reportHtml } from "../../../src/ui/report/files/html-report.ts";
 import { commandLines } from "../../../src/ui/report/terminal/commands.ts";
 import { settingLines } from "../../../src/ui/report/terminal/setting-lines.ts";
@@ -32,7 +33,7 @@ import { UsageError } from "../../../src/util/usage-error.ts";
 import { LIBRARY_NAMES, type LibraryName } from "../../settings-files/clients/client-libraries.ts";
 import type { Context } from "../../settings-files/contents.ts";
 import { type Audit, requireRunnable, runAudit } from "../audit.ts";
-import { gateOf } from "../gate.ts";
+import { decideAudit, type Question } from "../decision.ts";
 import { otherSources, type Run } from "../impact.ts";
 import { INCIDENTS } from "../incidents.ts";
 import { assemble, type Given } from "../reading/assemble.ts";
@@ -40,8 +41,9 @@ import { boundsOf } from "../reading/bounds.ts";
 import { readFiles } from "../reading/files.ts";
 import { withPossibleTopics } from "../reading/possible-topics.ts";
 import type { Readings } from "../reading/readings.ts";
+import { stepFor } from "../reading/settling.ts";
 import { auditLines, readingLines } from "../screens/audit-lines.ts";
-import { asUndecided, auditReport } from "../screens/audit-report.ts";
+import { auditReport, withDecision } from "../screens/audit-report.ts";
 import type { FileOf } from "../screens/audit-result.ts";
 import {
   briefAudit,
@@ -56,17 +58,18 @@ import { toolCommands } from "../state/tool-commands.ts";
 import type { System } from "../system.ts";
 import { scenarioText } from "../trials.ts";
 import { auditDiskAt } from "./audit-disk.ts";
-import { DEFAULT_PAGE, INCIDENT_SCENARIO, SNAPSHOT } from "./audit-outputs.ts";
+import { DEFAULT_PAGE, DEFAULT_SEEDS, INCIDENT_SCENARIO, SNAPSHOT } from "./audit-outputs.ts";
 import { type LiveOptions, readLiveCluster } from "./live-cluster.ts";
 
 export interface AuditCommandOptions extends Omit<SettingsOptions, "config">, LiveOptions {
-  readonly seeds: string;
+  readonly seeds?: string;
   readonly client?: string;
   readonly workers?: string;
   readonly write?: string;
   readonly report?: string | true;
   readonly failOn?: readonly string[];
   readonly strict?: boolean;
+  readonly allowKnownBugs?: boolean;
   readonly dryRun?: boolean;
   readonly verbose?: boolean;
   readonly json?: boolean;
@@ -79,9 +82,10 @@ export async function auditCommandLine(
   options: AuditCommandOptions,
   io: Io,
 ): Promise<ExitCode> {
+  rejectIgnoredFlags(options);
   const range = readSeeds(options);
   const workers = readWorkers(options.workers) ?? availableParallelism();
-  const failOn = readGate(options);
+  readFailOn(options.failOn);
   const { overrides } = readSettingsOptions(options, io);
   const { files, readings } = await readInputs(paths, options, io, {
     library: runningLibrary(overrides),
@@ -118,16 +122,24 @@ export async function auditCommandLine(
     now: io.now,
   }).finally(() => runner.close());
   if (io.terminal) io.err("\n");
-  const { failures, isOpen } = gateOf(failOn, audit, options.strict);
+  const question: Question = {
+    failOn: conditionsIn(options.failOn),
+    isStrict: options.strict,
+    allowKnownBugs: options.allowKnownBugs,
+    remedyFor: (guess) => stepFor(guess, readings),
+  };
   const { fileOf, commands } = writeFiles(audit, options, io);
-  const found = auditReport(about, audit, fileOf, commands);
-  const report = isOpen && failures.length === 0 ? asUndecided(found) : found;
+  const found = auditReport(about, audit, fileOf, commands, question);
+  const report = withDecision(found, decideAudit(audit, question));
+  const failures = report.demandsNotMet;
   const page = options.report === true ? DEFAULT_PAGE : options.report;
   const closing = commandLines(page === undefined ? [] : [["Report", page]]);
   // The table shows the other incidents that fail.
   const failed = failedLines(verbose ? failures : failures.slice(0, 1), colors);
+  // What can change the answer to a condition is in the rows, so a gate leaves its notes to `--verbose`.
+  const brief = question.failOn.length > 0 ? { ...report, warnings: [] } : report;
   const room = SCREEN_LINES - heightOf([...opening, ...failed, ...closing]);
-  say([...failed, ...(verbose ? auditLines(report, colors) : briefAudit(report, colors, room))]);
+  say([...failed, ...(verbose ? auditLines(report, colors) : briefAudit(brief, colors, room))]);
   if (verbose) say(["", ...settingLines(system.notes.filter((note) => !isWarning(note)))]);
   let isSaved = false;
   if (page !== undefined) {
@@ -138,17 +150,29 @@ export async function auditCommandLine(
     isSaved = io.outputs.tryWrite(page, reportHtml(content), REPORT);
     if (isSaved) say(closing);
   }
-  if (options.json === true)
-    io.out(jsonLine({ ...report, demandsNotMet: failures, ...(isSaved && { report: page }) }));
-  if (report.status === "violated" || failures.length > 0) return ExitCode.VIOLATED;
-  return report.status === "inconclusive" ? ExitCode.UNKNOWN : ExitCode.HELD;
+  if (options.json === true) io.out(jsonLine({ ...report, ...(isSaved && { report: page }) }));
+  return report.exitCode;
 }
 
-function readGate({ failOn, strict }: AuditCommandOptions): ReturnType<typeof readFailOn> {
-  const conditions = readFailOn(failOn);
-  if (strict === true && conditions.length === 0)
+/** These flags concern the trials, of which a dry run has none. */
+const TRIAL_FLAGS = {
+  failOn: "--fail-on",
+  allowKnownBugs: "--allow-known-bugs",
+  seeds: "--seeds",
+  workers: "--workers",
+  write: "--write",
+  report: "--report",
+} as const;
+
+function rejectIgnoredFlags(options: AuditCommandOptions): void {
+  if (options.strict === true && conditionsIn(options.failOn).length === 0)
     throw new UsageError("--strict needs --fail-on, such as --fail-on loss");
-  return conditions;
+  const [, flag] =
+    Object.entries(TRIAL_FLAGS).find(
+      ([name]) => [Reflect.get(options, name) ?? []].flat().length > 0,
+    ) ?? [];
+  if (options.dryRun === true && flag !== undefined)
+    throw new UsageError(`${flag}: does not apply to --dry-run, which runs no trial`);
 }
 
 /** The default screen has no room for them, so an audit need not run their trials for it. */
@@ -223,7 +247,7 @@ function writeFiles(
   const { system, impacts, recommended, tradeOffs } = audit;
   const comments = [
     ...(system.assumptions.length > 0 ? [`Assumed: ${system.assumptions.join("; ")}`] : []),
-    ...settingWarnings(system.notes).map((warning) => `Warning: ${warning}`),
+    ...settingWarnings(system.notes).map((warning) => `Note: ${warning}`),
   ].map((line) => `# ${line.replace(/\s+/g, " ")}\n`);
   const scenarios = [
     { folder: ".", all: impacts },
@@ -272,7 +296,7 @@ function checkScenarioFolder(folder: string | undefined, io: Io): void {
 }
 
 function readSeeds(options: AuditCommandOptions): SeedRange {
-  const range = parseSeedRange(options.seeds);
+  const range = parseSeedRange(options.seeds ?? DEFAULT_SEEDS);
   if (range.to === Number.POSITIVE_INFINITY) {
     throw new UsageError(`--seeds ${options.seeds}: expected a closed range, such as 1..10`);
   }

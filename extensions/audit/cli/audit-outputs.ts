@@ -2,6 +2,7 @@
 import type { OutputKind } from "../../../src/campaign/files/output-kinds.ts";
 
 export const DEFAULT_PAGE = "audit.html";
+export const DEFAULT_SEEDS = "1..3";
 
 export const SNAPSHOT: OutputKind = {
   name: "a snapshot of a cluster",

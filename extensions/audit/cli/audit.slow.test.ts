@@ -58,26 +58,24 @@ test("--fail-on is undecided if the readings of a value disagree, and one screen
   const line =
     "audit open.properties --seeds 1 --workers 0 --set rate=2 --set timeouts=fast --fail-on loss";
   const { code, out } = await folder.trial(...line.split(" "));
-  expect(out).toMatch(
-    /^INCONCLUSIVE +--fail-on depends.*--kafka\s+4.4.*If unsafe +records are lost/ms,
-  );
+  expect(out).toMatch(/^INCONCLUSIVE .*To test it.*If unsafe +records are lost/ms);
   expect(out).toContain('--set "producers[*].config.acks=all"');
   expect(code).toBe(2);
   expect(out.trimEnd().split("\n").length).toBeLessThanOrEqual(60);
 });
 
-test("--dry-run lists each setting with its origin, and writes no scenarios", async () => {
-  const { code, out } = await folder.trial(
-    ..."audit examples/audit --dry-run --write none".split(" "),
-  );
+test("--dry-run lists each setting with its origin", async () => {
+  const { code, out } = await folder.trial(..."audit examples/audit --dry-run".split(" "));
   expect(code).toBe(0);
   expect(out).toMatch(/replication\.factor=3\s+\(examples\/audit\/compose\.yaml:\d+\)/);
-  expect(readdirSync(folder.path)).not.toContain("none");
 });
 
 test.each([
   ["examples/audit --client java8", "expected one of librdkafka"],
   ["examples/audit --seeds 1..100000000", "expected at most 10000 seeds"],
+  ["examples/audit --dry-run --fail-on loss", "--fail-on: does not apply to --dry-run"],
+  ["examples/audit --dry-run --write none", "--write: does not apply to --dry-run"],
+  ["examples/audit --set duration=5s", "each incident has its own"],
   ["missing.properties", "missing.properties"],
   ["examples/audit/compose.yaml --seeds 1..", "expected a closed range"],
   ["examples/audit/compose.yaml --set ack=1", 'Did you mean "acks"'],

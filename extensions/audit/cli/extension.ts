@@ -1,6 +1,7 @@
 /** Registers `trial audit`, and lends its reader to `trial explore`. Both are imported on demand. */
 
 import type { CliExtension } from "../../../src/cli/extension.ts";
+import { allowKnownBugsOption } from "../../../src/cli/known-bugs-option.ts";
 import { OutputOption, reportOption } from "../../../src/cli/output-flags.ts";
 import {
   FAIL_ON_HELP,
@@ -14,7 +15,7 @@ import {
 } from "../../../src/cli/registrar.ts";
 import { addNoCode } from "../../../src/cli/stored-code.ts";
 import type { AuditCommandOptions } from "./audit-command.ts";
-import { DEFAULT_PAGE, SNAPSHOT } from "./audit-outputs.ts";
+import { DEFAULT_PAGE, DEFAULT_SEEDS, SNAPSHOT } from "./audit-outputs.ts";
 
 export const AUDIT_CLI: CliExtension = {
   register,
@@ -69,7 +70,7 @@ function register({ command, end, io }: Registrar): void {
       "--client <library>",
       "give the model's clients the defaults of librdkafka, kafkajs, kafka-python-2, aiokafka or sarama",
     )
-    .option("--seeds <range>", "the seeds to run for each incident", "1..3")
+    .option("--seeds <range>", `the seeds to run for each incident (default: ${DEFAULT_SEEDS})`)
     .option("--workers <count>", "the number of worker threads (default: one per core)")
     .addOption(
       new OutputOption(
@@ -80,9 +81,10 @@ function register({ command, end, io }: Registrar): void {
     )
     .addOption(reportOption("write an HTML report", () => DEFAULT_PAGE))
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
+    .addOption(allowKnownBugsOption())
     .option("--strict", "with --fail-on, exit with 2 if an unread resource refers to Kafka")
     .option("--dry-run", "show the exposed topics and what was read, and run nothing")
-    .option("--verbose", "show every topic, warning, incident and setting, instead of one screen")
+    .option("--verbose", "show every topic, note, incident and setting, instead of one screen")
     .option("--json", JSON_HELP)
     .action(async (files: string[], options: AuditCommandOptions) => {
       const { auditCommandLine } = await import("./audit-command.ts");

@@ -70,7 +70,7 @@ export function channelNotes(paths: readonly string[], disk: Disk): SettingNote[
         .filter(([, channel = ""]) => !isConfigured(channel))
         .map(([, channel]) =>
           unknownNote(
-            { keys: [ACKS], from, holdsGate: true },
+            { keys: [ACKS], from },
             `${from}: only the code names the channel ${channel}, so it is not read. Give its connector in the application's settings, or its acks with --set`,
           ),
         ),
@@ -98,7 +98,7 @@ export function profileNotes(
     if (setter === undefined) return [];
     const [{ file: from }] = reading.source.files;
     const warning = `${from}: ${setter} may select another profile. Give ${keys.map(shortName).join(" and ")} with --set`;
-    return [unknownNote({ keys, from, holdsGate: true }, warning)];
+    return [unknownNote({ keys, from }, warning)];
   });
 }
 
@@ -112,7 +112,7 @@ function oldClientNotes({ source, overrides }: Reading, builds: readonly string[
   const keys = [ACKS, IDEMPOTENCE].filter((wanted) => !overrides.some(({ key }) => key === wanted));
   if (build === undefined || keys.length === 0) return [];
   const warning = `${build} suggests a client older than Kafka 3.0, whose defaults are less safe. Set ${keys.map(shortName).join(" and ")} in ${file}`;
-  return [unknownNote({ keys, unlessStated: true, holdsGate: true }, warning)];
+  return [unknownNote({ keys, unlessStated: true }, warning)];
 }
 
 /** A variable's default holds only if nothing that deploys the application sets the variable. */
@@ -135,7 +135,7 @@ function variableNotes(
     const [setter] = mentioning(others, new RegExp(`\\b${variable}\\b`));
     if (setter === undefined) return [];
     const warning = `${from}:${line}: ${setter} may set ${variable}. Give its value in your shell`;
-    return [unknownNote({ keys: [key], from, line, holdsGate: true }, warning)];
+    return [unknownNote({ keys: [key], from, line }, warning)];
   });
 }
 

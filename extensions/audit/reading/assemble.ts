@@ -13,6 +13,7 @@ import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { settingOf } from "../../../src/scenario/settings/names/spelling.ts";
 import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { distinctBy, groupBy } from "../../../src/util/group-by.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
 import type { LibraryName } from "../../settings-files/clients/client-libraries.ts";
 import {
   type Deployment,
@@ -91,7 +92,11 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
   const all = topicsOf(topics, scenario, placement, remarks);
   for (const { origins } of topics.described) warnOfDisagreements(origins, remarks);
   if (stated.length + given.overrides.length + topics.described.length === 0) {
-    remarks.warn(`no setting in ${from} is simulated, so the whole system is assumed`);
+    remarks.doubt(
+      `no setting in ${from} is simulated, so the whole system is assumed`,
+      "add the files of your brokers or clients",
+      from,
+    );
   }
   warnOfDoubts(parts, readings, remarks);
   const origins = [
@@ -156,7 +161,6 @@ function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remar
       key: null,
       from: source.files[0].file,
       isUnsafe: false,
-      holdsGate: true,
       remedy: `--client ${library.name}`,
     });
     remarks.warn(
@@ -169,9 +173,10 @@ function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remar
     deployment.isStorageGuessed &&
     !parts.overrides.some(({ key, from }) => !from && key.endsWith("log.dirs"))
   )
-    remarks.guess({ key: "cluster.config.log.dirs", isUnsafe: false, holdsGate: true });
-  for (const { key } of parts.overrides.filter((one) => !one.from && OF_INCIDENTS.test(one.key)))
-    remarks.warn(`--set ${key} has no effect: each incident has its own`);
+    remarks.guess({ key: "cluster.config.log.dirs", isUnsafe: false });
+  const ignored = parts.overrides.find(({ from, key }) => !from && OF_INCIDENTS.test(key));
+  if (ignored !== undefined)
+    throw new UsageError(`--set ${ignored.key}: does not apply, because each incident has its own`);
 }
 
 /** Files that describe no broker say nothing about racks, so they are not blamed for having none. */
@@ -210,7 +215,6 @@ function agreed(
           key: null,
           from: lacking.join(", "),
           isUnsafe: false,
-          holdsGate: true,
           remedy: `set ${setting} in the file of every broker`,
         });
       remarks.warn(
@@ -318,8 +322,7 @@ function takeUsualCount(
   const value = `${count}`;
   // More brokers are not always safer, so two counts of them would bound nothing.
   const readings = field === "brokers" ? undefined : { safe: value, unsafe: "1" };
-  if (deploysNodes)
-    remarks.guess({ key: `cluster.${field}`, value, isUnsafe: false, readings, holdsGate: true });
+  if (deploysNodes) remarks.guess({ key: `cluster.${field}`, value, isUnsafe: false, readings });
   else remarks.takeDefault(`--set ${field}=${value}`);
 }
 
@@ -379,8 +382,10 @@ function resolvedAsReported(
     );
     const rejected = reported.findLast(({ value }) => words.includes(value)) ?? reported[0];
     if (rejected === undefined || named.some((setting) => setting.from === undefined)) throw error;
-    remarks.warn(
+    remarks.doubt(
       `the model cannot take ${shortName(rejected.key)}=${rejected.value}, so the default applies: ${problem.message}`,
+      `--set ${shortName(rejected.key)}=VALUE`,
+      rejected.from ?? from,
     );
     const others = overrides.filter((setting) => setting !== rejected);
     return resolvedAsReported(written, { ...parts, overrides: others }, remarks);

@@ -105,8 +105,8 @@ test.each([
   ["group.1=0:1\ngroup.2=2", "abc", true],
   ["group.1={{ ids }}", "abc", true],
   ["group.1=0:1:2:3:4\nweight.0=2", "abcde", true],
-  ["weight.1=0", "abc", false],
-  ["group.1=0:1", "abc", false],
+  ["weight.1=0", "abc", true],
+  ["group.1=0:1", "abc", true],
 ])("%j on the hosts %s leaves a gate open: %s", (lines, hosts, expected) => {
   const connect = [...hosts].map((host, i) => `${host}:218${i}`).join();
   const files = {
@@ -118,35 +118,40 @@ test.each([
 
 test("weights put a loss in doubt only if its incident takes servers away", () => {
   const system = withZooKeeper(`tickTime=2000\n${HEAVY}\n${THREE}`);
-  expect(gateWith(system, "lost-zone")).toEqual({ failures: [], isOpen: true });
+  expect(gateWith(system, "lost-zone")).toMatchObject({ failures: [], isOpen: true });
   expect(gateWith(system, "double-failure").failures).toHaveLength(1);
 });
 
 test.each([
   ...[
-    "someVendorKey=1\nleaderServes=no\nforceSync=true\npeerType=observer",
     "syncLimit=5 # ticks\ninitLimit=0\ncommitLogCount=1\nsnapCount=99999999999",
     "tickTime={{ tick }}\nsyncLimit=$SYNC\ndataDir={{ data }}\ninitLimit=@limit@",
     "minSessionTimeout=90000",
     "maxSessionTimeout=1000",
-    "server.9=nonsense",
-    servers(..."abcdefghi"),
-  ].map((lines) => `${THREE}${lines}`),
-  "{% for host in groups['kafka'] %}\nserver.{{ loop.index }}={{ host }}:2888:3888\n{% endfor %}",
-  "dynamicConfigFile=/conf/zoo.cfg.dynamic",
-  "dataDir=/data",
-])("a doubtful file gets a warning, and leaves a gate to the rest (%#)", (text) => {
-  const files = { ...brokers(["x", "y", "z"]), "zoo.cfg": `tickTime=2000\n${text}` };
-  for (const system of [systemIn(files), systemIn(files, ["."])]) {
-    expect([isOpen(system), system.quorum.size]).toEqual([false, 3]);
-    expect(system.notes.some(({ warning }) => warning?.startsWith("zoo.cfg"))).toBe(true);
-  }
-});
+  ].map((lines) => [`${THREE}${lines}`, false]),
+  ...[
+    `${THREE}someVendorKey=1\nleaderServes=no\nforceSync=true\npeerType=observer`,
+    `${THREE}server.9=nonsense`,
+    `${THREE}${servers(..."abcdefghi")}`,
+    "{% for host in groups['kafka'] %}\nserver.{{ loop.index }}={{ host }}:2888:3888\n{% endfor %}",
+    "dynamicConfigFile=/conf/zoo.cfg.dynamic",
+    "dataDir=/data",
+  ].map((text) => [text, true]),
+])(
+  "a doubtful file leaves a loss open unless only its tuning is in doubt (%#)",
+  (text, isInDoubt) => {
+    const files = { ...brokers(["x", "y", "z"]), "zoo.cfg": `tickTime=2000\n${text}` };
+    for (const system of [systemIn(files), systemIn(files, ["."])]) {
+      expect([isOpen(system), system.quorum.size]).toEqual([isInDoubt, 3]);
+      expect(system.notes.some(({ warning }) => warning?.startsWith("zoo.cfg"))).toBe(true);
+    }
+  },
+);
 
 test("no file wins if the servers' files disagree", () => {
   const other = { "zz/zoo.cfg": `tickTime=500\n${servers("a")}` };
   const system = withZooKeeper(`tickTime=4000\n${THREE}`, undefined, other);
-  expect([isOpen(system), system.quorum.size, system.zookeeperConfig]).toEqual([false, 3, {}]);
+  expect([isOpen(system), system.quorum.size, system.zookeeperConfig]).toEqual([true, 3, {}]);
 });
 
 test.each([undefined, "tickTime=soon", "tickTime=2000\nserver.1=$HOST:1:2"])(
@@ -157,7 +162,7 @@ test.each([undefined, "tickTime=soon", "tickTime=2000\nserver.1=$HOST:1:2"])(
       '{ image: bitnami/kafka:3.6, environment: ["KAFKA_CFG_ZOOKEEPER_CONNECT=a:2181"] }';
     const compose = `services:\n  a: ${server}\n  b: ${server}\n  c: ${server}\n  k: ${broker}`;
     const system = systemIn({ "compose.yaml": compose, ...(text && { "zoo.cfg": text }) }, ["."]);
-    expect([isOpen(system), system.quorum.size]).toEqual([false, 3]);
+    expect([isOpen(system), system.quorum.size]).toEqual([true, 3]);
   },
 );
 
@@ -539,7 +544,7 @@ test.each([
       /does not start/.test(warning) ? warning : [],
     );
     expect(warnings).toEqual(expected.map((part) => expect.stringContaining(part)));
-    expect(guesses.filter(({ holdsGate }) => holdsGate)).toEqual([]);
+    expect(guesses.filter(({ readings }) => !readings)).toEqual([]);
   },
 );
 
@@ -562,7 +567,7 @@ test.each([
       ["."],
     );
     expect([brokers.length, quorum.size]).toEqual([4, size]);
-    expect(guesses.filter(({ holdsGate }) => holdsGate)).toEqual([]);
+    expect(guesses.filter(({ readings }) => !readings)).toEqual([]);
   },
 );
 

@@ -9,6 +9,7 @@ import { UnrelatedFileError } from "../../settings-files/settings-file.ts";
 import { type Disk, readSource, sourcesOf } from "../../settings-files/sources.ts";
 import { listed } from "../../settings-files/text/listed.ts";
 import { ONLY_PARTITIONS } from "../../settings-files/topics/topic-description.ts";
+import { MORE_PARTS, unknownNote } from "../../settings-files/unknown.ts";
 import { channelNotes, profileNotes, withOutsideSettings } from "./applications.ts";
 import { filesOf, isCluster, standsForCluster } from "./choice.ts";
 import { splitClients } from "./clients.ts";
@@ -108,7 +109,9 @@ function mergedNotes(readings: readonly Reading[]): SettingNote[] {
   );
   const names = listed(separate.map(({ source }) => source.files[0].file));
   const warning = `${names} seem to be separate deployments, but named files are audited as one cluster. Audit each on its own`;
-  return separate.length > 1 ? [warningNote("file", warning)] : [];
+  const from = separate[1]?.source.files[0].file;
+  const remedy = "audit each deployment on its own";
+  return from === undefined ? [] : [unknownNote({ ...MORE_PARTS, from, remedy }, warning)];
 }
 
 /** `failure` is the error of a file in a folder, and `refusal` that of a named file. */

@@ -141,7 +141,7 @@ describe("the files of single nodes", () => {
     const { readings, notes } = readFiles(["."], memoryDisk(files));
     return {
       nodes: readings.flatMap(({ pools }) => pools.map(({ from }) => from)).sort(),
-      holdsGate: notes.flatMap(({ unknown }) => (unknown ? unknown.holdsGate === true : [])),
+      unknowns: notes.filter(({ unknown }) => unknown).length,
     };
   };
 
@@ -152,8 +152,8 @@ describe("the files of single nodes", () => {
         for (const offset of [0, 10]) {
           const [a, b] = [nodesOf("a", pathOf, quorumOf), nodesOf("b", pathOf, quorumOf, offset)];
           const nodes = Object.keys(a);
-          expect(choiceIn({ ...ensembles, ...a })).toEqual({ nodes, holdsGate: [] });
-          expect(choiceIn({ ...ensembles, ...a, ...b })).toEqual({ nodes, holdsGate: [true] });
+          expect(choiceIn({ ...ensembles, ...a })).toEqual({ nodes, unknowns: 0 });
+          expect(choiceIn({ ...ensembles, ...a, ...b })).toEqual({ nodes, unknowns: 1 });
         }
     },
   );
@@ -161,7 +161,7 @@ describe("the files of single nodes", () => {
   test("form one cluster if each bootstraps from another", () => {
     for (const pathOf of layouts) {
       const files = nodesOf("a", pathOf, (c, i) => dynamic(`${c}${i}`, `${c}${(i % 3) + 1}:9093`));
-      expect(choiceIn(files)).toEqual({ nodes: Object.keys(files), holdsGate: [] });
+      expect(choiceIn(files)).toEqual({ nodes: Object.keys(files), unknowns: 0 });
     }
   });
 
@@ -171,10 +171,10 @@ describe("the files of single nodes", () => {
     ["two ports on each server", (c) => connect(list((n) => `z${n}:${c === "a" ? 2181 : 2281}`))],
     ["a server for each broker", (c, i) => connect(`${c}${i}:2181`)],
     ["names and IP addresses", (c) => connect(list((n) => (c === "a" ? `z${n}` : `10.0.0.${n}`)))],
-  ])("with %s leave an unknown that holds no gate", (_, quorumOf) => {
+  ])("with %s leave it unknown whether they are one cluster", (_, quorumOf) => {
     for (const pathOf of layouts) {
       const files = { ...nodesOf("a", pathOf, quorumOf), ...nodesOf("b", pathOf, quorumOf, 10) };
-      expect(choiceIn(files)).toEqual({ nodes: Object.keys(files).sort(), holdsGate: [false] });
+      expect(choiceIn(files)).toEqual({ nodes: Object.keys(files).sort(), unknowns: 1 });
     }
   });
 });

@@ -213,7 +213,6 @@ function inSourceCode(hasAllAcks: boolean): Unknown {
   return {
     keys: [`producers[*].config.${hasAllAcks ? "enable.idempotence" : "acks"}`],
     unlessStated: true,
-    holdsGate: true,
   };
 }
 

@@ -93,7 +93,11 @@ function distinctNodes(readings: readonly Reading[], remarks: Remarks): Pool[] {
     return same.at(-1) as Pool;
   });
   if (readings.length > 1 && new Set(pools.flatMap(({ quorum }) => quorum ?? [])).size > 1) {
-    remarks.warn("the nodes' files name different quorums, but are audited as one cluster");
+    remarks.doubt(
+      "the nodes' files name different quorums, but are audited as one cluster",
+      "audit the files of each cluster on their own",
+      pools[0]?.from ?? "",
+    );
   }
   return pools.sort((a, b) => (a.id ?? 0) - (b.id ?? 0));
 }
@@ -114,10 +118,18 @@ function countsOf(
   const isKnown = listed > 1 || (isCombined && quorum > 0);
   const count = listed > 1 ? Math.max(listed, widest) : listed;
   if (isKnown && count > listed) {
-    remarks.warn(`the files list ${listed} brokers, but a replication factor needs ${count}`);
+    remarks.doubt(
+      `the files list ${listed} brokers, but a replication factor needs ${count}`,
+      "add the files of the other brokers, or lower that replication factor",
+      pools[0]?.from ?? "",
+    );
   }
   if (combined.length > 0 && !isCombined)
-    remarks.warn("all controllers run apart from the brokers");
+    remarks.doubt(
+      "all controllers run apart from the brokers",
+      "make either all controllers or none of them brokers too",
+      combined[0]?.from ?? "",
+    );
   const set = (field: string, value: unknown, [first]: readonly Pool[]): Override[] => {
     const { from, line } = first ?? (pools[0] as Pool);
     return [{ key: `cluster.${field}`, value: String(value), from, line, name: field }];
@@ -156,7 +168,7 @@ export function impliedRelease(
   const older = LESS_SAFE_RELEASES[mode === "kraft" ? "kraft" : "zookeeper"];
   const readings = { safe: kafka, unsafe: older < kafka ? older : kafka };
   if (named === undefined && isDecided)
-    remarks.guess({ key: "kafka", value: kafka, isUnsafe: false, readings, holdsGate: true });
+    remarks.guess({ key: "kafka", value: kafka, isUnsafe: false, readings });
   else if (named === undefined) remarks.takeDefault(`--kafka ${kafka}`);
   else if (named.from && releaseSource) remarks.assume(releaseSource);
   const servers = mode === "zookeeper" && zookeeperHosts.length > 1;
@@ -249,8 +261,7 @@ function warnOfMissingRacks(
 ): void {
   if (new Set(brokers.map(({ from }) => from)).size === 1) return;
   remarks.warn(SOME_RACKS_WARNING);
-  if (racks === undefined)
-    remarks.guess({ key: "cluster.racks", isUnsafe: false, holdsGate: true });
+  if (racks === undefined) remarks.guess({ key: "cluster.racks", isUnsafe: false });
 }
 
 function controllerRacksOf(

@@ -20,6 +20,12 @@ export class Remarks {
     this.guesses.push(guess);
   }
 
+  /** Records that the audited system may not be the one in the files. Any harm that it shows still stands. */
+  doubt(reason: string, remedy: string, from: string): void {
+    this.warn(reason);
+    this.guess({ key: null, isUnsafe: false, onlyAdds: true, reason, remedy, from });
+  }
+
   /** Records the default for a value that files of this kind never state. */
   takeDefault(flag: string): void {
     this.defaults.push(flag);

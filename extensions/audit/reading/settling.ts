@@ -21,7 +21,10 @@ export function settlingSteps(guesses: readonly Guess[], files: Readings): strin
   return [...lines, ...steps.filter((step) => !step.startsWith("--"))];
 }
 
-function stepFor({ key, value, readings, remedy, from = "" }: Guess, files: Readings): string {
+export function stepFor(
+  { key, value, readings, remedy, from = "" }: Guess,
+  files: Readings,
+): string {
   if (remedy !== undefined) return remedy;
   if (key === null) return renderingOf(from, files);
   if (key === "topics")

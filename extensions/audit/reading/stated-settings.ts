@@ -116,7 +116,7 @@ function narrowing(guesses: readonly Guess[]): (note: SettingNote) => SettingNot
     if (unknown === undefined) return note;
     const keys = unknown.keys.filter((key) => open.has(key));
     const matters =
-      unknown.keys.length === 0 ? unknown.holdsGate && !unknown.onlyIf : keys.length > 0;
+      unknown.keys.length === 0 ? !unknown.onlyRefers && !unknown.onlyIf : keys.length > 0;
     return matters ? { ...note, unknown: { ...unknown, keys } } : note;
   };
 }

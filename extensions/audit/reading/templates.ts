@@ -128,7 +128,7 @@ export function readTemplate(paths: readonly string[], disk: Disk): Reading | nu
     source,
     notes: [
       unreadNote(best.file, warning),
-      unknownNote({ keys, from: best.file, holdsGate: true }, warning),
+      unknownNote({ keys, from: best.file }, warning),
       ...reading.notes,
     ],
   };

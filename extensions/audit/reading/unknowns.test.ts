@@ -227,7 +227,7 @@ test.each([
   };
   for (const [file, text] of Object.entries(releases)) {
     const { guesses, brokers } = inFolder({ ...STRIMZI, [file]: text });
-    const own = guesses.filter(({ from }) => from === file).map(({ holdsGate }) => !holdsGate);
+    const own = guesses.filter(({ from }) => from === file).map(({ onlyRefers }) => onlyRefers);
     expect([file, [...new Set(own)]]).toEqual([file, warns ? [true] : []]);
     expect(brokers).toHaveLength(3);
   }
@@ -246,7 +246,7 @@ test.each([
       "a/values.yaml": `${name}: { server: "${address}" }`,
     };
     const { guesses } = systemIn(files, ["."]);
-    return guesses.filter(({ from }) => from === file).map(({ holdsGate }) => !holdsGate);
+    return guesses.filter(({ from }) => from === file).map(({ onlyRefers }) => onlyRefers);
   };
   expect(["bus-kafka:9092", "db:5432"].map(warningsWith)).toEqual([[true], []]);
 });
@@ -315,5 +315,7 @@ test.each([
   "kind: Schedule\nmetadata: { name: topic-backup }\nspec: { template: { includedNamespaces: [kafka] } }",
 ])("a resource of another tool that names Kafka's namespace holds no gate: %j", (text) => {
   const { guesses } = inFolder({ ...STRIMZI, "other.yaml": `apiVersion: example.org/v1\n${text}` });
-  expect(guesses.filter(({ from, holdsGate }) => from === "other.yaml" && holdsGate)).toEqual([]);
+  expect(guesses.filter(({ from, onlyRefers }) => from === "other.yaml" && !onlyRefers)).toEqual(
+    [],
+  );
 });

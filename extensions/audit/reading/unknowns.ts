@@ -153,10 +153,10 @@ export function withReadings(
   if (![...notes, ...readings.flatMap((reading) => reading.notes)].some(({ unknown }) => unknown))
     return [...readings];
   const known = new Certainties(readings, overrides);
-  const guessesOf = ({ unknown }: SettingNote, reading: Reading): Guess[] => {
+  const guessesOf = ({ unknown, warning: reason }: SettingNote, reading: Reading): Guess[] => {
     if (unknown === undefined) return [];
     const { keys, from = reading.source.files[0].file, line, unlessStated: _, ...advice } = unknown;
-    if (keys.length === 0) return [{ key: null, from, line, isUnsafe: false, ...advice }];
+    if (keys.length === 0) return [{ key: null, from, line, reason, isUnsafe: false, ...advice }];
     return keys
       .filter((key) => !known.settles(key, unknown, reading))
       .filter((key) => !(library && unknown.unlessStated && key.startsWith("producers")))
@@ -167,6 +167,7 @@ export function withReadings(
           value: both?.unsafe,
           from,
           line,
+          reason,
           isUnsafe: both !== undefined,
           readings: both,
           ...advice,

@@ -55,8 +55,12 @@ function formatFailures({ brokers, racks }: Failures): string {
   ].join(", or ");
 }
 
-/** Compares the outages that arithmetic predicts with those in the trials. */
-export function confirmationOf(impacts: Impacts): { summary: string; warnings: string[] } {
+/** Compares the outages that arithmetic predicts with those in the trials. No trial showed the `unconfirmed` ones. */
+export function confirmationOf(impacts: Impacts): {
+  summary: string;
+  warnings: string[];
+  unconfirmed: string[];
+} {
   const compared = [...impacts].flatMap(([{ title }, { runs }]) =>
     [...groupBy(runs, ({ attack }) => attack)].flatMap(([{ prediction, target }, own]) => {
       if (prediction === undefined) return [];
@@ -66,6 +70,7 @@ export function confirmationOf(impacts: Impacts): { summary: string; warnings: s
         ? `arithmetic predicts ${outage}, but no trial showed that`
         : `a trial had ${outage}, which arithmetic does not predict`;
       return {
+        lasts,
         agrees: impactOf(own).untilRepair.includes(measure) === lasts,
         text: `${title} (${target}): ${difference}`,
       };
@@ -75,5 +80,6 @@ export function confirmationOf(impacts: Impacts): { summary: string; warnings: s
   return {
     summary: `the trials agree with ${compared.length - warnings.length} of ${plural(compared.length, "prediction")}`,
     warnings,
+    unconfirmed: compared.flatMap(({ agrees, lasts, text }) => (lasts && !agrees ? text : [])),
   };
 }

@@ -13,11 +13,19 @@ import type { AuditReading } from "./audit-system.ts";
 const GAP = "  ";
 const FIRST_COLUMNS = ["lost", "noWrites", "noReads"];
 
+/** If a condition has failed, its own line comes first, and this one says what the incidents showed. */
+export function auditHeadline(
+  { status, incidentStatus, headline }: AuditReport,
+  colors: Paint,
+): string {
+  return headlineLine({ status: status === "failed" ? incidentStatus : status, headline }, colors);
+}
+
 export function auditLines(report: AuditReport, colors: Paint): string[] {
   return [
-    headlineLine(report, colors),
+    auditHeadline(report, colors),
     "",
-    ...items("Warning", report.warnings),
+    ...items("Note", report.warnings),
     ...rowLines(report.rows),
     ...commandRow({ label: "Settle with", lines: report.settle }),
     "",
@@ -29,7 +37,7 @@ export function auditLines(report: AuditReport, colors: Paint): string[] {
 
 export function readingLines({ warnings, rows, settings, settle, parts }: AuditReading): string[] {
   return [
-    ...items("Warning", warnings),
+    ...items("Note", warnings),
     ...rowLines(rows),
     ...commandRow({ label: "Settle with", lines: settle }),
     ...items("Resources", partTexts(parts)),

@@ -6,15 +6,23 @@ import type { Advice } from "./audit-advice.ts";
 import type { AuditReport, IncidentReport } from "./audit-report.ts";
 import type { Result } from "./audit-result.ts";
 import "../../../src/ui/report/page/sweep.css";
-import { warningRow } from "../../../src/analysis/summary/row.ts";
 import { Command } from "../../../src/ui/report/page/verdict.tsx";
 
 export function AuditPage({ report }: { readonly report: AuditReport }) {
   const { tool, files, seeds, status, headline, warnings, rows, incidents } = report;
+  const all = [
+    { label: "Failed", lines: report.demandsNotMet },
+    ...rows,
+    { label: "Note", lines: warnings },
+  ];
   return (
     <>
       <header class="top">
-        <Badge status={status} outage={longestOutage(incidents)} />
+        {status === "failed" ? (
+          <Badge status="violated" hasFailed />
+        ) : (
+          <Badge status={status} outage={longestOutage(incidents)} />
+        )}
         <span class="name">audit</span>
         <span class="seed">{files.join(", ")}</span>
         <span class="brand">
@@ -24,7 +32,7 @@ export function AuditPage({ report }: { readonly report: AuditReport }) {
       </header>
       <main class="sweep audit">
         <h1>{capitalized(headline)}</h1>
-        <SummaryRows rows={warnings.length > 0 ? [warningRow(warnings), ...rows] : rows} />
+        <SummaryRows rows={all.filter(({ lines }) => lines.length > 0)} />
         <Commands label="Settle with" commands={report.settle} />
         {report.exposed.length > 0 && (
           <section class="panel" id="exposed">

@@ -5,21 +5,33 @@ import type { ToolVersion } from "../../../src/analysis/replay/failure-file.ts";
 import { formatCoverage } from "../../../src/analysis/summary/format-coverage.ts";
 import { joined } from "../../../src/analysis/summary/format-outcome.ts";
 import { CoverageSum } from "../../../src/campaign/results/coverage-sum.ts";
+import { type Decision, NO_LOSS_TO_BUGS } from "../../../src/trial/gate/decide.ts";
 import { briefly } from "../../../src/trial/phrases.ts";
-import { STATUSES, type Status } from "../../../src/trial/status.ts";
+import type { Status } from "../../../src/trial/status.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import { plural } from "../../../src/util/numbers.ts";
 import type { Audit, Tested } from "../audit.ts";
+import { statusOf } from "../decision.ts";
 import { type Impact, impactOf, isHarmless, provesNothing, worstFirst } from "../impact.ts";
 import { type Incident, whyImpossible } from "../incidents.ts";
 import { type Advice, adviceOf, formatSettings } from "./audit-advice.ts";
 import { costsOf, differenceLines, effectsOf, formatAmount, LABELS } from "./audit-amounts.ts";
 import { causesOf } from "./audit-causes.ts";
 import { confirmationOf } from "./audit-exposure.ts";
-import { type FileOf, type Result, resultFor } from "./audit-result.ts";
+import { type Conditions, type FileOf, type Result, resultFor } from "./audit-result.ts";
 import type { SystemReport } from "./audit-system.ts";
 
-export interface AuditReport extends SystemReport {
+export interface AuditReport
+  extends Omit<AuditFindings, "status">,
+    Pick<Decision, "status" | "exitCode" | "untested"> {
+  /** The worst status of any incident, whatever the conditions are. */
+  readonly incidentStatus: Status;
+  /** How the conditions of `--fail-on` were met. */
+  readonly demandsNotMet: readonly string[];
+}
+
+/** What the incidents showed. */
+export interface AuditFindings extends SystemReport {
   readonly tool: ToolVersion;
   readonly files: readonly string[];
   readonly seeds: string;
@@ -64,11 +76,12 @@ const DAMAGE: readonly Measure[] = ["lost", "unreadable", "skipped", "duplicated
 const ALWAYS: readonly Measure[] = ["lost", "duplicated", "noWrites", "noReads"];
 
 export function auditReport(
-  about: Pick<AuditReport, "tool" | "files" | "seeds"> & SystemReport,
+  about: Pick<AuditFindings, "tool" | "files" | "seeds"> & SystemReport,
   audit: Audit,
   fileOf: FileOf,
   commands: readonly string[] = [],
-): AuditReport {
+  conditions?: Conditions,
+): AuditFindings {
   const confirmation = confirmationOf(audit.impacts);
   const ifUnsafe = unsafeLines(audit);
   const impacts = [...audit.impacts.values()];
@@ -78,11 +91,10 @@ export function auditReport(
   const trials = impacts.flatMap(({ runs }) => runs.map(({ trial }) => trial));
   const coverage = new CoverageSum();
   for (const trial of trials) if (trial.coverage !== null) coverage.add(trial.coverage);
-  const resultOf = (impact: Impact): Result => resultFor(impact, shown, fileOf);
+  const resultOf = (impact: Impact): Result => resultFor(impact, shown, fileOf, conditions);
   return {
     ...about,
-    status:
-      STATUSES.find((status) => impacts.some((one) => one.status === status)) ?? "inconclusive",
+    status: statusOf(audit.impacts),
     headline: qualifierOf(audit, ifUnsafe) + headlineOf(audit),
     warnings: [
       ...new Set([
@@ -136,13 +148,32 @@ function qualifierOf({ system: { guesses } }: Audit, ifUnsafe: readonly string[]
     : "";
 }
 
-/** Makes a result inconclusive, because `--fail-on` depends on an unknown value. */
-export function asUndecided(report: AuditReport): AuditReport {
-  if (provesNothing(report.status)) return report;
+/** Puts the decision in front of what the incidents showed. */
+export function withDecision(findings: AuditFindings, decision: Decision): AuditReport {
+  const { status, exitCode, failed, untested } = decision;
+  const reasons = untested.map(({ reason }) => reason);
+  const isUndecided = status === "inconclusive" && reasons.length > 0;
+  const ofBugs = failed.filter(({ name }) => name === NO_LOSS_TO_BUGS).map(({ reason }) => reason);
+  const remedies = [...new Set(untested.map(({ remedy }) => remedy))];
+  const rows = [
+    {
+      label: "Bug's loss",
+      lines:
+        ofBugs.length === 0 ? [] : [`${ofBugs.join("; ")}. To accept that, add --allow-known-bugs`],
+    },
+    { label: "Untested", lines: reasons.slice(Number(isUndecided)) },
+    { label: "To test it", lines: remedies },
+    { label: "Found", lines: isUndecided ? [findings.headline] : [] },
+  ];
   return {
-    ...report,
-    status: "inconclusive",
-    headline: `--fail-on depends on unknown values: ${report.headline}`,
+    ...findings,
+    status,
+    exitCode,
+    untested,
+    demandsNotMet: failed.filter(({ kind }) => kind === "condition").map(({ reason }) => reason),
+    incidentStatus: findings.status,
+    headline: isUndecided ? (reasons[0] as string) : findings.headline,
+    rows: [...rows.filter(({ lines }) => lines.length > 0), ...findings.rows],
   };
 }
 

@@ -2,6 +2,7 @@
 import { MEASURE_NAMES, type Measure, type Measures } from "../../../src/advice/measures.ts";
 import type { Status } from "../../../src/trial/status.ts";
 import { runCommand } from "../../../src/ui/report/terminal/commands.ts";
+import type { Question } from "../decision.ts";
 import { type Impact, otherSources, type Run } from "../impact.ts";
 import { formatAmount, LABELS } from "./audit-amounts.ts";
 
@@ -27,10 +28,25 @@ export interface Result {
 /** Returns the file that has a run's scenario. */
 export type FileOf = (run: Run) => string;
 
-export function resultFor(impact: Impact, columns: readonly Measure[], fileOf: FileOf): Result {
+export type Conditions = Pick<Question, "failOn" | "allowKnownBugs">;
+
+export function resultFor(
+  impact: Impact,
+  columns: readonly Measure[],
+  fileOf: FileOf,
+  { failOn, allowKnownBugs }: Conditions = { failOn: [] },
+): Result {
   const commandOf = (run: Run): string => {
     const { seed, fingerprint } = run.trial;
-    return runCommand({ scenario: fileOf(run), seed, variant: null, overrides: [], fingerprint });
+    const command = runCommand({
+      scenario: fileOf(run),
+      seed,
+      variant: null,
+      overrides: [],
+      failOn,
+      fingerprint,
+    });
+    return allowKnownBugs ? `${command} --allow-known-bugs` : command;
   };
   return {
     status: impact.status,

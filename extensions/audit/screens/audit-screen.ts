@@ -2,10 +2,16 @@
 
 import type { SummaryRow } from "../../../src/analysis/summary/summary.ts";
 import { field, items } from "../../../src/ui/report/terminal/fields.ts";
-import { headlineLine, rowLines } from "../../../src/ui/report/terminal/summary-lines.ts";
+import { rowLines } from "../../../src/ui/report/terminal/summary-lines.ts";
 import { type Paint, screenWidth, wrap } from "../../../src/ui/report/terminal/text.ts";
 import { grouped } from "../../../src/util/numbers.ts";
-import { commandRow, reproductions, settingTexts, tableLines } from "./audit-lines.ts";
+import {
+  auditHeadline,
+  commandRow,
+  reproductions,
+  settingTexts,
+  tableLines,
+} from "./audit-lines.ts";
 import type { AuditReport } from "./audit-report.ts";
 import type { AuditReading, SystemReport } from "./audit-system.ts";
 import { toldIncidents } from "./audit-worst.ts";
@@ -23,10 +29,14 @@ interface Section {
 
 /** The rows that are not listed here get the room that is left. */
 const ROUNDS: { readonly [label: string]: number } = {
+  "Bug's loss": -6,
+  "To test it": -6,
+  Untested: -5,
+  Found: -5,
   Unknown: -4,
   "Settle with": -4,
   "If unsafe": -3,
-  Warning: -1,
+  Note: -1,
   Cluster: 0,
   Confirmed: 0,
   Assumed: 2,
@@ -98,7 +108,7 @@ export function briefAudit(report: AuditReport, colors: Paint, room: number): st
   const told = toldIncidents(report.incidents);
   return fitted(
     [
-      fixed(headlineLine(report, colors)),
+      fixed(auditHeadline(report, colors)),
       ...systemSections(report),
       fixed("", ...tableLines(report, colors, true)),
       section({
@@ -122,7 +132,7 @@ export function briefAudit(report: AuditReport, colors: Paint, room: number): st
 
 function systemSections({ warnings, rows, settle }: SystemReport): Section[] {
   return [
-    section({ label: "Warning", lines: warnings }),
+    section({ label: "Note", lines: warnings }),
     ...rows.map((row) => section(row, (own) => rowLines([own]))),
     section({ label: "Settle with", lines: settle }, commandRow),
   ];

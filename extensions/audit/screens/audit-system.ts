@@ -21,7 +21,7 @@ import {
 import { settlingSteps } from "../reading/settling.ts";
 import { shortName, UNSAFE_READING } from "../reading/unknowns.ts";
 import { exposuresOf } from "../state/exposure.ts";
-import { type Guess, minIsrOf, type System } from "../system.ts";
+import { type Guess, minIsrOf, placeOf, type System } from "../system.ts";
 import { type ExposureReport, exposureReport } from "./audit-exposure.ts";
 
 export interface SystemReport {
@@ -77,9 +77,9 @@ export function systemReport(
     warnings: settingWarnings(system.notes),
     rows: rows.filter(({ lines }) => lines.length > 0),
     skipped,
-    unknown: safe.guesses.map(({ holdsGate, ...guess }) => ({
+    unknown: safe.guesses.map(({ onlyRefers, ...guess }) => ({
       ...guess,
-      ...(!holdsGate && { onlyWarns: true }),
+      ...(onlyRefers && { onlyWarns: true }),
     })),
     settle: settlingSteps(safe.guesses, files),
     exposed: exposuresOf(safe, unsafe).map(exposureReport),
@@ -134,7 +134,6 @@ function leftOutLines(skipped: readonly Skipped[]): string[] {
 
 /** Returns one line for each file and kind of guess. */
 function guessLines(guesses: readonly Guess[]): string[] {
-  const placeOf = ({ from, line }: Guess): string => `${from}${line ? `:${line}` : ""}`;
   const groups = groupBy(
     guesses,
     ({ key, value, isUnsafe, from, readings }) =>
@@ -143,7 +142,7 @@ function guessLines(guesses: readonly Guess[]): string[] {
   return [...groups.values()].map((own) => {
     const [{ key, value, isUnsafe, from }] = own;
     const list = (text: (guess: Guess) => string): string => listed([...new Set(own.map(text))]);
-    if (key === null) return `what the warnings about ${list(placeOf)} leave open`;
+    if (key === null) return `what is left open in ${list(placeOf)}`;
     const names = list((one) => shortName(one.key ?? "") + (value ? `=${one.value}` : ""));
     const where = from === undefined ? "not read from any file" : list(placeOf);
     if (own[0].readings !== undefined)

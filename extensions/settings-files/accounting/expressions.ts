@@ -30,8 +30,7 @@ export function retractTemplated(contents: FileContents): void {
     else contents.unknown(unknown, line, `${name} ${reason}`, name);
   }
   for (const { key, name = key, line = 0 } of shape)
-    if (conditional.has(line))
-      contents.unknown({ keys: [key], holdsGate: true }, line, `${name} ${reason}`);
+    if (conditional.has(line)) contents.unknown({ keys: [key] }, line, `${name} ${reason}`);
   let blockIndent = Number.POSITIVE_INFINITY;
   rows.forEach((row, i) => {
     const indent = row.search(/\S/);

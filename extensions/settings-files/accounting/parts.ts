@@ -101,6 +101,8 @@ export function closeAccount(contents: FileContents): void {
 /** Returns what an unread part that refers to Kafka leaves open, and the warning's text. */
 export function referenceTo(name: string, file: string): { unknown: Unknown; text: string } {
   const remedy = `audit the running cluster, or a copy of ${file} without the unread parts`;
-  const unknown = /topic/i.test(name) ? { keys: ["topics"] } : { keys: [], onlyAdds: true, remedy };
+  const unknown: Unknown = /topic/i.test(name)
+    ? { keys: ["topics"] }
+    : { keys: [], onlyAdds: true, onlyRefers: true, remedy };
   return { unknown, text: `${name} refers to Kafka, but is not read` };
 }

@@ -410,7 +410,7 @@ function addNodes(
   const size = shape.find(({ key }) => key === "cluster.brokers");
   if (isRemote && size !== undefined && needed > Number(size.value)) {
     contents.unknown(
-      { keys: ["cluster.brokers"], holdsGate: true },
+      { keys: ["cluster.brokers"] },
       null,
       `its replication factor needs ${needed} brokers, so this trial adds those that it lacks`,
     );

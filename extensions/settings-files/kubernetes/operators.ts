@@ -30,7 +30,7 @@ const RECONCILED = {
   "platform.confluent.io/block-reconcile": "false",
 };
 
-const BROKER_COUNT: Unknown = { keys: ["cluster.brokers"], unlessStated: true, holdsGate: true };
+const BROKER_COUNT: Unknown = { keys: ["cluster.brokers"], unlessStated: true };
 const NO_POOLS =
   "the node pools are in another file. List it too, or their size and storage are assumed";
 
@@ -153,7 +153,7 @@ function addTopic(resource: Tree, contents: FileContents): void {
       ...topicSettings(topic).keys,
     ];
     contents.unknown(
-      { keys, holdsGate: true },
+      { keys },
       annotation.line,
       `${topic} may differ from its resource, because of ${name}`,
     );
@@ -247,7 +247,7 @@ function addKafkaFeatures(kafka: Tree, contents: FileContents): void {
       ...(hasEligibleLeaders ? ["cluster.config.eligible.leader.replicas.enable"] : []),
     ];
     contents.unknown(
-      version === undefined ? undefined : { keys, holdsGate: true },
+      version === undefined ? undefined : { keys },
       metadata.line,
       `metadataVersion ${metadata.text} is not simulated, and may lack some of the release's features`,
     );

@@ -67,7 +67,7 @@ function addFeatures({ kafka, features }: Snapshot, contents: FileContents): voi
     set(name, Math.min(level, most));
     if (level > most)
       contents.unknown(
-        { keys: [`cluster.config.${name}`], holdsGate: true },
+        { keys: [`cluster.config.${name}`] },
         null,
         `${name}=${level} is newer than the model, which runs level ${most}`,
       );
@@ -194,11 +194,7 @@ function addTopics(
   }
   if (unplaced.length === 0) return;
   const keys = unplaced.map((topic) => `topics[${topic}].replicationFactor`);
-  contents.unknown(
-    { keys, holdsGate: true },
-    null,
-    `the cluster does not list the replicas of ${listed(unplaced)}`,
-  );
+  contents.unknown({ keys }, null, `the cluster does not list the replicas of ${listed(unplaced)}`);
 }
 
 /** In an older snapshot, every replica on a running broker counts as in sync. */

@@ -24,21 +24,16 @@ export function addUnknowns(
   const ifUnread = (value: unknown, values: Unknown, what: string): void => {
     if (isUnread(value)) contents.unknown(values, null, `cannot read ${what} (${value.unknown})`);
   };
-  ifUnread(kafka, { keys: ["kafka"], holdsGate: true }, "the release");
+  ifUnread(kafka, { keys: ["kafka"] }, "the release");
   if (quorum.mode === "kraft")
-    ifUnread(quorum.voters, { keys: ["cluster.controllers"], holdsGate: true }, "the voters");
-  else
-    ifUnread(
-      quorum.servers,
-      { keys: ["cluster.zookeeper"], holdsGate: true },
-      "the number of ZooKeeper servers",
-    );
+    ifUnread(quorum.voters, { keys: ["cluster.controllers"] }, "the voters");
+  else ifUnread(quorum.servers, { keys: ["cluster.zookeeper"] }, "the number of ZooKeeper servers");
   addUnknownSettings(snapshot, voters, contents);
   for (const group of unreadByReason(topics)) {
     const [{ name, config }] = group;
     const keys = group.flatMap((topic) => topicSettings(topic.name).keys);
     const others = group.length > 1 ? ` and ${plural(group.length - 1, "other topic")}` : "";
-    ifUnread(config, { keys, holdsGate: true }, `the settings of ${name}${others}`);
+    ifUnread(config, { keys }, `the settings of ${name}${others}`);
   }
   ifUnread(
     hiddenTopics,
@@ -90,11 +85,7 @@ function addUnknownSettings(
     const text = `cannot read the settings of broker${ids.length > 1 ? "s" : ""} ${ids.join(", ")} (${group[0].config.unknown})`;
     // A broker that is down stays down in the incidents, so its settings decide nothing.
     const isDown = group[0].config.unknown === DOWN.unknown;
-    contents.unknown(
-      keys.length > 0 && !isDown ? { keys, holdsGate: true } : undefined,
-      null,
-      text,
-    );
+    contents.unknown(keys.length > 0 && !isDown ? { keys } : undefined, null, text);
   }
   // A hosted service may describe only a few settings.
   if (!brokers.some(({ config }) => MIN_ISR in config && UNCLEAN in config)) {
@@ -108,7 +99,7 @@ function addUnknownSettings(
   if (key === undefined) contents.warn(null, text);
   else
     contents.unknown(
-      { keys: [key], holdsGate: true },
+      { keys: [key] },
       null,
       `${text}. If they have Kafka's default, use --set ${key}=false`,
     );

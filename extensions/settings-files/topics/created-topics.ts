@@ -130,7 +130,7 @@ export function addCreatedTopics(
     const settings = after("--config").join();
     if ((created.get(topic) ?? settings) !== settings)
       contents.unknown(
-        { keys: topicSettings(topic).keys, holdsGate: true },
+        { keys: topicSettings(topic).keys },
         line,
         `${topic} is created with different settings`,
       );

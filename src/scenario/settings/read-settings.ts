@@ -73,11 +73,8 @@ export interface Unknown {
   readonly unlessStated?: boolean;
   /** True if it can add harm, but cannot prevent any that the rest of the system shows. */
   readonly onlyAdds?: boolean;
-  /**
-   * True if it can keep `--fail-on` from passing, which only the kinds that 1.1.0 had may do. An unknown
-   * value shows no harm, so any other kind is a warning unless the user asks for `--strict`.
-   */
-  readonly holdsGate?: true;
+  /** True for a resource that only refers to Kafka, such as an exporter. It counts only with `--strict`. */
+  readonly onlyRefers?: true;
   /** Present if it matters only to an incident in which ZooKeeper servers fail in this way. */
   readonly onlyIf?: EnsembleFailure;
   /** How to settle them, if neither `--set` nor rendering the file does. */

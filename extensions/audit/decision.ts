@@ -1,0 +1,95 @@
+/** Lists what an audit's question requires, and decides its result. */
+import { failed, type Requirement, untested } from "../../src/scenario/requirement.ts";
+import { type FailOn, isVacuous, parseFailOn } from "../../src/trial/failure/requirements.ts";
+import { type Decision, decide } from "../../src/trial/gate/decide.ts";
+import { STATUSES, type Status } from "../../src/trial/status.ts";
+import { distinctBy } from "../../src/util/group-by.ts";
+import type { Audit } from "./audit.ts";
+import { gateOf } from "./gate.ts";
+import { lossesToBugs, withBugsAllowed } from "./known-bugs.ts";
+import { shortName } from "./reading/unknowns.ts";
+import { confirmationOf } from "./screens/audit-exposure.ts";
+import { type Guess, placeOf } from "./system.ts";
+import type { Impacts } from "./trials.ts";
+
+/** What the command line asks of an audit. Without a condition, it only reports what it found. */
+export interface Question {
+  /** Valid conditions, one in each string. */
+  readonly failOn: readonly string[];
+  readonly isStrict?: boolean | undefined;
+  readonly allowKnownBugs?: boolean | undefined;
+  /** Returns the flag or the command that settles an unknown value. */
+  remedyFor(guess: Guess): string;
+}
+
+/** The worst status of any incident. */
+export function statusOf(impacts: Impacts): Status {
+  const all = [...impacts.values()];
+  return STATUSES.find((status) => all.some((one) => one.status === status)) ?? "inconclusive";
+}
+
+export function decideAudit(audit: Audit, question: Question): Decision {
+  const { failOn, allowKnownBugs } = question;
+  const judged = allowKnownBugs ? withBugsAllowed(audit) : audit;
+  const requirements = [
+    ...failOn.flatMap((condition) => requirementsOf(condition, judged, question)),
+    ...(allowKnownBugs ? [] : lossesToBugs(audit.impacts)),
+    ...unfinished(audit.impacts),
+  ];
+  return decide({
+    status: statusOf(audit.impacts),
+    requirements: distinctBy(requirements, (one) => ("reason" in one ? one.reason : one.name)),
+  });
+}
+
+function requirementsOf(condition: string, audit: Audit, question: Question): Requirement[] {
+  const parsed = parseFailOn(condition) as FailOn;
+  const needed = { kind: "condition", name: `--fail-on ${condition}` } as const;
+  const { failures, open } = gateOf([parsed], audit, question.isStrict);
+  const unmeasured = [...audit.impacts].filter(([, { runs }]) =>
+    runs.every(({ trial: { outcome } }) => outcome !== null && isVacuous([parsed], outcome)),
+  );
+  const unconfirmed = parsed.of === "unavailable" ? confirmationOf(audit.impacts).unconfirmed : [];
+  return [
+    ...failures.map((reason) => failed(needed, reason)),
+    ...open.map((guess) =>
+      untested(
+        { kind: "setting", name: guess.key ?? placeOf(guess) },
+        { reason: reasonOf(guess), remedy: question.remedyFor(guess) },
+      ),
+    ),
+    ...unmeasured.slice(0, 1).map(([{ title }]) =>
+      untested(needed, {
+        reason: `${needed.name} measured nothing, because no write was acknowledged (${title})`,
+        remedy:
+          "correct the settings that block writes, such as a min.insync.replicas above the replication factor",
+      }),
+    ),
+    ...unconfirmed.map((reason) => untested(needed, { reason, remedy: "raise --seeds" })),
+  ];
+}
+
+function reasonOf(guess: Guess): string {
+  const { key, reason, from } = guess;
+  if (reason !== undefined) return reason;
+  if (key === null) return `the effect of ${placeOf(guess)} is unknown`;
+  return `${shortName(key)} is unknown${from === undefined ? "" : ` in ${placeOf(guess)}`}`;
+}
+
+function unfinished(impacts: Impacts): Requirement[] {
+  return [...impacts].flatMap(([{ name, title }, { runs }]) =>
+    runs
+      .filter(({ trial }) => trial.status === "inconclusive")
+      .slice(0, 1)
+      .map(({ trial }) =>
+        untested(
+          { kind: "fault", name },
+          {
+            reason: `${title}: ${trial.why ?? "a trial could not be checked"}`,
+            remedy:
+              "run the command that --verbose prints for that incident, and correct what it reports",
+          },
+        ),
+      ),
+  );
+}
