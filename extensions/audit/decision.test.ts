@@ -38,6 +38,11 @@ const IMPOSSIBLE = [
     {},
   ],
   ["files without a setting", { "server.properties": "num.io.threads=8" }, {}],
+  [
+    "a setting that is not simulated",
+    { ...SAFE, "producer.properties": "acks=all\ninterceptor.classes=com.example.Drop" },
+    {},
+  ],
   ["no acknowledged write", SAFE, { outcome: fakeOutcome({ acknowledged: 0, refused: 9 }) }],
   ["an unfinished trial", SAFE, { status: "inconclusive", why: "it ran out of events" }],
 ];

@@ -1,5 +1,13 @@
 /** Lists what an audit's question requires, and decides its result. */
-import { failed, type Requirement, untested } from "../../src/scenario/requirement.ts";
+import {
+  ASPECTS,
+  bearingOn,
+  failed,
+  GUARANTEED,
+  type Requirement,
+  untested,
+} from "../../src/scenario/requirement.ts";
+import { untestedSettings } from "../../src/scenario/settings/setting-requirements.ts";
 import { type FailOn, isVacuous, parseFailOn } from "../../src/trial/failure/requirements.ts";
 import { type Decision, decide } from "../../src/trial/gate/decide.ts";
 import { STATUSES, type Status } from "../../src/trial/status.ts";
@@ -50,6 +58,10 @@ function requirementsOf(condition: string, audit: Audit, question: Question): Re
     runs.every(({ trial: { outcome } }) => outcome !== null && isVacuous([parsed], outcome)),
   );
   const unconfirmed = parsed.of === "unavailable" ? confirmationOf(audit.impacts).unconfirmed : [];
+  const aspect = parsed.of === "unavailable" ? "outage" : parsed.of;
+  const aspects = [...GUARANTEED, ...ASPECTS.filter((name) => name === aspect)];
+  // The gate has tried the unknown values.
+  const settings = untestedSettings(audit.system.notes.filter(({ unknown }) => !unknown));
   return [
     ...failures.map((reason) => failed(needed, reason)),
     ...open.map((guess) =>
@@ -58,6 +70,7 @@ function requirementsOf(condition: string, audit: Audit, question: Question): Re
         { reason: reasonOf(guess), remedy: question.remedyFor(guess) },
       ),
     ),
+    ...bearingOn(aspects, settings),
     ...unmeasured.slice(0, 1).map(([{ title }]) =>
       untested(needed, {
         reason: `${needed.name} measured nothing, because no write was acknowledged (${title})`,

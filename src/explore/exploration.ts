@@ -4,9 +4,17 @@
  */
 import { availableParallelism } from "node:os";
 import type { Store } from "../campaign/files/store.ts";
+import { type Aspect, bearingOn, GUARANTEED } from "../scenario/requirement.ts";
+import {
+  rejectIgnoredInput,
+  settingRemarks,
+  untestedSettings,
+} from "../scenario/settings/setting-requirements.ts";
+import { notesOfTrial } from "../trial/judge/settings.ts";
 import type { Variant } from "../trial/variant/variant.ts";
 import { getOrCreate } from "../util/maps.ts";
 import { UsageError } from "../util/usage-error.ts";
+import { isOutage } from "./engine/answer.ts";
 import type { Stop } from "./engine/doubts.ts";
 import {
   type Demand,
@@ -77,6 +85,10 @@ const DEEP_FAULTS = 3;
 /** Worst first. */
 export const VERDICT_ORDER: readonly AnyAnswer["verdict"][] = ["violated", "unknown", "held"];
 
+function aspectsOf({ sought }: Inquiry<AnyAnswer>): readonly Aspect[] {
+  return sought.some(isOutage) ? [...GUARANTEED, "outage"] : GUARANTEED;
+}
+
 export class Exploration {
   readonly #request: ExplorationRequest;
   readonly #plan: ExplorationPlan;
@@ -122,6 +134,7 @@ export class Exploration {
       hasTrials: request.hasTrials ?? true,
       ...readPremise(request),
     };
+    rejectIgnoredInput([this.#plan.resolved]);
     const { inquiries, sample, jobs } = workOf(this.#plan, this.#watch, request.sampler);
     this.#inquiries = inquiries.map((inquiry) => ({
       inquiry,
@@ -205,14 +218,19 @@ export class Exploration {
   /** Worst first. Call it after `run` has ended. Throws VariantError. */
   answers(): AnyAnswer[] {
     const { resolved, allowKnownBugs } = this.#plan;
-    const warnings = (resolved.notes ?? []).flatMap(({ warning }) => warning ?? []);
+    const notes = [...(resolved.notes ?? []), ...notesOfTrial(resolved, undefined)];
+    const warnings = notes.flatMap(({ isOfCost, warning }) => (isOfCost ? (warning ?? []) : []));
+    // The unknown values are among the scenario's doubts, and their notes say why.
+    const unknowns = notes.flatMap(({ unknown, warning }) => (unknown ? (warning ?? []) : []));
+    const settings = untestedSettings(notes.filter(({ unknown }) => !unknown));
     const answers = this.#inquiries.map(({ inquiry, tracker }, index) =>
       inquiry.answer({
         reports: tracker.reports(),
         fileSample: inquiry.sought.length === 0 ? undefined : this.#sampleOf(index),
         stop: this.#stop,
         doubts: scenarioDoubts(resolved),
-        notes: [],
+        untested: bearingOn(aspectsOf(inquiry), settings).filter((one) => one.state === "untested"),
+        notes: [...unknowns, ...settingRemarks(notes)],
         warnings,
         allowKnownBugs,
         save: (failure) => this.#save(failure),

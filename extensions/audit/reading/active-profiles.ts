@@ -1,5 +1,5 @@
 /** Decides which of the files of a Spring application's profiles apply, if only their folder is named. */
-import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { remark, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { orElse } from "../../../src/util/or-else.ts";
 import { profilesIn, SPRING_FILE } from "../../settings-files/clients/profiles.ts";
 import { withEnvFile } from "../../settings-files/containers/env-file.ts";
@@ -63,7 +63,7 @@ export class ActiveProfiles {
         : `${files[0]} is not applied. To apply it, name it`;
     return [
       ...doubtful.map(({ file }) => unreadNote(file, warning([file]))),
-      ...(others.length > 0 ? [warningNote("file", warning(others))] : []),
+      ...(others.length > 0 ? [remark("file", warning(others))] : []),
     ];
   }
 

@@ -157,15 +157,9 @@ function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remar
   const isGuessed = [...producers, ...consumers].some(({ isGuess }) => isGuess);
   for (const { source, library } of isGuessed ? readings : []) {
     if (library?.isGuess !== true) continue;
-    remarks.guess({
-      key: null,
-      from: source.files[0].file,
-      isUnsafe: false,
-      remedy: `--client ${library.name}`,
-    });
-    remarks.warn(
-      `${source.files[0].file} is taken for a client of ${library.name}, only because of how it spells a setting. To confirm or correct that, name the library with --client`,
-    );
+    const { file } = source.files[0];
+    const reason = `${file} is taken for a client of ${library.name}, only because of how it spells a setting. To confirm or correct that, name the library with --client`;
+    remarks.doubt(reason, `--client ${library.name}`, file, false);
   }
   if (deployment.storageDoubt !== undefined && !deployment.isEphemeral)
     remarks.warn(deployment.storageDoubt);
@@ -210,16 +204,11 @@ function agreed(
       return { key, value: "1", from: lacking[0], name: "Kafka's default" };
     }
     if (lacking.length > 0 && setting !== "log.dirs") {
+      const from = lacking.join(", ");
+      const text = `${setting}=${winner.value} is not set in ${from}, but applies to all nodes in this audit`;
       if (BROKER_SETTINGS.keys.includes(key))
-        remarks.guess({
-          key: null,
-          from: lacking.join(", "),
-          isUnsafe: false,
-          remedy: `set ${setting} in the file of every broker`,
-        });
-      remarks.warn(
-        `${setting}=${winner.value} is not set in ${lacking.join(", ")}, but applies to all nodes in this audit`,
-      );
+        remarks.doubt(text, `set ${setting} in the file of every broker`, from, false);
+      else remarks.warn(text);
     }
     return winner;
   });

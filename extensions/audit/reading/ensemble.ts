@@ -1,5 +1,5 @@
 /** Decides which of ZooKeeper's own files describe the ensemble of the audited cluster. */
-import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { remark, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { isSameHost, LOCALHOST } from "../../settings-files/hosts.ts";
 import { withoutOtherPlane } from "../../settings-files/other-plane.ts";
 import { listed } from "../../settings-files/text/listed.ts";
@@ -35,7 +35,7 @@ export function withEnsemble(all: readonly Reading[], named: readonly string[]):
       ...notes,
       ...left
         .filter(isNamed)
-        .map((file) => warningNote("file", `${filesOf(file)} is not applied: ${reason}`)),
+        .map((file) => remark("file", `${filesOf(file)} is not applied: ${reason}`)),
     ],
   };
 }

@@ -1,7 +1,7 @@
 /** Reads the files and folders that an audit is given, and lists the files that it leaves out. */
 
 import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
-import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { remark, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { distinctBy } from "../../../src/util/group-by.ts";
 import { DEPLOYMENT_FORMATS } from "../../settings-files/formats.ts";
 import { isOfQuorum } from "../../settings-files/other-plane.ts";
@@ -87,7 +87,7 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
     ...leftoverNotes(inFolders, read, skipped, disk),
   ];
   if (readings.length > 0 && inFolders.length > 0 && !readings.some(isCluster))
-    notes.push(warningNote("file", NO_BROKERS));
+    notes.push(remark("file", NO_BROKERS));
   if (readings.length > 0)
     return {
       readings: preferSnapshot(readings),

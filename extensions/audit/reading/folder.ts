@@ -2,7 +2,7 @@
 
 import { shellWord } from "../../../src/campaign/shell-word.ts";
 import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
-import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { remark, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
@@ -140,7 +140,7 @@ function otherQuorumNotes(files: readonly string[]): SettingNote[] {
     files.length > 1
       ? `${listed(files)} seem to belong to other environments, and are not applied. To apply one, name it`
       : `${files[0]} seems to belong to another environment, and is not applied. To apply it, name it`;
-  return files.length > 0 ? [warningNote("file", warning)] : [];
+  return files.length > 0 ? [remark("file", warning)] : [];
 }
 
 /** The name of a logger, such as `org.apache.kafka`, configures none. */

@@ -1,6 +1,10 @@
 /** Collects the assumptions and warnings that arise while an audit reads its files. */
 
-import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import {
+  remark,
+  type SettingNote,
+  warningNote,
+} from "../../../src/scenario/settings/read-settings.ts";
 import type { Guess } from "../system.ts";
 
 export class Remarks {
@@ -20,10 +24,10 @@ export class Remarks {
     this.guesses.push(guess);
   }
 
-  /** Records that the audited system may not be the one in the files. Any harm that it shows still stands. */
-  doubt(reason: string, remedy: string, from: string): void {
-    this.warn(reason);
-    this.guess({ key: null, isUnsafe: false, onlyAdds: true, reason, remedy, from });
+  /** Records that the audited system may not be the one in the files. With `onlyAdds`, its harm still stands. */
+  doubt(reason: string, remedy: string, from: string, onlyAdds: boolean = true): void {
+    this.notes.push(warningNote("file", reason, { remedy }));
+    this.guess({ key: null, isUnsafe: false, onlyAdds, reason, remedy, from });
   }
 
   /** Records the default for a value that files of this kind never state. */
@@ -33,10 +37,11 @@ export class Remarks {
 
   defaultNotes(): SettingNote[] {
     const warning = `the files leave out values, which get their defaults. To state them, adjust and pass ${this.defaults.join(" ")}`;
-    return this.defaults.length > 0 ? [warningNote("file", warning)] : [];
+    return this.defaults.length > 0 ? [remark("file", warning)] : [];
   }
 
+  /** Records something that cannot change an answer, or whose effect a guess stands for. */
   warn(text: string): void {
-    this.notes.push(warningNote("file", text));
+    this.notes.push(remark("file", text));
   }
 }

@@ -1,5 +1,5 @@
 /** Lets the snapshot of a running cluster replace what other files say about its brokers and topics. */
-import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { remark, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { filesOf, isCluster, isOfZooKeeper } from "./choice.ts";
 import { emptied, type Reading } from "./readings.ts";
 
@@ -59,6 +59,6 @@ function withoutCluster(reading: Reading, snapshot: Reading): Reading {
   return {
     ...emptied(reading),
     ...{ overrides, deployment, syntax, library: reading.library },
-    notes: [...(isOfSnapshot(reading) ? [] : notes), warningNote("file", replaced)],
+    notes: [...(isOfSnapshot(reading) ? [] : notes), remark("file", replaced)],
   };
 }

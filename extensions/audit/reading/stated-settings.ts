@@ -6,7 +6,7 @@
 import { COPIES } from "../../../src/advice/settings.ts";
 import type { SystemSettings } from "../../../src/cli/request/extension.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
-import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
+import { HARMLESS, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import type { Guess } from "../system.ts";
 import { DEFAULT_FACTOR, type Parts, partsOf, takesDefaultFactor } from "./assemble.ts";
 import { groupOf, overridesOf } from "./clients.ts";
@@ -33,7 +33,8 @@ export function statedSettings(
   const remarks = new Remarks();
   const { parts, stated } = partsOf(readings, { overrides: given }, remarks);
   for (const { file, reason } of files.skipped)
-    if (paths.includes(file)) remarks.warn(`${file} is not read: ${reason}`);
+    if (paths.includes(file))
+      remarks.doubt(`${file} is not read: ${reason}`, `Leave out ${file}`, file);
   const hasPlane = stated.some(({ key }) => CONTROL_PLANE.test(key));
   const ofCluster = parts.overrides.filter(
     (override) =>
@@ -117,6 +118,6 @@ function narrowing(guesses: readonly Guess[]): (note: SettingNote) => SettingNot
     const keys = unknown.keys.filter((key) => open.has(key));
     const matters =
       unknown.keys.length === 0 ? !unknown.onlyRefers && !unknown.onlyIf : keys.length > 0;
-    return matters ? { ...note, unknown: { ...unknown, keys } } : note;
+    return matters ? { ...note, unknown: { ...unknown, keys } } : { ...note, ...HARMLESS };
   };
 }

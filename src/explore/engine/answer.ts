@@ -111,7 +111,7 @@ export interface CommonAnswer<Found = Counterexample<unknown, unknown>> {
   readonly untested: readonly UntestedRequirement[];
   /** How the search simplifies what it was given. A pass shows these only with `--verbose`. */
   readonly notes: readonly string[];
-  /** The warnings about the scenario and its settings files. */
+  /** The warnings about cost. */
   readonly warnings: readonly string[];
   readonly kafka: string;
   readonly mode: "kraft" | "zookeeper";

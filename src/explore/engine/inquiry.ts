@@ -1,4 +1,5 @@
 /** One answer, and the independent searches that it needs. */
+import type { UntestedRequirement } from "../../scenario/requirement.ts";
 import type { Damage } from "./answer.ts";
 import type { Doubt, Stop } from "./doubts.ts";
 import type { Report, UnsavedFailure } from "./report.ts";
@@ -70,6 +71,8 @@ export interface Results extends Pick<Demand, "allowKnownBugs"> {
   readonly fileSample?: SampleReport | null | undefined;
   readonly stop: Stop | null;
   readonly doubts: readonly Doubt[];
+  /** The settings that bear on the question, and that are not simulated. */
+  readonly untested: readonly UntestedRequirement[];
   readonly notes: readonly string[];
   readonly warnings: readonly string[];
   /** Returns the path of the file, or null if it cannot be written. */

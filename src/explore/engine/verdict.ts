@@ -65,7 +65,7 @@ export function conclude<Kind, State>(found: Evidence): Conclusion<Kind, State> 
   const hasIdlePart = variantName !== null && (idle.length > 0 || decisions.length === 0);
   if (hasIdlePart && !isViolated && doubts.length === 0)
     doubts.push({ kind: "never-differed", from: unmodified, decisions: idle });
-  const untested = untestedOf(doubts);
+  const untested = [...evidence.untested, ...untestedOf(doubts)];
   return {
     verdict: verdictOf(isViolated, untested),
     doubts: untested.map(({ reason }) => reason),
