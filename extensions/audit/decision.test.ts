@@ -40,7 +40,7 @@ const IMPOSSIBLE = [
   ["files without a setting", { "server.properties": "num.io.threads=8" }, {}],
   [
     "a setting that is not simulated",
-    { ...SAFE, "producer.properties": "acks=all\ninterceptor.classes=com.example.Drop" },
+    { ...SAFE, "3.properties": broker(3, "remote.log.storage.system.enable=true") },
     {},
   ],
   ["no acknowledged write", SAFE, { outcome: fakeOutcome({ acknowledged: 0, refused: 9 }) }],

@@ -82,10 +82,9 @@ export async function auditCommandLine(
   options: AuditCommandOptions,
   io: Io,
 ): Promise<ExitCode> {
-  rejectIgnoredFlags(options);
+  checkFlags(options);
   const range = readSeeds(options);
   const workers = readWorkers(options.workers) ?? availableParallelism();
-  readFailOn(options.failOn);
   const { overrides } = readSettingsOptions(options, io);
   const { files, readings } = await readInputs(paths, options, io, {
     library: runningLibrary(overrides),
@@ -122,12 +121,7 @@ export async function auditCommandLine(
     now: io.now,
   }).finally(() => runner.close());
   if (io.terminal) io.err("\n");
-  const question: Question = {
-    failOn: conditionsIn(options.failOn),
-    isStrict: options.strict,
-    allowKnownBugs: options.allowKnownBugs,
-    remedyFor: (guess) => stepFor(guess, readings),
-  };
+  const question = questionOf(options, readings);
   const { fileOf, commands } = writeFiles(audit, options, io);
   const found = auditReport(about, audit, fileOf, commands, question);
   const report = withDecision(found, decideAudit(audit, question));
@@ -154,6 +148,15 @@ export async function auditCommandLine(
   return report.exitCode;
 }
 
+function questionOf(options: AuditCommandOptions, readings: Readings): Question {
+  return {
+    failOn: conditionsIn(options.failOn),
+    isStrict: options.strict,
+    allowKnownBugs: options.allowKnownBugs,
+    remedyFor: (guess) => stepFor(guess, readings),
+  };
+}
+
 /** These flags concern the trials, of which a dry run has none. */
 const TRIAL_FLAGS = {
   failOn: "--fail-on",
@@ -164,8 +167,9 @@ const TRIAL_FLAGS = {
   report: "--report",
 } as const;
 
-function rejectIgnoredFlags(options: AuditCommandOptions): void {
-  if (options.strict === true && conditionsIn(options.failOn).length === 0)
+function checkFlags(options: AuditCommandOptions): void {
+  const conditions = readFailOn(options.failOn);
+  if (options.strict === true && conditions.length === 0)
     throw new UsageError("--strict needs --fail-on, such as --fail-on loss");
   const [, flag] =
     Object.entries(TRIAL_FLAGS).find(

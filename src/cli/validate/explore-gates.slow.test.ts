@@ -17,6 +17,10 @@ producers: [{ rate: 10 }]
 
 folder.write("safe.yaml", SCENARIO);
 folder.write(
+  "tiered.yaml",
+  `${SCENARIO}cluster: { config: { remote.log.storage.system.enable: true } }`,
+);
+folder.write(
   "throws.mjs",
   "export default (now) => now.replicas.every(({ log }) => log.length <= 3 || now.missing);",
 );
@@ -29,18 +33,20 @@ const GATES = [
 const IMPOSSIBLE = [
   ["--property ./throws.mjs", 2],
   [variantIn(folder, "same", "highWatermark: (_, kafka) => kafka()"), 2],
-  ["--kafka 3.9 --set min.insync.replicas=4", 2],
+  ["--kafka 2.8 --set acks=all --set topics[0].config.min.insync.replicas=4", 2],
+  ["tiered.yaml", 2],
   ["--faults 9 --budget 1ms", 2],
   ["--fail-on unavailable --down 1", 64],
 ] as const;
 
 test.each(GATES)("%s", { timeout: 120_000 }, async (gate) => {
-  const line = `safe.yaml ${gate} --faults 0 --junit result.xml`;
-  const passing = await exploreIn(folder, line);
+  const line = `${gate} --faults 0 --junit result.xml`;
+  const passing = await exploreIn(folder, `safe.yaml ${line}`);
   expect(passing).toMatchObject({ code: 0, status: "passed", exitCode: 0, untested: [] });
   expect(passing.screen).not.toMatch(/Warning|Untested/);
   for (const [flags, code] of IMPOSSIBLE) {
-    const result = await exploreIn(folder, `${line} ${flags}`);
+    const scenario = flags.endsWith(".yaml") ? "" : "safe.yaml ";
+    const result = await exploreIn(folder, `${scenario}${line} ${flags}`);
     expect([flags, result.code]).toEqual([flags, code]);
     if (code === 64) continue;
     expect(result).toMatchObject({ status: "inconclusive", exitCode: 2, verdict: "unknown" });

@@ -175,7 +175,7 @@ export function commonRows(
     { label: "Untested", lines: doubts.slice(verdict === "unknown" ? 1 : 0) },
     { label: "To test it", lines: [...new Set(untested.map(({ remedy }) => remedy))] },
     warningRow(warnings),
-    { label: "Note", lines: isVerbose || verdict === "unknown" ? notes : [] },
+    { label: "Note", lines: isVerbose || verdict !== "held" ? notes : [] },
   ];
 }
 

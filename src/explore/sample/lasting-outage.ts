@@ -55,7 +55,7 @@ export function patienceOf(
   const own = producers.filter((_, i) =>
     producerNames(scenario, i).some((name) => name === client),
   );
-  // No write waits for a consumer or for another producer, and no read waits for a producer without transactions.
+  // No write waits for a consumer or another producer, and a read waits only for transactions.
   const isOfReads = harm === "read-outage";
   const readers = [...(isOfReads ? consumers : []), ...(streams ? [streams] : [])];
   const writers = [...own, ...(transfers ? [transfers] : [])];
