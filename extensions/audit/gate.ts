@@ -1,6 +1,6 @@
 /** Decides `--fail-on`. An unknown value counts only if it could change the answer. */
 
-import { brokenBy, type FailOn } from "../../src/trial/failure/requirements.ts";
+import { brokenBy, type FailOn } from "../../src/trial/failure/conditions.ts";
 import type { Audit } from "./audit.ts";
 import { canCause } from "./ensemble-failures.ts";
 import { type Impact, provesNothing } from "./impact.ts";

@@ -103,7 +103,7 @@ it.each([
 ])(
   "with the rates %j, a higher one for %s and %j gets the warning %s",
   (b1, direction, others, warning) => {
-    const { warnings } = runFields({
+    const { notes = [] } = runFields({
       duration: "3s",
       capacity: { b1 },
       topics: [{ name: "orders" }],
@@ -112,6 +112,6 @@ it.each([
         { capacity: "b1", direction, bytesPerSecond: 5_000_000, at: "1s", for: "1s" },
       ],
     });
-    expect(warnings.join()).toMatch(warning);
+    expect(notes.join()).toMatch(warning);
   },
 );

@@ -183,11 +183,13 @@ export type {
   BlockingState,
   Cause,
   Latency,
+  MemberOutage,
   Outage,
   OutageSpan,
   Outcome,
   PartitionOutcome,
   ReaderOutcome,
+  ScopeOutcome,
   TopicOutcome,
 } from "../trial/outcome/outcome.ts";
 export type {
@@ -211,3 +213,4 @@ export { defineVariant, type Variant } from "../trial/variant/variant.ts";
 
 /** The known-wrong behaviors that can be planted in the model, by id. */
 export const VARIANTS: { readonly [Id in VariantId]: VariantEntry } = ENTRIES;
+export type { ClientWork, FaultInForce, WriterWork } from "../trial/outcome/work.ts";

@@ -1,7 +1,7 @@
 /** Shared definitions for the modules that register commands. */
 
 import { type Command, Option } from "commander";
-import { FAIL_ON_FORMS } from "../trial/failure/requirements.ts";
+import { FAIL_ON_FORMS } from "../trial/failure/conditions.ts";
 import type { ExitCode } from "./exit-code.ts";
 import type { CommandDetails } from "./help/command-details.ts";
 import type { Io } from "./io.ts";

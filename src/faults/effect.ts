@@ -21,6 +21,8 @@ export interface Shortfall {
    */
   readonly degree: "futile" | "missed" | "partial";
   readonly reason: string;
+  /** True if the fault began as it was written, and merely did no harm or was cut short. */
+  readonly hasBegun?: boolean;
 }
 
 /** Adds a shortfall that applies if `why` returns a reason. It takes precedence over earlier ones. */
@@ -28,17 +30,20 @@ export function fallingShort(
   base: Effect,
   degree: Shortfall["degree"],
   why: () => string | null,
+  { hasBegun = false }: Pick<Shortfall, "hasBegun"> = {},
 ): Effect {
   const shortfall = () => {
     const reason = why();
-    return reason === null ? (base.shortfall?.() ?? null) : { degree, reason };
+    return reason === null ? (base.shortfall?.() ?? null) : { degree, reason, hasBegun };
   };
   return { ...base, shortfall };
 }
 
 /** Marks a fault as futile if the field that sets its strength is 0. */
 export function unlessZero(field: string, value: number, base: Effect): Effect {
-  return fallingShort(base, "futile", () => (value === 0 ? `${field} is 0` : null));
+  return fallingShort(base, "futile", () => (value === 0 ? `${field} is 0` : null), {
+    hasBegun: true,
+  });
 }
 
 /** The result of a fault that worked as intended. */

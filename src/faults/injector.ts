@@ -68,6 +68,8 @@ export interface Progress {
   /** The furthest stage that it has reached. A fault without a trigger starts as `scheduled`. */
   stage: "waiting" | "scheduled" | "unmatched" | "injected";
   readonly effects: (Effect & { readonly targets: readonly string[] })[];
+  /** When its last start is due, among those that are known so far. */
+  lastDue?: Micros;
   /** Why it was injected on fewer nodes than it asks for. */
   omission?: string;
   /** The fault as it was scheduled, with an absolute time. */
@@ -259,6 +261,7 @@ export class FaultInjector {
 
   #enter(due: Due): void {
     this.#due.add(due);
+    if (due.progress) due.progress.lastDue = Math.max(due.progress.lastDue ?? 0, due.time);
     const others = this.#byTime.get(due.time);
     if (others !== undefined) {
       others.push(due);

@@ -142,7 +142,12 @@ export class StruckLinks {
         act(world, a, b);
       }
     }
-    return fallingShort(effect(), "missed", () => (wasConnected ? null : "no connection was open"));
+    return fallingShort(
+      effect(),
+      "missed",
+      () => (wasConnected ? null : "no connection was open"),
+      { hasBegun: true },
+    );
   }
 
   /** Adds a rule for messages from the peers to the targets. */

@@ -61,7 +61,10 @@ test.each([
   [`{ pause: "b1, except(b2, b2)", ${T} }`, `${PART} entry 2 of its list matched no node`],
   [ROLL, `${PART} the load ended before it reached b3`],
 ])("%s is reported", (faults, warning) => {
-  expect(run(faults).warnings).toEqual([expect.stringContaining(warning)]);
+  const { notes, requirements } = run(faults);
+  expect(notes).toEqual([expect.stringContaining(warning)]);
+  const isHarmless = /is 0|no connection was open/.test(warning);
+  expect(requirements.at(-1).state).toBe(isHarmless ? "met" : "untested");
 });
 
 test.each([
@@ -70,7 +73,9 @@ test.each([
   `{ session-expiry: b1, ${T} }, { pause: "some(3, brokers)", ${T} }`,
   `{ kill: b1, ${T} }, { kill: b1, at: 1500ms, for: 1s }, { slow: b1, by: 1ms, at: 1200ms }`,
 ])("%s is not reported", (faults) => {
-  expect(run(faults).warnings).toEqual([]);
+  const { notes, requirements } = run(faults);
+  expect(notes).toBeUndefined();
+  expect(requirements.filter(({ kind, state }) => kind === "fault" && state !== "met")).toEqual([]);
 });
 
 test("a recorded plan has only the steps that happened, and replays without new warnings", () => {
@@ -78,7 +83,7 @@ test("a recorded plan has only the steps that happened, and replays without new 
   const { plan, fingerprint } = run(faults);
   const stopped = plan.faults.filter(({ kind, target }) => kind === "stop" && target !== "none");
   expect(stopped.map(({ target }) => target)).toEqual(["b1", "b2"]);
-  expect(run(faults, plan)).toMatchObject({ fingerprint, warnings: [] });
+  expect(run(faults, plan)).toMatchObject({ fingerprint, requirements: [] });
 });
 
 test.each([
@@ -93,7 +98,7 @@ test.each([
 
 function check(faults, numRuns) {
   const workload = workloads({ rate: 2, duration: "3s", producers: 1, consumers: 1 });
-  const hasNoEffectWarning = ({ warnings }) => warnings.some((one) => one.includes(NONE));
+  const hasNoEffectWarning = ({ notes = [] }) => notes.some((one) => one.includes(NONE));
   const property = trialProperty({ workload, faults }, (result) => !hasNoEffectWarning(result));
   const { errorInstance } = fc.check(property, { seed: 1, numRuns, endOnFailure: true });
   return errorInstance?.message ?? null;

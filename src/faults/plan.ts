@@ -5,6 +5,7 @@
  * be printed, replayed and shrunk. The kinds are defined in `kinds`, targets in `targets.ts`, and
  * the file format in `schema.ts`.
  */
+import type { Micros } from "../sim/index.ts";
 import type { Fault } from "./kinds/index.ts";
 
 export {
@@ -22,4 +23,6 @@ export {
 /** The faults of a trial. A plan is data, so it can be printed, replayed and shrunk. */
 export interface FaultPlan {
   readonly faults: readonly Fault[];
+  /** How long the load lasted, if the scenario has no `duration` and its faults or actions needed more time. */
+  readonly loadDuration?: Micros;
 }

@@ -61,6 +61,7 @@ import {
 import { formatPlace, remark, type SettingNote } from "./settings/read-settings.ts";
 import { unappliedNotes } from "./unapplied/index.ts";
 import { contradictions } from "./validation/contradictions.ts";
+import { type WrittenInput, writtenInput } from "./written-input.ts";
 
 /**
  * A validated scenario with all defaults filled in and no random choices left. It is plain data.
@@ -80,6 +81,8 @@ export interface ResolvedScenario {
   readonly unenforced?: Expected;
   /** True if it was resolved from a scenario that comes with kafka-trial. */
   readonly isShipped?: boolean | undefined;
+  /** Where the file has the faults and actions that a pass needs. Without it, all of them may miss. */
+  readonly written?: WrittenInput | undefined;
 }
 
 /** The fields of `expect:` that a scenario file sets. */
@@ -195,10 +198,8 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
     isShipped ? variant : null,
   );
   const fitted = fitTopics(withTopicDefaults(value), changes, isShipped, left);
-  const withLibrary = withClients(
-    withoutZooKeeper(fitted),
-    (kafka?.release ?? DEFAULT_KAFKA).patch,
-  );
+  const { patch } = kafka?.release ?? DEFAULT_KAFKA;
+  const withLibrary = withClients(withoutZooKeeper(fitted), patch);
   const released = withReleaseDefaults(withLibrary, kafka);
   const grouped = withGroupProtocols(released, { written, overrides: changes, notes: left });
   const resolved = withExpectedStatus(grouped);
@@ -233,7 +234,8 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   const scenario = withMaintenance(underLoad(searched), streams, drawn);
   const choice = { own, converted: meant, kafka, overrides: implied, seed, variant, isShipped };
   const expected = splitExpectations(writtenOf(resolved, scenario.expect), choice);
-  return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], ...expected, isShipped };
+  const input = { isShipped, written: writtenInput(parsed, file, drawn, value as Fields) };
+  return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], ...expected, ...input };
 }
 
 /** Translates the overrides that real brokers or a real client library take under their own names. */

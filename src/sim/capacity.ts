@@ -27,7 +27,18 @@ export interface TransferPath {
 interface QueuedMessage {
   readonly sequence: number;
   readonly message: unknown;
+  readonly since: Micros;
   bytesLeft: number;
+}
+
+/** A step of the sender: one of its messages no longer waits for a limited network. */
+export interface MessageWaited {
+  readonly kind: "MessageWaited";
+  readonly to: number;
+  readonly type: string;
+  readonly since: Micros;
+  /** False if it was dropped with its connection. */
+  readonly hasLeft: boolean;
 }
 
 /** The messages that wait on one path, oldest first. */
@@ -77,7 +88,12 @@ export class Capacity {
 
   /** Delivers the message at once if nothing limits its path. */
   send(path: TransferPath, sequence: number, message: unknown): void {
-    const queued = { sequence, message, bytesLeft: bytesOf(path.service, message) };
+    const queued = {
+      sequence,
+      message,
+      since: this.#kernel.now,
+      bytesLeft: bytesOf(path.service, message),
+    };
     const waiting = this.#transfers.get(path)?.messages;
     if (waiting !== undefined) {
       if (waiting.push(queued) > this.#kernel.limits.maxStalledMessages)
@@ -101,9 +117,23 @@ export class Capacity {
 
   /** Drops the messages that wait on a path. Returns false if there were none. */
   cancel(path: TransferPath | null): boolean {
-    if (path === null || !this.#transfers.delete(path)) return false;
+    const transfer = path === null ? undefined : this.#transfers.get(path);
+    if (transfer === undefined) return false;
+    this.#transfers.delete(transfer.path);
+    for (const queued of transfer.messages) this.#endWait(transfer.path, queued, false);
     this.share();
     return true;
+  }
+
+  #endWait(
+    { from, to, service }: TransferPath,
+    { message, since }: QueuedMessage,
+    hasLeft: boolean,
+  ): void {
+    if (isControlPacket(message)) return;
+    const type = service.typeOf(message);
+    const step: MessageWaited = { kind: "MessageWaited", to, type, since, hasLeft };
+    this.#kernel.observeStep(step, from);
   }
 
   isCarrying(type: string): boolean {
@@ -117,7 +147,9 @@ export class Capacity {
   /** Called by the kernel when the oldest message on a path has passed. */
   complete(path: TransferPath): void {
     const transfer = this.#transfers.get(path) as Transfer;
-    const { sequence, message } = transfer.messages.shift() as QueuedMessage;
+    const queued = transfer.messages.shift() as QueuedMessage;
+    const { sequence, message } = queued;
+    this.#endWait(path, queued, true);
     // None of the past time counts for the next message.
     transfer.bytesPerSecond = 0;
     if (transfer.messages.length === 0) this.#transfers.delete(path);

@@ -1,5 +1,6 @@
 /** The deterministic simulator's interface to the layers above it. */
 export { AssertionFailed } from "./assertion.ts";
+export type { MessageWaited } from "./capacity.ts";
 export { NodeClock, REALISTIC_DATE } from "./clock.ts";
 export type {
   CloseReason,

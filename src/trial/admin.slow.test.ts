@@ -120,7 +120,7 @@ admin:
       "delete records of orders-1 before -1: ok",
     ]);
     const rejection = "rejected: UNKNOWN_TOPIC_OR_PARTITION";
-    expect(result.warnings).toEqual([`"delete extra" was ${rejection}`]);
+    expect(result.notes).toEqual([`"delete extra" was ${rejection}`]);
     expect(result.timeline.map(({ description }) => description)).toContain(
       `operator: delete extra (${rejection})`,
     );

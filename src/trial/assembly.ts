@@ -45,6 +45,7 @@ import { OverlapProof } from "./judge/overlap-proof.ts";
 import { Reporter } from "./judge/reporter.ts";
 import type { OptionsOf, PlannedTrial, ReviewOption } from "./options.ts";
 import { ClusterWatch } from "./outcome/health/cluster-watch.ts";
+import { watchUnconfirmedSends } from "./outcome/health/unconfirmed-sends.ts";
 import { blockedWrites } from "./outcome/outages/causes.ts";
 import { effectiveMinIsr } from "./outcome/outages/past-state.ts";
 import { Deletions } from "./outcome/records/deletions.ts";
@@ -117,6 +118,10 @@ export class Assembly {
   readonly incarnations: TopicIncarnations | null;
   /** Null unless the trial is a cell of the grid. */
   readonly overlap: OverlapProof | null;
+  /** How long the load lasted, if it was extended for the written faults and actions. */
+  loadDuration: Micros | null = null;
+  /** True if a stuck read kept `checkReplicas` from making every replica the leader. */
+  isTourCutShort = false;
   /** They are added last, because they need the whole trial. */
   outsideClients: OutsideClients | null = null;
 
@@ -155,6 +160,7 @@ export class Assembly {
     if (scenario.scaleTcp) world.network.tcp = tcpTimers(speedup);
     if (scenario.scaleReconnects) world.network.reconnectSpeedup = speedup;
     this.watch = new ClusterWatch(world, view);
+    watchUnconfirmedSends(world, this.watch, this.recorder.load);
     this.health = watchHealth(this.cluster, this.watch, this.facts);
     this.deletions = new Deletions(world.observers, invariants?.shadow ?? null);
     this.goals = invariants === null ? null : new GoalTracker(world.observers, invariants.shadow);
@@ -242,6 +248,7 @@ export class Assembly {
       cluster,
       scenario,
       seed: this.#seed,
+      isReplay: this.options.plan != null,
       facts,
       liveness,
       injector,

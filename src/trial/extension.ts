@@ -16,6 +16,8 @@ export interface TrialParts {
   readonly cluster: Cluster;
   readonly scenario: Scenario;
   readonly seed: string;
+  /** True if a recorded plan takes the place of the scenario's faults. */
+  readonly isReplay: boolean;
   readonly facts: ClusterFacts;
   readonly liveness: Liveness;
   readonly injector: FaultInjector;

@@ -19,15 +19,15 @@ faults: ${JSON.stringify(faults)}`;
 
 test("a livelock after a violation ends the trial, which says so", () => {
   const restarts = ["1s", "3s"].map((at) => ({ stop: "leader(orders-0)", at, for: "1s" }));
-  const { status, warnings, events } = run(restarts);
+  const { status, notes, events } = run(restarts);
   expect(status).toBe("violated");
-  expect(warnings.join()).toMatch(/cut short.*b\d truncated orders-0 \d+ times/);
+  expect(notes.join()).toMatch(/cut short.*b\d truncated orders-0 \d+ times/);
   expect(events).toBeLessThan(100_000);
 });
 
 test("a violation without a livelock lets the trial finish", () => {
-  const { status, warnings, phases } = run([]);
-  expect([status, warnings, phases.at(-1).name]).toEqual(["violated", [], "final reads"]);
+  const { status, notes = [], phases } = run([]);
+  expect([status, notes, phases.at(-1).name]).toEqual(["violated", [], "final reads"]);
 });
 
 test("followers that poll without waiting do not end a trial that recovers", () => {

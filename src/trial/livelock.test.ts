@@ -8,9 +8,7 @@ test("a stalled cluster runs for three more seconds, and the result says why it 
   world.runUntil(10 * SECOND);
   guard.stalled();
   expect(() => world.runUntil(500 * SECOND)).toThrow(LimitReached);
-  expect(guard.warnings).toEqual([
-    expect.stringMatching(/at 13\.0+s, because the cluster did not/),
-  ]);
+  expect(guard.notes).toEqual([expect.stringMatching(/at 13\.0+s, because the cluster did not/)]);
 });
 
 /** Recovers while a client sends one type of message at a fixed interval. */
@@ -55,7 +53,7 @@ test("a request that repeats without a backoff ends the recovery, and is named",
 });
 
 test("a loop after a known bug is slowed down once, and ends the trial if that does not help", () => {
-  expect(recover("Metadata.request", 1000, 0, "some-bug", 30_000).warnings).toEqual([
+  expect(recover("Metadata.request", 1000, 0, "some-bug", 30_000).notes).toEqual([
     expect.stringMatching(/after the bug some-bug.*from c1 to b1 took 50ms longer/),
   ]);
   expect(() => recover("Metadata.request", 1000, 0, "some-bug")).toThrow(/in a loop/);

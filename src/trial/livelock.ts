@@ -46,7 +46,7 @@ const AFTER_STALL = 3 * SECOND;
 
 export class LivelockGuard {
   /** Says that the trial was cut short, or that a loop was slowed down. */
-  readonly warnings: string[] = [];
+  readonly notes: string[] = [];
   readonly #world: World;
   readonly #operations: () => number;
   readonly #slowed = new Set<string>();
@@ -148,7 +148,7 @@ export class LivelockGuard {
     const { network, now } = this.#world;
     const link = network.link(route.from.id, route.to.id);
     link.latency = { ...link.latency, minimum: link.latency.minimum + BRAKE };
-    this.warnings.push(
+    this.notes.push(
       `${description} after the bug ${bug}, so from ${formatTime(now)} on, messages from ${name} ` +
         `took ${BRAKE / MILLISECOND}ms longer to let the trial end`,
     );
@@ -166,7 +166,7 @@ export class LivelockGuard {
   #cutShort(reason: string): never {
     const { now, events } = this.#world;
     const message = `the trial was cut short at ${formatTime(now)}, because ${reason}`;
-    this.warnings.push(message);
+    this.notes.push(message);
     throw Object.assign(new LimitReached("maxEvents", events), { message });
   }
 }

@@ -3,8 +3,9 @@ import { describe, expect, it } from "vitest";
 import { summarize } from "../analysis/summary/summary.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { parseFailOn } from "./failure/conditions.ts";
 import { exceededLatency } from "./failure/latency.ts";
-import { isVacuous, parseFailOn, unmetDemands, whyUnmeasured } from "./failure/requirements.ts";
+import { isVacuous, unmetDemands, whyUnmeasured } from "./failure/requirements.ts";
 import { runTrial } from "./trial.ts";
 
 const CLUSTER = `cluster: { zookeeper: 1, brokers: 2 }

@@ -211,9 +211,9 @@ describe("a plan", () => {
       {},
       moves("orders", 2, { to: [1, 4] }).map((move, i) => ({ ...move, throttle: (i + 1) * 1e6 })),
     ],
-  ])("runs with the warning %s", (warning, fields, admin) => {
-    const { warnings, actions } = run({ topics: [topic("orders", 2)], ...fields, admin });
-    expect(warnings.filter((text) => text.includes("ran, but"))).toEqual([
+  ])("runs with the note %s", (warning, fields, admin) => {
+    const { notes, actions } = run({ topics: [topic("orders", 2)], ...fields, admin });
+    expect(notes.filter((text) => text.includes("ran, but"))).toEqual([
       expect.stringMatching(warning),
     ]);
     expect(actions[0].moves.completed).toBe(2);
@@ -235,12 +235,12 @@ describe("a plan", () => {
   });
 
   it("has one warning for many moves that are rejected", () => {
-    const { warnings } = run({
+    const { notes } = run({
       topics: [topic("orders", 6)],
       faults: [{ kill: "b4", at: "0s", for: "7s" }],
       admin: moves("orders", 6, { at: "5s", to: [1, 2, 4] }),
     });
-    expect(warnings).toEqual([
+    expect(notes).toEqual([
       '"reassign 6 partitions of orders" was rejected: INVALID_REPLICA_ASSIGNMENT',
     ]);
   });

@@ -22,6 +22,7 @@ import { stringDeserializer, stringSerializer } from "../model/clients/serialize
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { MicroOp, OpFunction, OpType } from "../observe/history/history.ts";
 import type { Roles } from "../observe/state/roles.ts";
+import { type Needed, type Requirement, untested } from "../scenario/requirement.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import {
   type Flow,
@@ -154,7 +155,7 @@ export class OwnRuntime implements Participant {
   readonly #surroundings: Surroundings;
   readonly #nodes: SimNode[] = [];
   readonly #finishers: (() => void)[] = [];
-  readonly #warnings = new Set<string>();
+  readonly #untested = new Map<string, Requirement>();
   readonly #events: TimelineEvent[] = [];
   /** The workloads whose `main` has not returned, and whether each has created a producer. */
   readonly #running = new Map<string, boolean>();
@@ -174,8 +175,10 @@ export class OwnRuntime implements Participant {
       /\bclients\b/.test(`${fault.target} ${"peers" in fault ? fault.peers : ""}`),
     );
     if (aimsAtClients && this.#nodes.length > 0)
-      this.#warnings.add(
-        `${OWN_WORKLOAD}s are not part of the target clients. Reach them with a custom fault`,
+      this.#leaveUntested(
+        { kind: "fault", name: "the target clients" },
+        `${OWN_WORKLOAD}s are not part of the target clients`,
+        "Reach them with a custom fault, and name the other clients in the target",
       );
   }
 
@@ -210,11 +213,29 @@ export class OwnRuntime implements Participant {
 
   contribution(): Contribution {
     const { faults = [] } = this.#parts;
+    const late = faults
+      .filter(({ name }) => !this.#applied.some((applied) => applied.name === name))
+      .map(({ name }) => `your fault "${name}"`)
+      .filter((name) => this.#surroundings.control.stopped && !this.#untested.has(name))
+      .map((name) =>
+        untested(
+          { kind: "fault", name },
+          {
+            reason: `${name} never fired: the load had already ended`,
+            remedy: "Raise duration",
+            isOnceEnough: true,
+          },
+        ),
+      );
     return {
       events: this.#events,
-      notes: [...this.#warnings],
+      requirements: [...this.#untested.values(), ...late],
       activity: faults.length > 0 ? { ownFaults: this.#applied } : {},
     };
+  }
+
+  #leaveUntested(needed: Needed, reason: string, remedy: string): void {
+    this.#untested.set(needed.name, untested(needed, { reason, remedy }));
   }
 
   #apply(fault: OwnFault): void {
@@ -223,8 +244,10 @@ export class OwnRuntime implements Participant {
     this.#events.push({ at, description: `your fault "${fault.name}" is applied` });
     const returned: unknown = fault.apply(cluster.world, roles);
     if ("then" in Object(returned) || "throw" in Object(returned))
-      this.#warnings.add(
-        `your fault "${fault.name}" did not run to its end, because apply returned a promise or a generator. Schedule later steps with world.at`,
+      this.#leaveUntested(
+        { kind: "fault", name: `your fault "${fault.name}"` },
+        `your fault "${fault.name}" did not run to its end, because apply returned a promise or a generator`,
+        "Schedule its later steps with world.at",
       );
     else if (!control.stopped) this.#applied.push({ name: fault.name, at });
   }
@@ -252,7 +275,11 @@ export class OwnRuntime implements Participant {
     );
     const on = (kind: string, listener: ObservationListener<never>): void => {
       if (cluster.missingKinds?.includes(kind))
-        this.#warnings.add(`your check "${name}" reads ${kind}, which real servers do not emit`);
+        this.#leaveUntested(
+          { kind: "check", name: `${kind} in your check "${name}"` },
+          `your check "${name}" reads ${kind}, which real servers do not emit`,
+          "Run this check on the model",
+        );
       observers.on<Observation>(kind, listener as ObservationListener<Observation>);
     };
     const finish = attach(
@@ -293,11 +320,13 @@ export class OwnRuntime implements Participant {
     this.#running.delete(workload);
   }
 
-  /** Warns of unknown settings, and accepts a number for `acks`, as scenarios do. */
+  /** Reports unknown settings, and accepts a number for `acks`, as scenarios do. */
   #reviewed<Config extends object>(workload: string, config: Config, defaults: object): Config {
     for (const key of Object.keys(config).filter((name) => !(name in defaults)))
-      this.#warnings.add(
-        `${OWN_WORKLOAD} "${workload}" sets ${key}, which the model's client does not have.${suggestion(key, Object.keys(defaults))}`,
+      this.#leaveUntested(
+        { kind: "setting", name: `${key} in ${workload}` },
+        `${OWN_WORKLOAD} "${workload}" sets ${key}, which the model's client does not have`,
+        `Remove or correct ${key}.${suggestion(key, Object.keys(defaults))}`,
       );
     if (!("acks" in config) || typeof config.acks !== "number") return config;
     return { ...config, acks: config.acks === -1 ? "all" : String(config.acks) };

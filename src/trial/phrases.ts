@@ -1,7 +1,8 @@
 /** The phrases that checks, stories and screens share. */
+
 import { type Micros, SECOND } from "../sim/index.ts";
 import { plural } from "../util/numbers.ts";
-import type { StuckClient } from "./outcome/outcome.ts";
+import type { MemberOutage, StuckClient } from "./outcome/outcome.ts";
 
 /** Formats a duration to two or three digits: `1.5ms`, `2.6s`, `131s`. */
 export function briefly(duration: Micros): string {
@@ -23,4 +24,9 @@ export function formatStuckState({ client, of, partition, unread = 0 }: StuckCli
   const left =
     unread === 0 ? "" : `, and left ${plural(unread, "record")} unread in all its partitions`;
   return `${client} did not finish reading ${partition}${left}`;
+}
+
+export function formatMemberOutage({ of, client, group, from, to }: MemberOutage): string {
+  const what = of === "commits" ? "commit offsets" : `join ${group}`;
+  return `${client} could not ${what} for ${briefly(to - from)}`;
 }

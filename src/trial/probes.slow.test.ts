@@ -65,14 +65,14 @@ it("a script notices a wrong response, but not one that a fault can explain", ()
 it("the records of an interrupted script are not taken for garbage", () => {
   const faults = [{ kill: "brokers", at: "900ms", for: "100ms" }];
   const scenario = scenarioOf("zookeeper", [{ probe: "replicas" }], { faults });
-  const { violations, warnings } = runTrial({ scenario, seed: "1" });
-  expect([violations, warnings]).toEqual([[], [expect.stringContaining("NETWORK_EXCEPTION")]]);
+  const { violations, notes } = runTrial({ scenario, seed: "1" });
+  expect([violations, notes]).toEqual([[], [expect.stringContaining("NETWORK_EXCEPTION")]]);
 });
 
 it("a script says which setting keeps it from running", () => {
   const scenario = scenarioOf("kraft", [{ probe: "compaction" }], { cluster: {} });
-  const { violations, warnings } = runTrial({ scenario, seed: "1" });
-  expect([violations, warnings]).toEqual([
+  const { violations, notes } = runTrial({ scenario, seed: "1" });
+  expect([violations, notes]).toEqual([
     [],
     [expect.stringContaining("needs log.cleaner.backoff.ms")],
   ]);

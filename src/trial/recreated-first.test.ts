@@ -16,7 +16,7 @@ admin:
   - { at: 2s, delete-topic: orders }
   - { at: 4s, create-topic: orders, partitions: 2 }`;
   const scenario = resolveScenario(parseScenarioFile(text, "recreated.yaml"), "1");
-  const { outcome, warnings } = runTrial({ scenario, seed: "1" });
-  expect(warnings.join()).toContain("TOPIC_ALREADY_EXISTS");
+  const { outcome, notes } = runTrial({ scenario, seed: "1" });
+  expect(notes.join()).toContain("TOPIC_ALREADY_EXISTS");
   expect(JSON.stringify(outcome)).not.toContain("orders-1");
 });

@@ -25,6 +25,7 @@ import type { ActionResult } from "./outcome/actions/action-result.ts";
 import type { StepResult } from "./outcome/health/rollout-steps.ts";
 import type { Outcome } from "./outcome/outcome.ts";
 import type { FaultEffect } from "./outcome/traffic/fault-effects.ts";
+import type { ClientWork } from "./outcome/work.ts";
 import type { OutsideInput } from "./outside-clients.ts";
 import type { Status, Verdict } from "./status.ts";
 import type { VariantReport } from "./variant/report.ts";
@@ -62,7 +63,7 @@ export interface OverlapResult {
 
 /** Everything that one trial found. Times are virtual microseconds since the cluster started booting. */
 export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
-  /** The scenario, with its defaults and random choices filled in. */
+  /** The scenario, with its defaults and random choices filled in, and the `duration` that its load needed. */
   readonly scenario: Scenario;
   /** The seed, from which all random choices follow. */
   readonly seed: string;
@@ -87,7 +88,7 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly coverage: Coverage;
   /** The written faults, actions and settings, and whether each was tested. A pass needs them all. */
   readonly requirements: readonly Requirement[];
-  /** Facts that limit what the result shows: `notes`, and any planned faults that never fired. */
+  /** Warnings about cost or the host. None of them qualifies a pass. */
   readonly warnings: readonly string[];
   /**
    * The faults, operations, elections, expired sessions and rejected requests, in time order. `timeline`,
@@ -106,7 +107,7 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly overlap?: OverlapResult;
   /** The reason for an `unknown` verdict, otherwise null. */
   readonly why: string | null;
-  /** Remarks from the cluster backend and from applications. Absent if there are none. */
+  /** Remarks that cannot change the result, which `--verbose` shows. Absent if there are none. */
   readonly notes?: readonly string[];
   /** The findings that no waiver covers. */
   readonly violations: readonly PublicFinding[];
@@ -126,6 +127,8 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly plan: FaultPlan;
   /** What each fault of the network or of syncs was seen to do. */
   readonly faultEffects: readonly FaultEffect[];
+  /** When the written faults were in force, and when each writer had work. */
+  readonly clientWork: ClientWork;
   /** How long each action of the operator took, and what it waited for. */
   readonly actions: readonly ActionResult[];
   /** When each phase of the trial started and ended. */

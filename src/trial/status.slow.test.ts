@@ -141,13 +141,15 @@ test.each([
   ["{ kill: b1, at: 1m }", "the load had already ended"],
   ["{ kill: b1, when: isr(orders-0) is 1 }", "its trigger never occurred"],
   ['{ kill: "except(brokers, brokers)", at: 1s }', "its target matched no node"],
-])("the fault %s gets a warning", (fault, why) => {
-  expect(run(withFaults(fault)).warnings).toEqual([expect.stringContaining(`never fired: ${why}`)]);
+])("the fault %s is untested", (fault, why) => {
+  expect(run(withFaults(fault)).requirements).toMatchObject([
+    { reason: expect.stringContaining(`never fired: ${why}`) },
+  ]);
 });
 
 test("a fault that fires gets no warning", () => {
   expect(
-    run(withFaults("{ kill: b1, at: 1s }, { kill: b2, when: isr(orders-0) shrinks }")).warnings,
+    run(withFaults("{ kill: b1, at: 1s }, { kill: b2, when: isr(orders-0) shrinks }")).notes ?? [],
   ).toEqual([]);
 });
 

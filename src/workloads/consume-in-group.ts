@@ -27,7 +27,7 @@ import {
 } from "../sim/index.ts";
 import { type ClientFactory, MODEL_CLIENTS, type WorkloadConsumer } from "./client-factory.ts";
 import { WORKLOAD_CONSUMER } from "./consume.ts";
-import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
+import { type HistoryRecorder, type MemberWait, partitionName } from "./history-recorder.ts";
 import { PolledRecords } from "./polled-records.ts";
 import { Positions } from "./positions.ts";
 import type { Processing } from "./processing.ts";
@@ -103,6 +103,8 @@ class MemberProcess {
   /** The start time recorded for the current poll. It is never before the last assignment change. */
   #began: Micros = 0;
   #stopping = false;
+  /** Set while it is not a member of its group. */
+  #joining: MemberWait | null = null;
   #resubscribeAt: Micros = Number.POSITIVE_INFINITY;
 
   constructor(context: ProcessContext, options: GroupConsumeOptions) {
@@ -146,6 +148,7 @@ class MemberProcess {
 
   *main(): Flow<void> {
     const { control } = this.#options;
+    this.#awaitJoin();
     this.#subscribe();
     while (!control.stopped && !this.#stopping) {
       yield* this.#round();
@@ -161,7 +164,17 @@ class MemberProcess {
     yield* this.#consumer.leave();
     yield* this.#context.sleep(PAUSE_AFTER_FAILURE);
     this.#consumer = this.#create();
+    this.#awaitJoin();
     this.#subscribe();
+  }
+
+  /** A real library may not report an empty assignment, so its joins are taken from the wire. */
+  #awaitJoin(): void {
+    const { clients, name: client, recorder } = this.#options;
+    if (clients !== undefined || this.#joining !== null) return;
+    const from = this.#context.kernel.now;
+    this.#joining = { of: "joins", client, from, to: Infinity, isResolved: false };
+    recorder.memberWaits.push(this.#joining);
   }
 
   /** Returns to all topics when the load has stopped, so that the group must read everything. */
@@ -190,11 +203,17 @@ class MemberProcess {
     this.#consumer.subscribe(this.#wanted(topics), {
       onPartitionsAssigned: (added) => this.#takeOver(added),
       onPartitionsRevoked: without,
-      onPartitionsLost: without,
+      onPartitionsLost: (gone) => {
+        this.#awaitJoin();
+        return without(gone);
+      },
     });
   }
 
   *#takeOver(added: readonly TopicPartition[]): Flow<void> {
+    if (this.#joining !== null)
+      Object.assign(this.#joining, { to: this.#context.kernel.now, isResolved: true });
+    this.#joining = null;
     yield* this.#assigned([]);
     if (!this.#options.behavior.seeks || added.length === 0) return;
     // Only the model's consumer has a `behavior`.

@@ -58,6 +58,17 @@ export interface Initialization {
   to: Micros;
 }
 
+/** A time in which a member of a group waited to commit offsets, or to join. */
+export interface MemberWait {
+  readonly of: "commits" | "joins";
+  readonly client: string;
+  readonly from: Micros;
+  /** Infinity while it lasts. */
+  to: Micros;
+  /** True if it ended with a success. */
+  isResolved: boolean;
+}
+
 /** Identifies polled records if their values may be equal. */
 export interface PolledNames {
   /** Returns the record's value in the history, or null if the history leaves it out. */
@@ -101,6 +112,8 @@ export class HistoryRecorder {
   readonly joins: JoinResult[] = [];
   /** A producer sends nothing meanwhile, so the history does not show these waits. */
   readonly initializations: Initialization[] = [];
+  /** In the order in which they were recorded. The history has only the ends of these waits. */
+  readonly memberWaits: MemberWait[] = [];
   /** Null if values identify the records. */
   names: PolledNames | null = null;
   /** Null while the history is complete. */

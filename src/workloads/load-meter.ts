@@ -11,6 +11,8 @@ export class LoadMeter {
   readonly result: SendResult[] = [];
   /** When the send got its result. */
   readonly endedAt: Micros[] = [];
+  /** The records that succeeded with `acks=0`, in that order. Their bytes may not have left yet. */
+  readonly unconfirmed: { readonly index: number; readonly producer: string }[] = [];
 
   /** Returns the record's index. */
   due(at: Micros, partition: string): number {

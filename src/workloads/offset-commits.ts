@@ -16,6 +16,9 @@ interface OffsetCommit {
 
 /** Records the commits of the built-in clients. */
 export function recordOffsetCommits(observers: Observers, recorder: HistoryRecorder): void {
+  observers.onStep("CommitWaited", ({ consumer: client, since: from }, _node, to) => {
+    recorder.memberWaits.push({ of: "commits", client, from, to, isResolved: false });
+  });
   observers.on("OffsetsCommitted", ({ consumer, group, offsets, error }, _node, at) => {
     const client = recorder.clients.find(({ name }) => name === consumer);
     if (client === undefined) return;
@@ -31,6 +34,17 @@ export function recordOffsetCommit(
   at: Micros,
   { group, offsets, error }: OffsetCommit,
 ): void {
+  const client = recorder.clients.find(
+    ({ first, count }) => process >= first && process < first + count,
+  )?.name;
+  if (client !== undefined)
+    recorder.memberWaits.push({
+      of: "commits",
+      client,
+      from: at,
+      to: at,
+      isResolved: error === null,
+    });
   recorder.record(process, "invoke", "commit-offsets", at, [], { group, offsets });
   if (error === null) recorder.record(process, "ok", "commit-offsets", at, [], { group, offsets });
   else recorder.record(process, "info", "commit-offsets", at, [], { group, offsets, error });

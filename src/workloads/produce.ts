@@ -465,6 +465,8 @@ class ProduceProcess {
     if (metadata !== undefined) {
       recorder.acknowledgeSend(process, now, sent, metadata.offset, this.#acks);
       recorder.load.ended(send.metered, "acknowledged", now);
+      if (this.#acks === 0)
+        recorder.load.unconfirmed.push({ index: send.metered, producer: this.#options.name });
       return;
     }
     recorder.load.ended(send.metered, "failed", now);

@@ -8,7 +8,7 @@ import { TOOLS } from "../../extensions/serve/tools/index.ts";
 import { buildProgram } from "../../src/cli/cli.ts";
 import type { Io } from "../../src/cli/io.ts";
 import type { TrialCommand } from "../../src/cli/program.ts";
-import { FAIL_ON_FORMS } from "../../src/trial/failure/requirements.ts";
+import { FAIL_ON_FORMS } from "../../src/trial/failure/conditions.ts";
 import { code, fenced, link, type Page, pageText, sentence, table } from "./markdown.ts";
 
 const INTRODUCTION = `Run a command as \`npx --no -- trial COMMAND\`, and add \`--help\` to see its flags in the terminal, or run \`npx --no -- trial help COMMAND\`. An argument in angle brackets is required,

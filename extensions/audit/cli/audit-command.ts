@@ -169,6 +169,11 @@ const TRIAL_FLAGS = {
 
 function checkFlags(options: AuditCommandOptions): void {
   const conditions = readFailOn(options.failOn);
+  const scope = conditions.find((condition) => condition.scope !== undefined)?.scope;
+  if (scope !== undefined)
+    throw new UsageError(
+      `--fail-on: an audit cannot limit a condition to a topic or a group, but trial run and trial campaign can. Remove "${scope}:"`,
+    );
   if (options.strict === true && conditions.length === 0)
     throw new UsageError("--strict needs --fail-on, such as --fail-on loss");
   const [, flag] =

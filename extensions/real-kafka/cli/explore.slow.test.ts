@@ -48,8 +48,8 @@ test.skipIf(!hasImages).each([
     writeFileSync(join(folder.path, "failover.yaml"), scenarioText(scenario.scenario));
     const mode = question.claim.isKRaft ? "kraft" : "zookeeper";
     const command = `run failover.yaml --seed 1 --kafka ${kafka} --mode ${mode} --real --json`;
-    const { warnings, outcome } = JSON.parse((await folder.trial(...command.split(" "))).out);
-    expect(warnings.join()).not.toContain("was not possible");
+    const { untested = [], outcome } = JSON.parse((await folder.trial(...command.split(" "))).out);
+    expect(JSON.stringify(untested)).not.toContain("was not possible");
     expect(outcome.lost).toBe(1);
   },
   1_200_000,

@@ -68,8 +68,8 @@ test("a custom check gets a warning for each kind that its cluster does not emit
       observers.on(kind, () => {});
   }
   const own = { checks: [{ name: "mine", attach }] };
-  const { warnings } = runTrial({ scenario: scenarioOf("kraft", ""), seed: "1", cluster, own });
-  expect(warnings.filter((warning) => warning.includes("mine"))).toEqual([
+  const { requirements } = runTrial({ scenario: scenarioOf("kraft", ""), seed: "1", cluster, own });
+  expect(requirements.filter(({ kind }) => kind === "check").map(({ reason }) => reason)).toEqual([
     'your check "mine" reads BrokerFenced, which real servers do not emit',
     'your check "mine" reads RebalanceBegan, which real servers do not emit',
   ]);

@@ -7,7 +7,7 @@ import { runTrial } from "../../../entries/trials.ts";
 import { headlineOf } from "../../../src/analysis/summary/headline.ts";
 import { packageRoot } from "../../../src/campaign/library.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
-import { brokenBy, parseFailOn } from "../../../src/trial/failure/requirements.ts";
+import { brokenBy, parseFailOn } from "../../../src/trial/failure/conditions.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { isMissing } from "../databases/testing/scenarios.ts";
 import { SMALL_CLUSTER } from "../testing/small-cluster.ts";

@@ -34,7 +34,7 @@ function run(line: string, seed = 1) {
   return {
     ...result,
     exitCode: status,
-    unfired: result.warnings.filter((one) => one.includes("never fired")),
+    unfired: (result.notes ?? []).filter((one) => one.includes("never fired")),
   };
 }
 
@@ -107,11 +107,10 @@ rollout: { controllers: 1, patience: 4s, steps: [${start}, ${steps}] }`,
   });
 
   test("names the steps and faults that found their server out of service", () => {
-    expect(
-      run("forgotten-start.yaml")
-        .untested.map(({ reason }) => reason)
-        .join("\n"),
-    ).toMatch(/(?=.*skipped ctl1)(?=.*had no effect: ctl1 was not running)/s);
+    const { untested, notes = [] } = run("forgotten-start.yaml");
+    expect([...untested.map(({ reason }) => reason), ...notes].join("\n")).toMatch(
+      /(?=.*skipped ctl1)(?=.*had no effect: ctl1 was not running)/s,
+    );
   });
 
   const SMALL = "--set brokers=1 --set zookeeper=1 --set rollout.controllers=1";

@@ -2,10 +2,10 @@
 import { waiversOf } from "../../checks/waivers/table.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
+import { parseFailOn } from "../../trial/failure/conditions.ts";
 import {
   expectationName,
   isVacuous,
-  parseFailOn,
   type Unmet,
   unmetDemands,
   whyUnmeasured,

@@ -21,6 +21,7 @@ import { possibleBugsOf } from "../../trial/judge/possible-bugs.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import type { Backlog, Outcome } from "../../trial/outcome/outcome.ts";
 import { whyNotCounted } from "../../trial/outside-clients.ts";
+import { formatMemberOutage } from "../../trial/phrases.ts";
 import type { NarratedEvent } from "../../trial/result.ts";
 import { type LabeledStatus, statusLabel } from "../../trial/status.ts";
 import { eventLines, omissionLines } from "../../trial/story/budget.ts";
@@ -37,7 +38,7 @@ import {
   type Printing,
 } from "./finding-rows.ts";
 import { actionLines } from "./format-actions.ts";
-import { formatCoverage, formatExemptions } from "./format-coverage.ts";
+import { formatCoverage } from "./format-coverage.ts";
 import { formatLoad, formatSaturation, isLoadMet } from "./format-load.ts";
 import {
   formatBacklog,
@@ -100,8 +101,8 @@ export function summarize(
     ...table,
     ...damageRows(printing),
     { label: "Your variant", lines: variantLines(result.variantReport, verbose) },
-    ...guaranteeRows(result, verbose, required.property?.unevaluated),
-    { label: "No effect", lines: idleFaultLines(result) },
+    ...guaranteeRows(result, required.property?.unevaluated),
+    { label: "No effect", lines: verbose ? idleFaultLines(result) : [] },
     loadRow(
       outcome,
       hasLatencies(table) && isLoadMet(outcome.load) ? { ...context, brief: [] } : context,
@@ -109,6 +110,7 @@ export function summarize(
     { label: "Saturated", lines: [formatSaturation(outcome.saturated)] },
     ...clientRows(printing),
     ...delayRows(printing),
+    { label: "Outage", lines: memberOutageLines(result, verbose) },
     {
       label: "Operator",
       role: "actions" as const,
@@ -123,9 +125,10 @@ export function summarize(
     { label: "Steps", lines: stepLines(result.steps) },
     { label: "Runbook", lines: runbookLines(result.runbook) },
     { label: "Limits", lines: notRehearsedLines(result.runbook) },
-    { label: "Not counted", lines: wireOnlyLines(result) },
+    { label: "Not counted", lines: verbose ? wireOnlyLines(result) : [] },
     story,
     { label: "Seen", lines: (result.applications ?? []).map(formatWork) },
+    { label: "Notes", lines: verbose ? remarksOf(result) : [] },
     { label: "Checked", lines: verbose ? [formatCoverage(result.coverage)] : [] },
   ];
   const bug = findings.find(({ waived }) => waived?.bug)?.waived?.bug;
@@ -197,11 +200,7 @@ function loadRow(outcome: Outcome, context: Pick<SummaryRow, "isContext" | "brie
   return { label: "Load", lines, ...(unsent === "" && context) };
 }
 
-function guaranteeRows(
-  result: SummaryInput,
-  verbose: boolean,
-  unevaluated?: readonly string[],
-): SummaryRow[] {
+function guaranteeRows(result: SummaryInput, unevaluated?: readonly string[]): SummaryRow[] {
   const [broken, held] = [
     formatGuarantees(result, "broken"),
     formatGuarantees(result, "held", unevaluated),
@@ -210,11 +209,24 @@ function guaranteeRows(
     { label: "Not held", lines: [broken] },
     { label: "Held", lines: [held], isContext: true, ...(broken !== "" && { brief: [] }) },
     { label: "Unproven", lines: [formatGuarantees(result, "unproven", unevaluated)] },
-    { label: "Exempt", lines: verbose ? [] : [formatExemptions(result.coverage, result.status)] },
   ];
 }
 
 /** The story marks each of these faults, but it may have no room for them. */
+/** Leaves out the notes that an untested requirement tells. */
+function remarksOf({ notes = [], requirements = [] }: SummaryInput): string[] {
+  return notes.filter(
+    (note) => !requirements.some((one) => "reason" in one && one.reason === note),
+  );
+}
+
+function memberOutageLines({ outcome }: SummaryInput, verbose: boolean): string[] {
+  const { memberOutages = [], longestOutage } = outcome;
+  // A shorter one is usually a part of an outage that the screen shows already.
+  const longer = memberOutages.filter(({ from, to }) => to - from > 2 * longestOutage);
+  return (verbose ? memberOutages : longer.slice(0, 1)).map(formatMemberOutage);
+}
+
 function idleFaultLines({ status, faultEffects }: SummaryInput): string[] {
   const idle = faultEffects.filter(({ isIdle, target }) => isIdle && target !== "");
   if (status !== "passed" || idle.length === 0) return [];

@@ -177,7 +177,9 @@ export class PropertySearch {
     }
     const run = this.#context.runner.run(generated);
     this.#warnings.review(generated, run.result.scenario);
-    for (const text of run.result.warnings ?? [])
+    for (const text of (run.result.requirements ?? []).flatMap((one) =>
+      "reason" in one ? one.reason : [],
+    ))
       if (text.startsWith(OWN_WORKLOAD)) this.#warnings.print([text, text]);
     return run;
   }

@@ -20,10 +20,10 @@ test.each([
   const sample = fc.sample(trials, { seed: 1, numRuns: 100 }).filter(isCertain).slice(0, 6);
   expect(sample).toHaveLength(6);
   for (const trial of sample) {
-    const { warnings } = runTrial({
+    const { notes = [] } = runTrial({
       scenario: prepareGenerated(trial).scenarioFor("1"),
       seed: "1",
     });
-    expect(warnings.join()).not.toContain(kind);
+    expect(notes.join()).not.toContain(kind);
   }
 });

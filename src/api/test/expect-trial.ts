@@ -13,7 +13,7 @@ import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { rejectIgnoredInput } from "../../scenario/settings/setting-requirements.ts";
 import { parseDuration } from "../../sim/index.ts";
-import { brokenBy, type FailOn } from "../../trial/failure/requirements.ts";
+import { brokenBy, type FailOn } from "../../trial/failure/conditions.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";
 import type { TrialResult } from "../../trial/result.ts";

@@ -6,12 +6,12 @@ import { relativePath } from "../../campaign/files/paths.ts";
 import { areOfZooKeeper } from "../../checks/bugs/releases.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import {
-  conditionsIn,
   FAIL_ON_FORMS,
   type FailOn,
   parseFailOn,
-  whyUnmeasured,
-} from "../../trial/failure/requirements.ts";
+  whyUnscoped,
+} from "../../trial/failure/conditions.ts";
+import { conditionsIn, whyUnmeasured } from "../../trial/failure/requirements.ts";
 import { areSuspected, knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { statusLabel } from "../../trial/status.ts";
@@ -27,6 +27,8 @@ export function readFailOn(values: readonly string[] = []): FailOn[] {
   return conditionsIn(values).map((text) => {
     const failOn = parseFailOn(text);
     if (failOn !== null) return failOn;
+    const unscoped = whyUnscoped(text);
+    if (unscoped !== null) throw new UsageError(`--fail-on ${text}: ${unscoped}`);
     const lacksUnit = /\d$/.test(text) && parseFailOn(`${text}s`) !== null;
     const expected = lacksUnit ? `a unit, as in ${text}ms or ${text}s` : `one of ${FAIL_ON_FORMS}`;
     throw new UsageError(`--fail-on ${text}: expected ${expected}`);

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { GROUP_CAUSES } from "../../checks/group-causes.ts";
 import { ROW_LABELS } from "../../explore/partition/partition-text.ts";
 import { FAULT_KINDS, KINDS } from "../../faults/plan.ts";
-import { FAIL_ON_FORMS } from "../../trial/failure/requirements.ts";
+import { FAIL_ON_FORMS } from "../../trial/failure/conditions.ts";
 import { STATUS_LABELS, STATUSES } from "../../trial/status.ts";
 import { allEntries, entriesNamed } from "./lookup.ts";
 import { topLevelFields } from "./scenario-fields.ts";
@@ -94,7 +94,7 @@ test("explains every field of a fault or a scenario by the name that a file give
 });
 
 test("explains every condition of --fail-on, and every cause of a group's harm", () => {
-  const conditions = FAIL_ON_FORMS.split(", ").map((form) => form.replace(/>.*/, ""));
+  const conditions = FAIL_ON_FORMS.split(", ").map((form) => form.replace(/>.*|^.*:/g, ""));
   const isExplained = (word) => entriesNamed(word, entries).some(({ item }) => item.name === word);
   const words = [...conditions, ...GROUP_CAUSES.map(({ name }) => name)];
   expect(words.filter((word) => !isExplained(word))).toEqual([]);

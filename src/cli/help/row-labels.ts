@@ -15,6 +15,7 @@ const OF_TRIALS: Labels = {
   "not held": "The guarantees that failed, even if your settings or a known bug explain that.",
   "no effect":
     "The faults that did not delay or break anything, or the settings that are not simulated.",
+  notes: "Remarks that cannot change the result.",
   unmet: "The expectations and --fail-on conditions that failed besides a violation.",
   unproven: "The guarantees that the trial did not exercise, or could not check to its end.",
   "known ZooKeeper bug": "The status known-bug, if the bug is in ZooKeeper itself.",

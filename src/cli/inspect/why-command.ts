@@ -8,9 +8,10 @@ import { REPORT } from "../../campaign/files/output-kinds.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
+import { parseFailOn } from "../../trial/failure/conditions.ts";
 import { declaredRemedies } from "../../trial/failure/declared-remedies.ts";
 import { ofDemand, type TrialFinding } from "../../trial/failure/findings.ts";
-import { percentileIn, unmetDemands } from "../../trial/failure/requirements.ts";
+import { unmetDemands } from "../../trial/failure/requirements.ts";
 import { type Sought, soughtOf } from "../../trial/failure/sought.ts";
 import { HARM_NAMES } from "../../trial/outcome/harm-names.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
@@ -159,9 +160,9 @@ async function readTrial(
 
 /** Throws UsageError. */
 function checkQuestion(why: string | true, trial: TrialOptions): void {
-  if (why !== true && !CHOICES.includes(why) && percentileIn(why) === null)
+  if (why !== true && !CHOICES.includes(why) && !isCondition(why))
     throw new UsageError(
-      `--why ${why}: expected one of ${CHOICES.join(", ")}, or a latency such as "p99>500ms"`,
+      `--why ${why}: expected one of ${CHOICES.join(", ")}, or a condition such as "p99>500ms" or "payments:loss"`,
     );
   if (trial.outside !== undefined) {
     throw new UsageError(
@@ -170,10 +171,18 @@ function checkQuestion(why: string | true, trial: TrialOptions): void {
   }
 }
 
+/** True for the conditions that no harm's name stands for. */
+function isCondition(why: string): boolean {
+  const failOn = parseFailOn(why);
+  return failOn?.of === "latency" || failOn?.scope !== undefined;
+}
+
 /** Throws UsageError. */
-function slowSends(condition: string, result: TrialResult): TrialFinding {
+function findingOfCondition(condition: string, result: TrialResult): TrialFinding {
   const [unmet] = unmetDemands({ failOn: [condition] }, result);
   if (unmet !== undefined) return ofDemand(unmet, result)[0] as TrialFinding;
+  if (parseFailOn(condition)?.scope !== undefined)
+    throw new UsageError(`--why: this trial does not meet ${condition}`);
   const load = formatLoad(result.outcome.load) || "no producer had a record to send";
   const skipped = unsentByUser(result.outcome);
   const caveat = skipped === 0 ? "" : `, but maxOpen skipped ${plural(skipped, "record")}`;
@@ -185,7 +194,7 @@ function chooseFinding(
   why: string | true,
   { main, findings, note, result }: NamedFailure,
 ): TrialFinding {
-  if (why !== true && percentileIn(why) !== null) return slowSends(why, result);
+  if (why !== true && isCondition(why)) return findingOfCondition(why, result);
   const named = (name: string): TrialFinding | undefined =>
     findings.find(({ kind }) => kind === (name === "finding" ? "waived" : name)) ??
     findingOfHarm(name, findings);

@@ -6,6 +6,7 @@ import { loadProperty } from "../../campaign/files/property-file.ts";
 import { CATALOGUE } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { isUnder, WAIVERS, waiversOf } from "../../checks/waivers/table.ts";
+import { parseFailOn } from "../../trial/failure/conditions.ts";
 import { harmFindings, ofCheck, type TrialFinding } from "../../trial/failure/findings.ts";
 import {
   FailedCheck,
@@ -13,12 +14,7 @@ import {
   failedInvariant,
   type PropertyFailure,
 } from "../../trial/failure/property.ts";
-import {
-  conditionsIn,
-  hasDemands,
-  parseFailOn,
-  unmetDemands,
-} from "../../trial/failure/requirements.ts";
+import { conditionsIn, hasDemands, unmetDemands } from "../../trial/failure/requirements.ts";
 import { failsRun } from "../../trial/failure/trial-finding.ts";
 import { HARM_NAMES, type HarmName } from "../../trial/outcome/harm-names.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";

@@ -13,12 +13,8 @@ import { findScenario, type ScenarioSource } from "../../campaign/library.ts";
 import { isSeedRange } from "../../campaign/planning/seeds.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
-import {
-  type FailOn,
-  hasDemands,
-  isVacuous,
-  unmetDemands,
-} from "../../trial/failure/requirements.ts";
+import type { FailOn } from "../../trial/failure/conditions.ts";
+import { hasDemands, isVacuous, unmetDemands } from "../../trial/failure/requirements.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { runJson } from "../../ui/report/files/json.ts";
 import {

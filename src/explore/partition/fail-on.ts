@@ -1,6 +1,7 @@
 /** Reads `--fail-on` for a search: the harms to look for, and the known bugs that must fail it. */
 import { bugsThatDo, isBugName } from "../../checks/bugs/catalog.ts";
-import { conditionsIn, parseFailOn } from "../../trial/failure/requirements.ts";
+import { parseFailOn } from "../../trial/failure/conditions.ts";
+import { conditionsIn } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { isKnownBug, isOutage } from "../engine/answer.ts";
 import { type Demand, UNAVAILABLE } from "../engine/inquiry.ts";

@@ -145,11 +145,17 @@ export const CAPACITY = nodeFault({
       ).length;
       for (const { undo } of limits) undo();
     });
-    const partly = fallingShort(limited, "partial", () =>
-      applied < sides.length ? `${node.name} had a lower rate in one direction` : null,
+    const partly = fallingShort(
+      limited,
+      "partial",
+      () => (applied < sides.length ? `${node.name} had a lower rate in one direction` : null),
+      { hasBegun: true },
     );
-    return fallingShort(partly, "missed", () =>
-      applied === 0 ? `${node.name} had a lower rate` : null,
+    return fallingShort(
+      partly,
+      "missed",
+      () => (applied === 0 ? `${node.name} had a lower rate` : null),
+      { hasBegun: true },
     );
   },
 });

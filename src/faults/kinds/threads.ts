@@ -44,8 +44,11 @@ export const THREAD_STALL = nodeFault({
     });
     if (release === undefined)
       return fallingShort(effect(), "futile", () => `${name} is not a server of real Kafka`);
-    return fallingShort(effect(release), "missed", () =>
-      hasHeld ? null : `it picked no thread of ${name} that had work to do`,
+    return fallingShort(
+      effect(release),
+      "missed",
+      () => (hasHeld ? null : `it picked no thread of ${name} that had work to do`),
+      { hasBegun: true },
     );
   },
 });

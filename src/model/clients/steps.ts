@@ -24,6 +24,13 @@ export interface CommitOffsetChosen {
   readonly position: number;
 }
 
+/** A commit has waited for the coordinator or for its response, or was put off for lack of one. */
+export interface CommitWaited {
+  readonly kind: "CommitWaited";
+  readonly consumer: string;
+  readonly since: Micros;
+}
+
 /** A member on the consumer protocol starts to give up partitions, before its last commit. */
 export interface RevocationBegan {
   readonly kind: "RevocationBegan";
@@ -131,6 +138,7 @@ export type ClientStep =
   | PositionValidated
   | ResetFoundNoRecord
   | CommitOffsetChosen
+  | CommitWaited
   | JoinRequestEnded
   | PartitionCountsReviewed
   | OlderEpochReceived

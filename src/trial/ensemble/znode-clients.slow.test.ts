@@ -13,7 +13,7 @@ import { KINDS, MODEL_FAULT_KINDS } from "../../faults/plan.ts";
 import { VARIANT_IDS, VARIANTS } from "../../model/variants/registry.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { brokenBy } from "../failure/requirements.ts";
+import { brokenBy } from "../failure/conditions.ts";
 import { runTrial } from "../trial.ts";
 
 const SEARCH = readFileSync("scenarios/zookeeper-search.yaml", "utf8");
@@ -78,9 +78,9 @@ test.each(WITHOUT_BROKERS)("one %s finds its target and violates nothing", (kind
       numRuns: 1,
     });
     const text = JSON.stringify({ ...fault, at: "1s" });
-    const { violations, warnings } = run(written(text, "count: 2, rate: 3"), 1);
+    const { violations, notes = [] } = run(written(text, "count: 2, rate: 3"), 1);
     expect(violations, text).toEqual([]);
-    expect(warnings.join(), text).not.toContain("matched no node");
+    expect(notes.join(), text).not.toContain("matched no node");
   }
 });
 
@@ -138,7 +138,7 @@ test("a server that rejoins late is reported", () => {
     "converge: 20s",
     "converge: 20m",
   );
-  expect(run(text, 1).warnings).toContainEqual(expect.stringContaining("rejoined only at"));
+  expect(run(text, 1).notes).toContainEqual(expect.stringContaining("rejoined only at"));
 });
 
 test("shrinking removes clients and requests", () => {

@@ -1,8 +1,10 @@
 /** The figures by which experiments compare trials: how much harm one had, and how much work it got done. */
+
 import { covered } from "../../observe/spans.ts";
 import type { TrialResult } from "../result.ts";
 import { failedSends } from "./harms.ts";
-import { latencyAmount } from "./latency.ts";
+import { latencyAmount, slowestLoad } from "./latency.ts";
+import { outcomesIn } from "./scope.ts";
 import { type Sought, spanIn } from "./sought.ts";
 
 /** The work of a trial's clients. */
@@ -49,13 +51,29 @@ export function unitOf({
 /** Returns the amount of the harm, whatever its cause. `isFound` says whether the trial has the same finding. */
 export function amountOf(sought: Sought, result: TrialResult, isFound: boolean): number {
   if (unitOf(sought) === "occurrences") return Number(isFound);
-  const { load } = result.outcome;
-  if (sought.percentile) return isFound && load ? latencyAmount(load, sought.percentile) : 0;
+  const { percentile, scope } = sought;
+  const outcomes = outcomesIn(scope, result.outcome);
+  if (percentile) {
+    const [slowest] = outcomes.flatMap((outcome) => slowestLoad(outcome, percentile) ?? []);
+    return isFound && slowest ? latencyAmount(slowest.load, percentile) : 0;
+  }
+  const measured =
+    scope === undefined
+      ? [result]
+      : outcomes.map((outcome) => ({ outcome, phases: result.phases }));
   // Some harms, such as an application's repeated inputs, are in no figure of the outcome.
-  return Math.max(Number(isFound), sizeOf(sought, result));
+  return Math.max(Number(isFound), ...measured.map((trial) => sizeOf(sought, trial)));
 }
 
-function sizeOf(sought: Sought, { outcome, znodes, followed, phases }: TrialResult): number {
+function sizeOf(
+  sought: Sought,
+  {
+    outcome,
+    znodes,
+    followed,
+    phases,
+  }: Pick<TrialResult, "outcome" | "znodes" | "followed" | "phases">,
+): number {
   if (sought.kind === "outage") {
     const span = spanIn({ phases }, sought);
     const { of, client, partition } = sought;
@@ -81,7 +99,9 @@ function sizeOf(sought: Sought, { outcome, znodes, followed, phases }: TrialResu
       return failedSends(outcome);
     case "lag":
       return outcome.lag?.records ?? 0;
-    default:
-      return outcome.longestOutage;
+    default: {
+      const [blocked] = sought.kind === "condition" ? (outcome.memberOutages ?? []) : [];
+      return Math.max(outcome.longestOutage, blocked ? blocked.to - blocked.from : 0);
+    }
   }
 }

@@ -5,8 +5,8 @@ import { covered } from "../../observe/spans.ts";
 import { groupBy } from "../../util/group-by.ts";
 import type { Outage } from "../outcome/outcome.ts";
 import { REMEDIES_OF_STATE } from "../outcome/spans/state-remedies.ts";
+import { percentileIn } from "./conditions.ts";
 import { type FindingsInput, harmFindings, type TrialFinding } from "./findings.ts";
-import { percentileIn } from "./requirements.ts";
 
 /** A state counts if it lasted at least this share of the longest one. */
 const LEAST_SHARE = 0.25;

@@ -1,12 +1,16 @@
 /** Builds the one list of a trial's findings, from which every screen, report and search starts. */
+
 import type { PublicFinding } from "../../checks/finding.ts";
 import { causeOf, isLoss } from "../judge/losses.ts";
 import { HARM_NAMES, type HarmName } from "../outcome/harm-names.ts";
+import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { OutsideFinding } from "../result.ts";
+import { parseFailOn } from "./conditions.ts";
 import { unsortedHarmFindings } from "./harm-findings.ts";
 import { failedCheckOf, type PropertyFailure } from "./property.ts";
 import { worstFirst } from "./ranking.ts";
 import { type Demands, type Unmet, unmetDemands } from "./requirements.ts";
+import { outcomesIn } from "./scope.ts";
 import type { FindingsInput, TrialFinding } from "./trial-finding.ts";
 
 export type { FindingsInput, TrialFinding };
@@ -64,11 +68,33 @@ export function ofDemand(
   const ofChecks = forbidden.map(
     (found) => losses.find(({ reported }) => reported === found) ?? ofCheck(found),
   );
-  const subjects = harm ? harmFindings(harm, result) : worstFirst(ofChecks, result);
+  const scope = parseFailOn(unmet.condition ?? "")?.scope;
+  const subjects = harm ? harmFindingsIn(scope, harm, result) : worstFirst(ofChecks, result);
   return (subjects.length > 0 ? subjects : [atEnd(result)]).map((subject) => ({
     ...subject,
     ...unmet,
   }));
+}
+
+function harmFindingsIn(
+  scope: string | undefined,
+  harm: HarmName,
+  result: FindingsInput,
+): TrialFinding[] {
+  if (scope === undefined) return harmFindings(harm, result);
+  return outcomesIn(scope, result.outcome).flatMap((outcome) => {
+    const isGroup = outcome.scopes?.[0]?.kind === "group";
+    const records = result.harmedRecords.filter(
+      ({ partition, first }) => (isGroup ? first.client : topicOfKey(partition)) === scope,
+    );
+    const own = {
+      outcome: { value: outcome },
+      harmedRecords: { value: records },
+      znodes: {},
+      followed: {},
+    };
+    return harmFindings(harm, Object.create(result, own));
+  });
 }
 
 function propertyFindings(result: FindingsInput, required: Requirements): TrialFinding[] {

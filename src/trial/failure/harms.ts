@@ -83,7 +83,7 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     observe({ outcome }, limit) {
       const { outages, longestOutage, downtime } = outcome;
       // The end of the trial is not the end of a stuck client's outage.
-      const stuck = outcome.stuck?.find(({ of }) => of !== "commits");
+      const stuck = outcome.stuck?.[0];
       if (longestOutage <= limit) return stuck ? formatStuckState(stuck) : null;
       const longest = outages.find(({ from, to }) => to - from >= longestOutage);
       if (longest === undefined)

@@ -4,8 +4,8 @@ import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { SECOND } from "../../sim/index.ts";
 import { runTrial } from "../trial.ts";
+import { brokenBy, parseFailOn } from "./conditions.ts";
 import { formatHealth } from "./health.ts";
-import { brokenBy, parseFailOn } from "./requirements.ts";
 
 test.each([
   ["4.4", 2, "kill: b2"],

@@ -1,7 +1,9 @@
 /** The percentiles of the producers' latency, each with its condition for `--fail-on` and its words. */
+
 import { formatDuration, type Micros } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import type { Load } from "../outcome/health/load.ts";
+import type { Outcome } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
 
 export const PERCENTILES = { p50: "median", p99: "p99" } as const;
@@ -18,6 +20,21 @@ export const NEVER: Micros = Number.MAX_SAFE_INTEGER;
 /** Returns a percentile as a number that can be compared with others. */
 export function latencyAmount(load: Pick<Load, Percentile>, percentile: Percentile): Micros {
   return load[percentile] ?? NEVER;
+}
+
+/** A limit holds for each topic, so this returns the slowest one. It has a name if there are several. */
+export function slowestLoad(
+  { scopes, load: pooled }: Pick<Outcome, "scopes" | "load">,
+  percentile: Percentile,
+): { readonly topic?: string; readonly load: Load } | null {
+  // The journals of earlier releases have only the pool.
+  if (scopes === undefined) return pooled ? { load: pooled } : null;
+  const loads = scopes
+    .flatMap(({ name, figures: { load } }) => (load ? { topic: name, load } : []))
+    .filter(({ load }) => load.acknowledged + load.failed + load.open > 0)
+    .sort((a, b) => latencyAmount(b.load, percentile) - latencyAmount(a.load, percentile));
+  const [slowest = null] = loads;
+  return slowest && loads.length === 1 ? { load: slowest.load } : slowest;
 }
 
 export function formatLatencyAmount(amount: Micros): string {

@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { waiversOf } from "../../checks/waivers/table.ts";
 import { fakeOutcome } from "../outcome/testing/fake-outcome.ts";
 import type { OutsideFinding } from "../result.ts";
-import { brokenBy, parseFailOn, unmetDemands } from "./requirements.ts";
+import { brokenBy, parseFailOn } from "./conditions.ts";
+import { unmetDemands } from "./requirements.ts";
 
 const FINE = fakeOutcome({ available: { writes: 1, reads: null } });
 const LAG = { records: 1001, partition: "orders-0", client: "billing", at: 9e6 };

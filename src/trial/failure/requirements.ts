@@ -1,101 +1,21 @@
 /** The user's requirements for a trial, from `expect:` in the scenario and from `--fail-on`. */
 
-import { isCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
 import type { Expected, Scenario } from "../../scenario/scenario.ts";
-import { type Micros, parseDuration } from "../../sim/index.ts";
 import { plural } from "../../util/numbers.ts";
-import { areSuspected, knownBugsOf } from "../judge/status-rules.ts";
-import { HARM_NAMES, type HarmName } from "../outcome/harm-names.ts";
+import type { HarmName } from "../outcome/harm-names.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
 import { STATUS_LABELS } from "../status.ts";
-import { HARMS } from "./harms.ts";
-import { formatTotal, HEALTH, type HealthName, healthOf, isHealthName } from "./health.ts";
-import { exceededLatency, isPercentile, type Percentile } from "./latency.ts";
-
-/** A condition that fails the run. `unavailable` is the released name of the harm `outage`. */
-export type FailOn =
-  | { readonly of: "known-bug" }
-  | { readonly of: Exclude<HarmName, "outage">; readonly moreThan?: number }
-  | { readonly of: "unavailable"; readonly longerThan: Micros }
-  | { readonly of: "health"; readonly measure: HealthName; readonly limit: number }
-  | { readonly of: "latency"; readonly percentile: Percentile; readonly limit: Micros };
-
-export const FAIL_ON_FORMS =
-  "known-bug, loss, duplicate, reorder, skip, reprocessed, reprocessed>100, lag>1000, unavailable, unavailable>30s, failed-send, " +
-  "p50>50ms, p99>500ms, under-replicated>30s, under-min-isr, offline, isr-shrinks>5, no-quorum, no-controller>10s";
-
-/** Returns null if `text` is not a valid condition. */
-export function parseFailOn(text: string): FailOn | null {
-  const [, name = "", bound] = /^([a-z\d-]+)(?:\s*>\s*(\S+))?$/.exec(text.trim()) ?? [];
-  const count = /^\d+$/.test(bound ?? "0") ? Number(bound ?? 0) : null;
-  if (isHealthName(name)) {
-    const limit = HEALTH[name].isTime ? parseDuration(bound ?? "0s") : count;
-    return limit === null ? null : { of: "health", measure: name, limit };
-  }
-  if (isPercentile(name)) {
-    const limit = parseDuration(bound ?? "");
-    return limit === null ? null : { of: "latency", percentile: name, limit };
-  }
-  const of = name === "known-bug" ? name : HARM_NAMES.find((harm) => harm === name);
-  if (name === "unavailable" || of === "outage") {
-    const longerThan = parseDuration(bound ?? "0s");
-    return longerThan === null ? null : { of: "unavailable", longerThan };
-  }
-  // Consumers always have some lag, so that needs a bound.
-  if (bound === undefined) return of === undefined || of === "lag" ? null : { of };
-  const takesBound = of === "reprocessed" || of === "lag";
-  return takesBound && count !== null ? { of, moreThan: count } : null;
-}
-
-/** Returns the percentile that a condition limits, or null if it is about something else. */
-export function percentileIn(condition: string | undefined): Percentile | null {
-  const failOn = parseFailOn(condition ?? "");
-  return failOn?.of === "latency" ? failOn.percentile : null;
-}
-
-/** The harm that a condition forbids, and how much of it the condition tolerates. */
-export function harmOf(failOn: FailOn): { harm: HarmName; limit: number } | null {
-  if (failOn.of === "known-bug" || failOn.of === "health" || failOn.of === "latency") return null;
-  return failOn.of === "unavailable"
-    ? { harm: "outage", limit: failOn.longerThan }
-    : { harm: failOn.of, limit: failOn.moreThan ?? 0 };
-}
-
-interface FailOnInput extends Pick<TrialResult, "outside" | "followed" | "znodes"> {
-  readonly outcome: Outcome | null;
-}
-
-/** Describes how a trial meets a `--fail-on` condition, or returns null if it does not. */
-export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
-  if (failOn.of === "known-bug") {
-    const bugs = knownBugsOf(trial);
-    const names = bugs.map(({ name }) => name).join(", ");
-    return names === ""
-      ? null
-      : `${areSuspected(bugs) ? "suspected" : "known"} Kafka bug: ${names}`;
-  }
-  const { outcome } = trial;
-  if (outcome === null) return null;
-  if (failOn.of === "health") {
-    const measure = HEALTH[failOn.measure];
-    const health = healthOf(outcome);
-    return health && health[measure.field] > failOn.limit ? formatTotal(measure, outcome) : null;
-  }
-  if (failOn.of === "latency")
-    return outcome.load ? exceededLatency(outcome.load, failOn.percentile, failOn.limit) : null;
-  const isDown =
-    outcome.unreadable > 0 && trial.outside.some(({ check }) => isCheck(check, "Convergence"));
-  // No client is tried again in such a cluster, so its outage seems to end with the load.
-  if (failOn.of === "unavailable" && isDown && outcome.stuck === undefined)
-    return "the cluster did not recover, so its outage never ended";
-  const { followed, znodes } = trial;
-  const measured = { outcome, ...(followed && { followed }), ...(znodes && { znodes }) };
-  const forbidden = harmOf(failOn);
-  return forbidden && HARMS[forbidden.harm].observe(measured, forbidden.limit);
-}
+import {
+  brokenBy,
+  FAIL_ON_FORMS,
+  type FailOn,
+  type FailOnInput,
+  harmOf,
+  parseFailOn,
+} from "./conditions.ts";
 
 /** True if conditions hold only because every send failed, or because there was no load to measure. */
 export function isVacuous(

@@ -9,11 +9,12 @@ import type { HarmName } from "../outcome/harm-names.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
+import { parseFailOn, percentileIn } from "./conditions.ts";
 import { findingsOf, harmFindings, ofCheck, ofDemand, type TrialFinding } from "./findings.ts";
 import { formatInability, HARMS } from "./harms.ts";
 import type { Percentile } from "./latency.ts";
 import { type PropertyCode, predicateFailure, predicateSignature } from "./property-code.ts";
-import { type Demands, percentileIn, unmetDemands } from "./requirements.ts";
+import { type Demands, unmetDemands } from "./requirements.ts";
 import { signatureOf } from "./signature.ts";
 
 /** `finding` is the released name for a waived finding. */
@@ -41,6 +42,8 @@ export type Sought = Criterion & {
   readonly about?: HarmName;
   /** Set if the finding is a condition on latency. It then decides the remedies and the amount. */
   readonly percentile?: Percentile;
+  /** The topic or the group that its condition is limited to. */
+  readonly scope?: string;
   /** The cause that the finding must keep, and the others that the same harm had in its trial. */
   readonly causes?: readonly (string | null)[];
   /** Shrinking moves times and renames clients, so it knows an outage only by its cause and its length. */
@@ -54,10 +57,12 @@ export function soughtOf(
 ): Sought {
   const { topic, partition, harm, cause } = finding;
   const percentile = percentileIn(finding.condition);
+  const scope = parseFailOn(finding.condition ?? "")?.scope;
   const sought: Sought = {
     partition: topic === undefined || partition === undefined ? null : `${topic}-${partition}`,
     ...(harm && { about: harm }),
     ...(percentile && { percentile }),
+    ...(scope && { scope }),
     ...criterionOf(finding, result, expected),
   };
   // Any outage may meet a condition, and the error of a failed send says little about its cause.

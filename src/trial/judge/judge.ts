@@ -7,9 +7,10 @@ import { bySignificance } from "../../checks/significance.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import { CRASH } from "../../scenario/applications/crashes.ts";
+import { untested } from "../../scenario/requirement.ts";
 import { isLimitedForSpeed } from "../../scenario/search-limit.ts";
 import { settingRemarks } from "../../scenario/settings/setting-requirements.ts";
-import type { Micros } from "../../sim/index.ts";
+import { formatDuration, type Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import type { Assembly } from "../assembly.ts";
 import { NO_ZNODE_WRITE } from "../ensemble/znode-clients.ts";
@@ -29,6 +30,7 @@ import { metadataAges } from "../settle/client-delays.ts";
 import type { Unrecovered } from "../settle/stuck.ts";
 import { variantName } from "../variant/names.ts";
 import { attributedHistory } from "./attributed-history.ts";
+import { clientWorkOf } from "./client-work.ts";
 import { reportDuplicates, reportLosses, reportSkips } from "./damage-findings.ts";
 import { finalCoverage } from "./final-coverage.ts";
 import { accountsOf, onReleaseOf } from "./findings.ts";
@@ -42,7 +44,7 @@ import { requirementsOfTrial } from "./requirements.ts";
 import { notesOfTrial } from "./settings.ts";
 import { statusOf } from "./status-rules.ts";
 import { judgeStuckClients } from "./stuck-clients.ts";
-import { warningsOf } from "./warnings.ts";
+import { inputNotes, warningsOf } from "./warnings.ts";
 
 const NOT_LEARNED =
   'effects: learn needs the "trial" command, or expectTrial from "kafka-trial/testing"';
@@ -171,13 +173,17 @@ export class Judge {
     const message = `the ${aim} was not reached: ${reason}`;
     const isPass = result.status === "passed";
     if (isPass) reporter.why = message;
+    const missed = untested(
+      { kind: "fault", name: aim },
+      { reason: message, remedy: "Run another seed", isOnceEnough: true },
+    );
     return Object.assign(this.#result(), {
       overlap: { reached: false, reason },
       drawn: [
         ...result.drawn.filter(({ path }) => path !== UNREACHED),
         { path: UNREACHED, value: reason },
       ],
-      warnings: isPass ? result.warnings : [...new Set([...result.warnings, message])],
+      requirements: isPass ? result.requirements : [...result.requirements, missed],
     });
   }
 
@@ -367,9 +373,9 @@ export class Judge {
   }
 
   /** The fields that say how much a result shows. */
-  #limits(notes: readonly string[]): Pick<TrialResult, "coverage" | "requirements" | "warnings"> {
+  #limits(): Pick<TrialResult, "coverage" | "requirements" | "warnings"> {
     const parts = this.#parts;
-    const { coverage, found, livelock, stopped, why } = parts.reporter;
+    const { coverage, found, stopped, why } = parts.reporter;
     const ended = {
       cluster: parts.cluster,
       options: parts.options,
@@ -378,12 +384,7 @@ export class Judge {
     return {
       coverage: finalCoverage(coverage, ended, found.counts.keys(), stopped || why !== null),
       requirements: requirementsOfTrial(parts, this.#contributions),
-      warnings: warningsOf(parts, [
-        ...notes,
-        // An inconclusive result already has its reason in the headline.
-        ...livelock.warnings.filter((warning) => warning !== why || found.violations.length > 0),
-        ...parts.restarts.warnings,
-      ]),
+      warnings: warningsOf(parts),
     };
   }
 
@@ -392,14 +393,15 @@ export class Judge {
     const { recorder, scenario, options, cluster, reporter } = parts;
     const outcome = (): Outcome => this.#outcome();
     const verdict = this.#verdict();
-    const notes = [cluster, ...this.#contributions].flatMap((source) => source.notes ?? []);
+    const { loadDuration, restarts } = parts;
+    const sources = [cluster.rollout, cluster, ...this.#contributions, reporter.livelock, restarts];
     const remarks = [
       ...settingRemarks(notesOfTrial(options.scenario, cluster.real)),
-      ...(cluster.rollout?.notes ?? []),
-      ...notes,
+      ...sources.flatMap((source) => source?.notes ?? []),
+      ...inputNotes(parts),
     ];
     const ran = {
-      plan: parts.injector.recorded(),
+      plan: { ...parts.injector.recorded(), ...(loadDuration !== null && { loadDuration }) },
       phases: parts.phases,
       virtualMicros: this.#end.now,
     };
@@ -409,7 +411,8 @@ export class Judge {
     let narration: Narration | undefined;
     const told = (): Narration => (narration ??= this.#narrate(result, this.#judged()));
     const known = {
-      scenario,
+      scenario:
+        loadDuration === null ? scenario : { ...scenario, duration: formatDuration(loadDuration) },
       seed: options.seed,
       variant: variantName(options.variant),
       drawn: options.scenario.drawn,
@@ -419,7 +422,7 @@ export class Judge {
         return statusOf({ verdict, outside, ...accounts, outcome: needed });
       },
       verdict,
-      ...this.#limits(notes),
+      ...this.#limits(),
       why: verdict === "unknown" ? reporter.why : null,
       ...(remarks.length === 0 ? {} : { notes: remarks }),
       violations,
@@ -445,6 +448,7 @@ export class Judge {
       actions: () => (this.#actions ??= scenario.admin.length === 0 ? [] : this.#tally().actions()),
       faultEffects: () => faultEffectsOf(parts.injector.applied, parts.watch.traffic),
       harmedRecords: () => RECORD_FIGURES.flatMap((figure) => this.#harmedBy(figure)),
+      clientWork: () => clientWorkOf(parts, this.#tally()),
       history: () => this.#history().list(),
     });
     return result;

@@ -1,4 +1,4 @@
-/** Warnings that qualify a result, such as a fault that was planned but never fired. */
+/** Says how a fault did less than what was written, and gives a trial's notes and warnings. */
 
 import type { FaultInjector } from "../../faults/injector.ts";
 import type { Fault, FaultPlan } from "../../faults/plan.ts";
@@ -6,7 +6,7 @@ import { namesIn, parseTarget } from "../../faults/targets.ts";
 import { formatFault } from "../../faults/written.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { PROPERTY_DESCRIPTION } from "../../scenario/unapplied/index.ts";
-import { planWarnings } from "../outcome/actions/plan-warnings.ts";
+import { planNotes } from "../outcome/actions/plan-notes.ts";
 import type { ClusterWatch } from "../outcome/health/cluster-watch.ts";
 import type { OperatorLog } from "../outcome/health/operator-log.ts";
 import type { TrialResult } from "../result.ts";
@@ -152,22 +152,18 @@ export function missedInputs({ options, phases, injector, operator }: FinishedTr
     return reason === null ? [] : formatUnfired(fault, reason);
   });
   const actions = isGenerated(drawn, "admin") ? [] : scenario.admin;
-  return [...unfired, ...operator.warningsOf(actions)];
+  return [...unfired, ...operator.notesOf(actions)];
 }
 
-/** Returns all warnings of a trial. A replay gets the recorded ones as `notes`, and may find some again. */
-export function warningsOf(
-  trial: FinishedTrial & { readonly watch: ClusterWatch },
-  notes: readonly string[],
-): string[] {
-  const { scenario, drawn, notes: ofSettings = [] } = trial.options.scenario;
-  const all = [
-    ...ofSettings.flatMap(({ isOfCost, warning }) => (isOfCost ? (warning ?? []) : [])),
-    ...notes,
-    ...missedInputs(trial),
-    ...(isGenerated(drawn, "admin") || scenario.cluster.formerMoves
-      ? []
-      : planWarnings(trial.watch.actions.requests)),
-  ];
-  return [...new Set(all)];
+/** Describes the faults and actions that did less than they say, whether or not a pass needs them. */
+export function inputNotes(trial: FinishedTrial & { readonly watch: ClusterWatch }): string[] {
+  const { scenario, drawn } = trial.options.scenario;
+  const hasPlans = !isGenerated(drawn, "admin") && !scenario.cluster.formerMoves;
+  return [...missedInputs(trial), ...(hasPlans ? planNotes(trial.watch.actions.requests) : [])];
+}
+
+/** Returns the warnings of a trial. They are about its cost, and do not qualify its result. */
+export function warningsOf({ options }: FinishedTrial): string[] {
+  const { notes = [] } = options.scenario;
+  return [...new Set(notes.flatMap(({ isOfCost, warning }) => (isOfCost ? (warning ?? []) : [])))];
 }

@@ -1,9 +1,6 @@
 /** Divides a trial's figures among its topics and its readers. */
-import type { Micros } from "../../sim/index.ts";
-import { groupBy } from "../../util/group-by.ts";
 import { getOrCreate } from "../../util/maps.ts";
-import type { LoadMeter } from "../../workloads/load-meter.ts";
-import { percentilesOf } from "./health/load.ts";
+import type { Load } from "./health/load.ts";
 import { ZOOKEEPER } from "./outages/outages.ts";
 import type { Stall } from "./outages/stall.ts";
 import type { ReaderOutcome, TopicOutcome } from "./outcome.ts";
@@ -20,23 +17,17 @@ interface Sources {
   readonly keys: readonly string[];
   /** All outages, including those that the outcome does not list. */
   readonly stalls: readonly Stall[];
-  /** The p99 of each topic's load. */
-  readonly latencies: ReadonlyMap<string, Micros | null>;
+  readonly loads: ReadonlyMap<string, Load>;
 }
 
 type Counts<Figures> = { -readonly [Name in keyof Figures]: Figures[Name] };
 
-export function topicLatencies(meter: LoadMeter): Map<string, Micros | null> {
-  const records = groupBy([...meter.dueAt.keys()], (i) => topicOfKey(meter.partition[i] as string));
-  return new Map([...records].map(([topic, own]) => [topic, percentilesOf(meter, own).p99]));
-}
-
 export function topicOutcomes(sources: Sources): TopicOutcome[] {
-  const { records, failedSends, keys, stalls, latencies } = sources;
+  const { records, failedSends, keys, stalls, loads } = sources;
   const topics = new Map<string, Counts<TopicOutcome>>();
   const countsOf = (partition: string): Counts<TopicOutcome> => {
     const topic = topicOfKey(partition);
-    const p99 = latencies.get(topic);
+    const p99 = loads.get(topic)?.p99;
     const nothing = { acknowledged: 0, failedSends: 0, noWrites: 0, noReads: 0 };
     return getOrCreate(topics, topic, () => ({
       topic,

@@ -78,6 +78,13 @@ export interface Outcome {
   readonly topics?: readonly TopicOutcome[];
   /** The figures of each group, and of each consumer without one. Absent unless there are several. */
   readonly readers?: readonly ReaderOutcome[];
+  /** The figures for a condition that is limited to a topic or a group. Absent in earlier releases. */
+  readonly scopes?: readonly ScopeOutcome[];
+  /**
+   * The longest outage of each group member in committing offsets and in joining its group, longest first.
+   * They belong to no partition, so `outages` leaves them out. Absent if there are none.
+   */
+  readonly memberOutages?: readonly MemberOutage[];
   /**
    * Outages in order of their start. At most 200 are listed, which are the longest of each period, of each
    * topic, and of all.
@@ -171,6 +178,40 @@ export interface ReaderOutcome {
   readonly reprocessed: number;
   /** Its longest outage in any partition, or 0 if there was none. */
   readonly noReads: Micros;
+}
+
+/** The figures of one topic or consumer group, with the meaning that they have in `Outcome`. */
+export interface ScopeOutcome {
+  readonly kind: "topic" | "group";
+  readonly name: string;
+  /** The topics that a group reads, or the groups and consumers that read a topic. */
+  readonly related: readonly string[];
+  /** A group has only the figures of its reading, and counts the records of its topics as `acknowledged`. */
+  readonly figures: Pick<
+    Outcome,
+    | "acknowledged"
+    | "lost"
+    | "unreadable"
+    | "duplicated"
+    | "outOfOrder"
+    | "skipped"
+    | "reprocessed"
+    | "refused"
+    | "indeterminate"
+    | "lag"
+    | "longestOutage"
+    | "load"
+    | "health"
+  >;
+}
+
+/** A span in which a member of a group tried to commit offsets, or to join, and could not. */
+export interface MemberOutage {
+  readonly of: "commits" | "joins";
+  readonly client: string;
+  readonly group: string;
+  readonly from: Micros;
+  readonly to: Micros;
 }
 
 /** Acknowledged records in one partition that a consumer or group had not read yet. */

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { formatSummary, summarize } from "../../analysis/summary/summary.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { brokenBy } from "../failure/requirements.ts";
+import { brokenBy } from "../failure/conditions.ts";
 import type { TrialResult } from "../result.ts";
 import { runTrial } from "../trial.ts";
 

@@ -8,24 +8,25 @@
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { SessionHistory } from "../../observe/history/znodes.ts";
 import { covered, longestRun, OUTAGE_FROM, type Span } from "../../observe/spans.ts";
-import type { HealthWatch } from "../../observe/state/health.ts";
+import type { Health, HealthWatch } from "../../observe/state/health.ts";
 import type { Micros } from "../../sim/index.ts";
-import { distinctBy } from "../../util/group-by.ts";
+import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import type { TrialPhase } from "../result.ts";
 import type { FinalReads } from "../settle/final-reads.ts";
 import type { ActionResult } from "./actions/action-result.ts";
 import { actionResults } from "./actions/action-results.ts";
-import { readerOutcomes, topicLatencies, topicOutcomes } from "./breakdown.ts";
+import { readerOutcomes, topicOutcomes } from "./breakdown.ts";
 import { hiddenStates } from "./health/hidden-health.ts";
 import type { LagChange } from "./health/lags.ts";
 import { Latencies } from "./health/latencies.ts";
-import { loadOf } from "./health/load.ts";
+import { type Load, loadOf, topicLoads } from "./health/load.ts";
 import { actuallyAvailable, available } from "./outages/availability.ts";
 import type { Backoffs } from "./outages/backoffs.ts";
 import { errorsDuring } from "./outages/causes.ts";
 import { ClientErrors } from "./outages/client-errors.ts";
 import { HeldSends } from "./outages/held-sends.ts";
+import { memberOutages } from "./outages/member-outages.ts";
 import { listedOutages } from "./outages/outages.ts";
 import { ReadStalls } from "./outages/read-stalls.ts";
 import { sessionStalls } from "./outages/session-stalls.ts";
@@ -39,6 +40,7 @@ import { type Reader, Readers } from "./records/readers.ts";
 import { RecordOutcomes } from "./records/records.ts";
 import { partitionNameOf, partitionOfKey, topicOfKey } from "./records/topic-incarnations.ts";
 import { wireOnlyOf } from "./records/wire-only.ts";
+import { scopeOutcomes } from "./scopes.ts";
 import type { Evidence } from "./spans/instant.ts";
 import { divideOutage, explainedSpans } from "./spans/outage-spans.ts";
 import { type Circumstances, type ClientWait, explainWait } from "./waits/explain-wait.ts";
@@ -89,8 +91,9 @@ export class Tally {
   readonly #counts = { acknowledged: 0, unconfirmed: 0, refused: 0, indeterminate: 0 };
   /** The world may run on before the outcome is read, so these are taken at once. */
   readonly #loadFigures: Pick<Outcome, "load" | "saturated">;
-  readonly #topicLatencies: ReadonlyMap<string, Micros | null>;
+  readonly #topicLoads: ReadonlyMap<string, Load>;
   #outcome: Outcome | null = null;
+  #hidden: ReturnType<typeof hiddenStates> | null = null;
 
   constructor(parts: TallyParts) {
     const { ops, watch, final, deletions } = parts;
@@ -100,7 +103,7 @@ export class Tally {
     const load = loadOf(parts.recorder.load, this.#load());
     const saturated = watch.traffic.saturatedNetworks();
     this.#loadFigures = { ...(load && { load }), ...(saturated.length > 0 && { saturated }) };
-    this.#topicLatencies = topicLatencies(parts.recorder.load);
+    this.#topicLoads = topicLoads(parts.recorder.load, this.#load());
     this.records = new RecordOutcomes(ops);
     this.#readers = new Readers(ops, clients);
     this.#writes = new WriteStalls(
@@ -127,6 +130,11 @@ export class Tally {
       this.records.lateForKey.add(value);
     }
     this.#followProcessing();
+  }
+
+  /** The history's keys, which name partitions. */
+  get keys(): readonly string[] {
+    return this.#ops.keys;
   }
 
   /** What each consumer and group did with its records. */
@@ -274,7 +282,8 @@ export class Tally {
       refused: this.#counts.refused,
       indeterminate: this.#counts.indeterminate,
       partitions,
-      ...this.#breakdown([...noWrites, ...noReads]),
+      ...this.#breakdown([...noWrites, ...noReads], partitions, reads),
+      ...this.#memberOutages(),
       outages,
       longestOutage: longest(outages.map(({ from, to }) => to - from)),
       downtime: {
@@ -297,17 +306,57 @@ export class Tally {
     };
   }
 
-  #breakdown(stalls: readonly Stall[]): Pick<Outcome, "topics" | "readers"> {
+  #breakdown(
+    stalls: readonly Stall[],
+    partitions: Outcome["partitions"],
+    reads: ReadStalls,
+  ): Pick<Outcome, "topics" | "readers" | "scopes"> {
     const sources = {
       records: this.records,
       failedSends: Object.values(this.failedSends),
       processed: this.readers,
       keys: this.#ops.keys,
       stalls,
-      latencies: this.#topicLatencies,
+      loads: this.#topicLoads,
     };
     const [topics, readers] = [topicOutcomes(sources), readerOutcomes(sources)];
-    return { ...(topics.length > 1 && { topics }), ...(readers.length > 1 && { readers }) };
+    const { keys, values } = this.#ops;
+    const scopes = scopeOutcomes({
+      ...sources,
+      topics,
+      partitions,
+      readers: this.#readers.all,
+      processed: this.#processed,
+      refused: [...this.failedSends.refused.keys()].map(
+        (value) => keys[values.keys[value] as number] as string,
+      ),
+      lags: [...reads.lags.peaks.values()],
+      health: this.#healthOfTopics(),
+    });
+    return { ...(topics.length > 1 && { topics }), ...(readers.length > 1 && { readers }), scopes };
+  }
+
+  #healthOfTopics(): Map<string, Health> {
+    const { health, watch, phases, end } = this.#parts;
+    if (health === undefined) return new Map();
+    const span = health.measured({ from: phases[0]?.to ?? end, to: end });
+    const hidden = this.#hiddenUntil(span.to);
+    return new Map(
+      [...groupBy(watch.partitions, topicOfKey)].map(([topic, own]) => [
+        topic,
+        { ...health.of(new Set(own), span, hidden), noQuorum: 0, noController: 0 },
+      ]),
+    );
+  }
+
+  #hiddenUntil(end: Micros): ReturnType<typeof hiddenStates> {
+    return (this.#hidden ??= hiddenStates(this.#parts, end));
+  }
+
+  #memberOutages(): Pick<Outcome, "memberOutages"> {
+    const { recorder, watch, facts } = this.#parts;
+    const outages = memberOutages(recorder, watch, facts.patience.joining, this.#readersEnd());
+    return outages.length === 0 ? {} : { memberOutages: outages };
   }
 
   #timings(): Pick<Outcome, "latency" | "load" | "saturated"> {
@@ -319,7 +368,7 @@ export class Tally {
     if (watch === undefined) return {};
     const span = watch.measured({ from: phases[0]?.to ?? end, to: end });
     const health = watch.summary(span);
-    const hidden = hiddenStates(this.#parts, span.to);
+    const hidden = this.#hiddenUntil(span.to);
     const actualHealth = watch.summary(span, hidden);
     const absentVoters = watch.controlPlane.absentVoters(span);
     return {

@@ -116,7 +116,7 @@ export class Ending {
     const { cluster, restarts, reporter } = this.#parts;
     if (cluster.rollout === undefined) return;
     restarts.restartBrokers();
-    cluster.rollout.finish(reporter.isStopped, hasHealed || restarts.warnings.length > 0);
+    cluster.rollout.finish(reporter.isStopped, hasHealed || restarts.notes.length > 0);
   }
 
   #converge(): void {

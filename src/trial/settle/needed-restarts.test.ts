@@ -23,9 +23,9 @@ test.each(["kraft", "zookeeper"])(
   "healing restarts a broker with a failed directory (%s)",
   (mode) => {
     const options = withTwoDisks(`mode: ${mode}\nfaults: [${FAILURE}]`);
-    const { status, warnings, plan, fingerprint } = runTrial(options);
+    const { status, notes, plan, fingerprint } = runTrial(options);
     expect(status).toBe("passed");
-    expect(warnings).toEqual([expect.stringMatching(/^healing restarted b1 .* data1 /)]);
+    expect(notes).toEqual([expect.stringMatching(/^healing restarted b1 .* data1 /)]);
     expect(runTrial({ ...options, plan }).fingerprint).toBe(fingerprint);
   },
 );

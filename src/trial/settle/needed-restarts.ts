@@ -19,7 +19,7 @@ export function restart(world: World, node: SimNode): void {
 
 export class NeededRestarts {
   /** Describes each restart, because the cluster would not have recovered without it. */
-  readonly warnings: string[] = [];
+  readonly notes: string[] = [];
   readonly #world: World;
   /** By node: why its current process cannot recover. */
   readonly #reasons = new Map<number, string>();
@@ -60,7 +60,7 @@ export class NeededRestarts {
       const reason = this.#reasons.get(node.id);
       if (reason === undefined) continue;
       restart(world, node);
-      this.warnings.push(`healing restarted ${node.name} at ${formatTime(world.now)}: ${reason}`);
+      this.notes.push(`healing restarted ${node.name} at ${formatTime(world.now)}: ${reason}`);
     }
   }
 }

@@ -187,8 +187,7 @@ export class ReplicaTour {
     control.stopped = true;
     for (const view of noted)
       this.#readings.set(view, [readingOf(view, keep), ...(this.#readings.get(view) ?? [])]);
-    if (!isComplete && !this.#parts.reporter.stopped)
-      this.#parts.restarts.warnings.push("a read got stuck, so not every replica has led");
+    if (!isComplete && !this.#parts.reporter.stopped) this.#parts.isTourCutShort = true;
     return isComplete;
   }
 

@@ -4,6 +4,7 @@
  * Every timer keeps the scenario's length. A step holds or releases messages, and then waits for their
  * effect, so a timer may fire that the step did not ask for.
  */
+
 import type { MessagesHeld } from "../../checks/invariants/server-health.ts";
 import { rackOf } from "../../cluster/backend.ts";
 import {
@@ -35,6 +36,7 @@ import { REACTION_TIME, type Script, startScript } from "./message-gate.ts";
 import { ProducerSteps } from "./producer-steps.ts";
 import { Stage } from "./stage.ts";
 import { StepClient } from "./step-client.ts";
+import { MissedSteps } from "./step-requirements.ts";
 import { TimeoutSteps } from "./timeout-steps.ts";
 
 const SETUP_LIMIT: Micros = 120 * SECOND;
@@ -65,7 +67,7 @@ export class StepRunner implements Participant {
   readonly #check: StepCheck | null;
   readonly #comparison: StateComparison | null;
   readonly #events: { at: Micros; description: string }[] = [];
-  readonly #notes: string[] = [];
+  readonly #missed = new MissedSteps("steps");
   #isDone = (): boolean => false;
 
   constructor(
@@ -121,7 +123,7 @@ export class StepRunner implements Participant {
 
   contribution(): Contribution {
     return {
-      notes: this.#notes,
+      ...this.#missed.contribution(this.#stage.parts.isReplay),
       events: this.#events,
       doubt: this.#comparison?.difference ?? null,
     };
@@ -139,7 +141,7 @@ export class StepRunner implements Participant {
       const keepsLate = rest.some(({ kind }) => kind === "late-fetch");
       const isPossible = yield* this.#timeouts?.take(step, rest, this.#take(step)) ??
         this.#fetches.acrossRoles(this.#take(step), keepsLate);
-      if (!isPossible) this.#notes.push(`step ${index + 1} was not possible: ${description}`);
+      if (!isPossible) this.#missed.add(index, description);
       else if (isFault(step) && !INJECTED.includes(step.kind))
         this.#events.push({ at, description });
       yield* this.#afterStep(index);
@@ -178,7 +180,7 @@ export class StepRunner implements Participant {
       return yield* this.#timeouts.setUp();
     }
     if (!(yield* this.#producers.writeFirst()))
-      this.#notes.push("the first record was not acknowledged");
+      this.#missed.addSetUp("the first record was not acknowledged");
     yield* stage.until(() => replicas().every(({ logEndOffset }) => logEndOffset > 0), SETUP_LIMIT);
     yield 2 * stage.time("replica.fetch.wait.max.ms") + REACTION_TIME;
     yield checkpointWait(stage.config) ?? 0;

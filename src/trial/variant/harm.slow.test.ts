@@ -176,10 +176,10 @@ test.each([function* () {}, async () => {}])(
   "a custom fault such as %s does not count",
   (apply) => {
     const own = { faults: [{ name: "idle", at: "1s", apply }] };
-    const { ownFaults, warnings } = runTrial({ ...shortTrial({ faults: [] }), own });
-    expect([ownFaults, warnings]).toEqual([
+    const { ownFaults, requirements } = runTrial({ ...shortTrial({ faults: [] }), own });
+    expect([ownFaults, requirements]).toEqual([
       [],
-      [expect.stringContaining("did not run to its end")],
+      [expect.objectContaining({ reason: expect.stringContaining("did not run to its end") })],
     ]);
   },
 );
@@ -197,13 +197,17 @@ test.each([
   [{ acks: 1 }, [], /^$/],
   [{ lingerMs: 5 }, [], /sets lingerMs/],
   [{}, [{ pause: "clients", at: "1s", for: "10ms" }], /not part of the target/],
-])("a custom workload's %j under %j takes effect or gets a warning", (config, faults, warning) => {
+])("a custom workload's %j under %j takes effect or is untested", (config, faults, warning) => {
   function* main(client) {
     client.producer(config).send({ topic: "orders", key: "k", value: "first" });
     yield* client.context.sleep(1_000_000);
   }
   const own = { workloads: [{ name: "mine", main }] };
-  expect(runTrial({ ...shortTrial({ faults }), own }).warnings.join()).toMatch(warning);
+  expect(
+    runTrial({ ...shortTrial({ faults }), own })
+      .requirements.flatMap(({ reason }) => reason ?? [])
+      .join(),
+  ).toMatch(warning);
 });
 
 test("Kafka's loss in one partition does not excuse a variant's in another", () => {

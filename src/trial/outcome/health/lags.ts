@@ -36,6 +36,8 @@ export class Lags {
   readonly #totals: Total[] = [];
   readonly #onChange: ((change: LagChange) => void) | undefined;
   largest: Lag | null = null;
+  /** The peak of each reader in each partition. */
+  readonly peaks = new Map<PartitionLag, Lag>();
 
   constructor(onChange?: (change: LagChange) => void) {
     this.#onChange = onChange;
@@ -67,9 +69,10 @@ export class Lags {
     const { client, records, peak, since } = total;
     if (records > peak.records) total.peak = { records, at, since, caughtUpAt: null };
     else if (records <= peak.records * CAUGHT_UP) peak.caughtUpAt ??= at;
-    if (lag > (this.largest?.records ?? 0)) {
-      this.largest = { records: lag, partition: partitionNameOf(of.key), client, at };
-    }
+    if (lag <= (this.peaks.get(of)?.records ?? 0)) return;
+    const highest = { records: lag, partition: partitionNameOf(of.key), client, at };
+    this.peaks.set(of, highest);
+    if (lag > (this.largest?.records ?? 0)) this.largest = highest;
   }
 
   /** Returns the peak of each reader that fell behind, largest first. */

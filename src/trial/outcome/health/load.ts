@@ -1,9 +1,11 @@
 /** Sums up the load of a scenario's producers: its rates, its latency, and the networks that limited it. */
+
 import { saturationsOf } from "../../../observe/saturation.ts";
 import { covered, type Span } from "../../../observe/spans.ts";
 import { type Micros, SECOND, type World } from "../../../sim/index.ts";
 import { groupBy } from "../../../util/group-by.ts";
-import type { LoadMeter } from "../../../workloads/load-meter.ts";
+import type { LoadMeter, SendResult } from "../../../workloads/load-meter.ts";
+import { topicOfKey } from "../records/topic-incarnations.ts";
 
 /** What became of the records of a scenario's producers. Transactions and applications do not count. */
 export interface Load {
@@ -42,26 +44,35 @@ const LONG_SATURATION: Micros = 2 * SECOND;
 
 /** `phase` is the load phase. Returns null if no record was due. */
 export function loadOf(meter: LoadMeter, phase: Span): Load | null {
+  return meter.dueAt.length === 0 ? null : loadOfRecords(meter, phase, [...meter.dueAt.keys()]);
+}
+
+export function topicLoads(meter: LoadMeter, phase: Span): Map<string, Load> {
+  const records = groupBy([...meter.dueAt.keys()], (i) => topicOfKey(meter.partition[i] as string));
+  return new Map([...records].map(([topic, own]) => [topic, loadOfRecords(meter, phase, own)]));
+}
+
+function loadOfRecords(meter: LoadMeter, phase: Span, records: readonly number[]): Load {
   const { dueAt, endedAt, result } = meter;
-  const [first] = dueAt;
-  if (first === undefined) return null;
+  const first = dueAt[records[0] as number] as Micros;
   // A late load goes on after the phase.
   const end = Math.max(phase.to, dueAt.at(-1) as Micros);
   const perSecond = (count: number): number => (count * SECOND) / Math.max(1, end - first);
   const counts = { open: 0, acknowledged: 0, failed: 0, skipped: 0 };
   let inTime = 0;
-  result.forEach((own, index) => {
+  for (const index of records) {
+    const own = result[index] as SendResult;
     counts[own]++;
     if (own === "acknowledged" && (endedAt[index] as Micros) <= end) inTime++;
-  });
+  }
   return {
-    due: dueAt.length,
+    due: records.length,
     acknowledged: counts.acknowledged,
     failed: counts.failed,
     open: counts.open,
-    offered: perSecond(dueAt.length),
+    offered: perSecond(records.length),
     achieved: perSecond(inTime),
-    ...percentilesOf(meter, dueAt.keys()),
+    ...percentilesOf(meter, records),
   };
 }
 

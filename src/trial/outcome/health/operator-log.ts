@@ -17,6 +17,8 @@ export interface Action {
   /** Kafka's name for the error, null on success, and undefined while the action is in progress. */
   error?: string | null;
   endedAt?: Micros;
+  /** Set once an attempt has succeeded. */
+  isAccepted?: true;
   /** The attempts that failed. */
   readonly failures: { readonly at: Micros; readonly error: string }[];
 }
@@ -37,6 +39,10 @@ interface Problem {
   /** The position of its entry in `admin`. */
   readonly index: number;
   readonly predicate: string;
+  /** Undefined if it never ran. */
+  readonly action: Action | undefined;
+  /** Absent if Kafka has answered it, although with an error. */
+  readonly kind?: "late" | "unanswered" | "needs-restart";
 }
 
 export class OperatorLog {
@@ -62,6 +68,7 @@ export class OperatorLog {
       const attempt = latest.get(operation);
       const action = byDescription.get(description)?.at(-1);
       if (outcome !== null && outcome !== "NONE") action?.failures.push({ at, error: outcome });
+      if (outcome === "NONE" && action !== undefined) action.isAccepted = true;
       if (outcome === null) {
         const request = operation as AdminOperation;
         if (action !== undefined) action.request ??= request;
@@ -132,8 +139,18 @@ export class OperatorLog {
     return problems;
   }
 
+  /** Returns the operations of a scenario's `admin` entries that did not take place. */
+  unanswered(
+    entries: readonly AdminEntry[],
+  ): (Required<Problem> & { readonly sentence: string })[] {
+    return this.#problems(entries).flatMap(({ kind, ...problem }) => {
+      const sentence = `"${describeOperation(problem.operation)}" ${problem.predicate}`;
+      return kind === undefined ? [] : { ...problem, kind, sentence };
+    });
+  }
+
   /** Like `problemsOf`, but many moves with the same problem share a sentence. */
-  warningsOf(entries: readonly AdminEntry[]): string[] {
+  notesOf(entries: readonly AdminEntry[]): string[] {
     const problems = this.#problems(entries).sort((a, b) => a.index - b.index);
     const groups = groupBy(problems, (problem) =>
       isMove(problem.operation) ? problem.predicate : problem,
@@ -156,26 +173,41 @@ export class OperatorLog {
       )
       .sort((a, b) => a.operation.at - b.operation.at)
       .flatMap(({ operation, index }) => {
-        const predicate = this.#whyFailed(
-          operation,
-          unmatched.get(describeOperation(operation))?.shift(),
-        );
-        return predicate === null ? [] : { operation, index, predicate };
+        const action = unmatched.get(describeOperation(operation))?.shift();
+        const why = this.#whyFailed(operation, action);
+        return why === null ? [] : { operation, index, action, ...why };
       });
   }
 
-  #whyFailed(operation: AdminOperation, action: Action | undefined): string | null {
-    if (action === undefined) return "never ran: the load had already ended";
-    if (action.error) return `was ${formatError(action.error)}`;
+  #whyFailed(
+    operation: AdminOperation,
+    action: Action | undefined,
+  ): Pick<Problem, "predicate" | "kind"> | null {
+    if (action === undefined)
+      return { predicate: "never ran: the load had already ended", kind: "late" };
+    const { error, failures, isAccepted } = action;
+    const isAnswered = isAccepted || failures.some((failure) => isAnswer(failure.error));
+    if (error === undefined && !isAnswered)
+      return { predicate: "got no answer", kind: "unanswered" };
+    if (error) {
+      const predicate = `was ${formatError(error)}`;
+      return !isAnswer(error) && !isAccepted ? { predicate, kind: "unanswered" } : { predicate };
+    }
     const isPending =
       operation.kind === "reconfigure" && (this.#started.get(operation.broker) ?? 0) < action.at;
-    return isPending ? "never took effect: the broker did not start again" : null;
+    const predicate = "never took effect: the broker did not start again";
+    return isPending ? { predicate, kind: "needs-restart" } : null;
   }
 }
 
 /** After these errors, the operator does not know whether the action took effect. */
 export function isIndefinite(error: string): boolean {
   return /TIMED_OUT|TIMEOUT|NETWORK_EXCEPTION|DISCONNECT/.test(error);
+}
+
+/** Kafka itself sends `REQUEST_TIMED_OUT`. The other indefinite errors are the client's. */
+function isAnswer(error: string): boolean {
+  return error === "REQUEST_TIMED_OUT" || !isIndefinite(error);
 }
 
 export function formatError(error: string): string {

@@ -8,7 +8,7 @@ import { formatSummary, summarize } from "../../../analysis/summary/summary.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { SECOND } from "../../../sim/index.ts";
-import { brokenBy } from "../../failure/requirements.ts";
+import { brokenBy } from "../../failure/conditions.ts";
 import { runTrial } from "../../trial.ts";
 import { Tally } from "../tally.ts";
 import { causesOf } from "./outages.ts";

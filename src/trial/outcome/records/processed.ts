@@ -42,6 +42,8 @@ class Progress {
 export class Processed implements GroupProcessing {
   processed = 0;
   again = 0;
+  /** The part of `again` in each topic. */
+  readonly againIn = new Map<string, number>();
   skipped = 0;
   readonly repeats: Repeat[] = [];
   readonly skips: Skip[] = [];
@@ -139,6 +141,8 @@ export class Processed implements GroupProcessing {
     this.again++;
     const { values, time, keys } = this.#ops;
     const partition = values.keys[value] as number;
+    const topic = topicOfKey(keys[partition] as string);
+    this.againIn.set(topic, (this.againIn.get(topic) ?? 0) + 1);
     // A member that was replaced while it worked finishes last, but it was the first to get the record.
     const other = this.#polledBy[value] as number;
     const [first, second] = other < poll ? [other, poll] : [poll, other];

@@ -4,6 +4,7 @@
  * A step holds or releases messages, and makes a timer fire if it needs that. So the scenario's timeouts must
  * be too long to end by themselves.
  */
+
 import type { CheckName } from "../../../checks/catalogue.ts";
 import { quorumOf } from "../../../scenario/steps/quorum-step-complaints.ts";
 import {
@@ -17,6 +18,7 @@ import type { Micros } from "../../../sim/index.ts";
 import type { TrialParts } from "../../extension.ts";
 import type { Contribution, Participant } from "../../participant.ts";
 import { REACTION_TIME, type Script, startScript } from "../message-gate.ts";
+import { MissedSteps } from "../step-requirements.ts";
 import { KRaftDriver } from "./kraft-driver.ts";
 import type { QuorumDriver } from "./quorum-driver.ts";
 import { checkRecovery } from "./quorum-recovery-check.ts";
@@ -33,7 +35,7 @@ export class QuorumStepRunner implements Participant {
   readonly #steps: readonly QuorumStep[];
   readonly #driver: QuorumDriver;
   readonly #events: { at: Micros; description: string }[] = [];
-  readonly #notes: string[] = [];
+  readonly #missed = new MissedSteps("quorumSteps");
   /** By the name of each killed server, the function that restarts it. */
   readonly #killed = new Map<string, () => void>();
   #isDone = (): boolean => false;
@@ -69,7 +71,12 @@ export class QuorumStepRunner implements Participant {
     const { producers } = this.#parts.scenario;
     const skipped = producers.length > 0 ? [] : CHECKS_OF_RECORDS;
     const coverage = new Map(skipped.map((check) => [check, "no client writes records"]));
-    return { notes: this.#notes, events: this.#events, coverage, doubt };
+    return {
+      ...this.#missed.contribution(this.#parts.isReplay),
+      events: this.#events,
+      coverage,
+      doubt,
+    };
   }
 
   *#run(): Script {
@@ -85,7 +92,7 @@ export class QuorumStepRunner implements Participant {
       const at = world.now;
       const isPossible = yield* step.kind === "kill" ? this.#kill(step) : this.#driver.take(step);
       if (isPossible) this.#events.push({ at, description });
-      else this.#notes.push(`step ${index + 1} was not possible: ${description}`);
+      else this.#missed.add(index, description);
       report(index);
     }
     if (this.#parts.scenario.stepCheck !== undefined)

@@ -304,14 +304,17 @@ describe("qualifications", () => {
     expect(screen({ warnings }, VERBOSE).match(/never fired|got \d/g)).toHaveLength(6);
   });
 
-  test.each([10, 30])("%i warnings and a large exemption all stay on the screen", (length) => {
-    const warnings = Array.from({ length }, (_, i) => `fault ${"x".repeat(i + 1)} never fired`);
-    const coverage = { ...PASSED.coverage, exempt: { loss: 0.8, stall: 0, duplicate: 0 } };
-    const text = screen({ narrative, warnings, coverage });
-    expect(text.match(/fault x+ never fired/g)).toEqual(warnings);
-    expect(text).toMatch(/Exempt +a loss would have been waived 80%/);
-    expect(text.split("\n").length <= 25).toBe(length === 10);
-  });
+  test.each([10, 30])(
+    "%i warnings all stay on the screen, and an exemption needs --verbose",
+    (length) => {
+      const warnings = Array.from({ length }, (_, i) => `fault ${"x".repeat(i + 1)} never fired`);
+      const coverage = { ...PASSED.coverage, exempt: { loss: 0.8, stall: 0, duplicate: 0 } };
+      const text = screen({ narrative, warnings, coverage });
+      expect(text.match(/fault x+ never fired/g)).toEqual(warnings);
+      expect(text).not.toContain("would have been waived");
+      expect(text.split("\n").length <= 25).toBe(length === 10);
+    },
+  );
 });
 
 describe("--verbose", () => {

@@ -1,4 +1,4 @@
-/** Warns about the moves that ran, although Kafka's own tool would not have started them as written. */
+/** Describes the moves that ran, although Kafka's own tool would not have started them as written. */
 import { brokerName } from "../../../observe/state/roles.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { plural } from "../../../util/numbers.ts";
@@ -11,8 +11,8 @@ type Plan = readonly [Request<MoveOperation>, ...Request<MoveOperation>[]];
 
 const TOOL = "kafka-reassign-partitions";
 
-/** Plans with the same problem share a warning. */
-export function planWarnings(requests: readonly Request[]): string[] {
+/** Plans with the same problem share a note. */
+export function planNotes(requests: readonly Request[]): string[] {
   const moves = requests.filter(isOfMove).filter(({ operation }) => isMove(operation));
   const plans = [...groupBy(moves, ({ operation }) => operation.at).values()];
   const problems = plans

@@ -1,0 +1,100 @@
+/** Tells the faults and actions that the user wrote from those that were generated. */
+
+import type { Fault } from "../faults/plan.ts";
+import { type Micros, parseDuration } from "../sim/index.ts";
+import type { Fields } from "./fields.ts";
+import type { Drawn } from "./random/draw.ts";
+import type { Needed } from "./requirement.ts";
+import type { ScenarioFile } from "./scenario-file.ts";
+import type { AdminEntry } from "./schema/admin-schema.ts";
+import { DEFAULT_DURATION, type ParsedScenario } from "./schema/scenario-schema.ts";
+import { PROPERTY_DESCRIPTION } from "./unapplied/index.ts";
+
+/** Where the input has its faults and actions, as in `shop.yaml:7`. A generated entry has null. */
+export interface WrittenInput {
+  readonly faults: readonly (string | null)[];
+  readonly admin: readonly (string | null)[];
+  /** Null if the input has no `duration`. */
+  readonly duration: string | null;
+}
+
+export interface Written<Entry> {
+  readonly needed: Needed;
+  readonly entry: Entry;
+  readonly index: number;
+  readonly place: string;
+}
+
+/** The part of a resolved scenario that this file reads. */
+interface Input {
+  readonly scenario: ParsedScenario;
+  readonly written?: WrittenInput | undefined;
+}
+
+const GENERATORS = ["focus", "situation", "cell"];
+
+/** `scenario` is the file with its overrides, before anything is generated. `given` has no defaults. */
+export function writtenInput(
+  scenario: ParsedScenario,
+  file: ScenarioFile,
+  drawn: readonly Drawn[],
+  given: Fields,
+): WrittenInput | undefined {
+  const isDrawn = (...paths: string[]): boolean => drawn.some(({ path }) => paths.includes(path));
+  // A property mixes written and generated input, and tells them apart itself.
+  if (scenario.description === PROPERTY_DESCRIPTION || isDrawn(...GENERATORS)) return undefined;
+  const placeOf = (...path: [string] | [string, number]): string => {
+    const line = path[0] in file.value ? file.lineOf(path) : null;
+    return line === null ? file.file : `${file.file}:${line}`;
+  };
+  const placesIn = (list: "faults" | "admin"): (string | null)[] =>
+    scenario[list].map((_, i) => (isDrawn(list, `${list}[${i}]`) ? null : placeOf(list, i)));
+  const duration = "duration" in given ? placeOf("duration") : null;
+  return { faults: placesIn("faults"), admin: placesIn("admin"), duration };
+}
+
+export function writtenFaults({ scenario, written }: Input): Written<Fault>[] {
+  const all = entriesOf("fault", "faults", scenario.faults, written?.faults);
+  return all.filter(({ entry }) => entry.target !== "none");
+}
+
+export function writtenActions({ scenario, written }: Input): Written<AdminEntry>[] {
+  return entriesOf("action", "admin", scenario.admin, written?.admin);
+}
+
+function entriesOf<Entry>(
+  kind: Needed["kind"],
+  list: string,
+  entries: readonly Entry[],
+  places: readonly (string | null)[] = [],
+): Written<Entry>[] {
+  return entries.flatMap((entry, index) => {
+    const place = places[index];
+    return place ? { needed: { kind, name: `${list}[${index}]` }, entry, index, place } : [];
+  });
+}
+
+/** Steps and rollouts decide for themselves how long the load lasts. */
+export function isPacedBySteps({ steps, quorumSteps, rollout }: ParsedScenario): boolean {
+  return (steps ?? quorumSteps ?? rollout) !== undefined;
+}
+
+/** True if the load may last longer than the default `duration`. */
+export function isOpenEnded({ scenario, written }: Input): boolean {
+  const isDefault = written?.duration === null && scenario.duration === DEFAULT_DURATION;
+  return isDefault && !isPacedBySteps(scenario);
+}
+
+export function longestLoad(resolved: Input): Micros {
+  const { duration, converge } = resolved.scenario;
+  const extra = isOpenEnded(resolved) ? (parseDuration(converge) as Micros) : 0;
+  return (parseDuration(duration) as Micros) + extra;
+}
+
+/** The remedy for input that needs the load to last until `time`. */
+export function longerLoad({ written }: Input, time: Micros): string {
+  const duration = `${Math.floor(time / 1e7) * 10 + 20}s`;
+  return written?.duration
+    ? `Raise duration to ${duration} (${written.duration})`
+    : `Set duration to ${duration}`;
+}

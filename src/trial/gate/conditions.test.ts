@@ -1,0 +1,178 @@
+import { describe, expect, it } from "vitest";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { brokenBy, parseFailOn, whyUnscoped } from "../failure/conditions.ts";
+import { findingsOf } from "../failure/findings.ts";
+import { runTrial } from "../trial.ts";
+import { whyUntestable } from "./before-run.ts";
+import { aspectsOf, untestedConditions } from "./conditions.ts";
+
+function resolve(fields) {
+  const base = {
+    timeouts: "fast",
+    duration: "8s",
+    topics: [{ name: "orders" }],
+    producers: [{ rate: 2 }],
+  };
+  return resolveScenario(parseScenarioFile(JSON.stringify({ ...base, ...fields }), "t.yaml"), "1");
+}
+const run = (fields) => runTrial({ scenario: resolve(fields), seed: "1" });
+const reasons = (requirements) => requirements.flatMap(({ reason }) => reason ?? []).join("; ");
+const broken = (text, result) => brokenBy(parseFailOn(text), result);
+
+const KILL = { kill: "b1", at: "2s", for: "3s" };
+const TWO_TOPICS = {
+  topics: [{ name: "orders" }, { name: "pay" }],
+  producers: [
+    { rate: 2, topics: ["orders"] },
+    { rate: 2, topics: ["pay"] },
+  ],
+};
+
+describe("a written fault or action", () => {
+  const open = { duration: undefined, converge: "20s", producers: [{ rate: 0.5 }] };
+
+  it.each([
+    [{ faults: [{ kill: "b1", at: "65s", for: "2s" }] }],
+    [{ faults: [{ "rolling-restart": "brokers", at: "55s", for: "1s", by: "4s" }] }],
+    [{ admin: [{ at: "62s", elect: "preferred" }] }],
+  ])("extends a load without a duration, and replays: %j", (input) => {
+    const scenario = resolve({ ...open, ...input });
+    const { requirements, plan, fingerprint, scenario: ran } = runTrial({ scenario, seed: "1" });
+    expect(requirements.map(({ state }) => state)).toEqual(["met"]);
+    expect(ran.duration).not.toBe("60s");
+    expect(runTrial({ scenario, seed: "1", plan }).fingerprint).toBe(fingerprint);
+    const stored = { scenario: { scenario: ran, drawn: [] }, plan: { faults: plan.faults } };
+    expect(runTrial({ ...stored, seed: "1" }).fingerprint).toBe(fingerprint);
+  });
+
+  it.each([
+    ["500ms", "untested"],
+    ["1001ms", "met"],
+  ])("without an answer, if the operator is cut off at %s, is %s", (at, state) => {
+    const admin = [{ at: "1s", configure: "orders", set: { "retention.ms": 600000 } }];
+    const { requirements } = run({
+      ...open,
+      duration: "65s",
+      admin,
+      faults: [{ partition: "operator", at }],
+    });
+    expect(requirements.at(-1)).toMatchObject({ name: "admin[0]", state });
+  });
+
+  it("leaves the load alone if healing only cuts a fault short", () => {
+    const { scenario, requirements } = run({ ...open, faults: [{ ...KILL, at: "59s" }] });
+    expect([scenario.duration, requirements[0].state]).toEqual(["60s", "met"]);
+  });
+
+  it.each([
+    [{ faults: [{ ...KILL, at: "8s" }] }, "faults[0]"],
+    [{ admin: [{ at: "9s", elect: "preferred" }] }, "admin[0]"],
+    [{ ...open, faults: [{ ...KILL, at: "90s" }] }, "faults[0]"],
+  ])("is untested if it is due after the load: %j", (input, name) => {
+    const [before] = whyUntestable([], resolve(input));
+    expect(before.name).toBe(name);
+    expect(run(input).requirements).toMatchObject([
+      { name, state: "untested", isOnceEnough: true },
+    ]);
+    const duration = /to (\d+s)/.exec(before.remedy)[1];
+    expect(run({ ...input, duration }).requirements).toMatchObject([{ state: "met" }]);
+  });
+});
+
+describe("a condition on outages or latency", () => {
+  const gate = ["unavailable>30s", "p99>20s"];
+
+  it.each([
+    [{ faults: [KILL] }],
+    [{ faults: [{ kill: "b1", at: "2s" }], producers: [{ rate: 0.5 }] }],
+    [{ ...TWO_TOPICS, faults: [{ ...KILL, kill: "p2" }] }],
+    [{ consumers: [{ group: "g", count: 2 }], faults: [{ ...KILL, kill: "c1" }] }],
+  ])("is tested by %j", (input) => {
+    expect(untestedConditions(gate, run(input))).toEqual([]);
+  });
+
+  it.each([
+    [{ faults: [{ pause: "p1", at: "1s", for: "5s" }] }, "no producer of orders was alive"],
+    [{ ...TWO_TOPICS, faults: [{ ...KILL, kill: "b1, p2" }] }, "no producer of pay was alive"],
+    [{ producers: [{ sends: [{ at: "1s", to: "orders-0" }] }], faults: [KILL] }, "had records"],
+    [{ healAfter: "5s", faults: [{ kill: "b1", at: "2s" }] }, "had records"],
+  ])("is not tested by %j", (input, reason) => {
+    const untested = untestedConditions(gate, run(input));
+    expect(untested).toMatchObject(gate.map(() => ({ reason: expect.stringContaining(reason) })));
+    expect(untested.some(({ isOnceEnough }) => isOnceEnough)).toBe(false);
+  });
+});
+
+it.each([
+  ["skip", {}, "no consumer"],
+  ["pay:lag>5", { ...TWO_TOPICS, consumers: [{ topics: ["orders"] }] }, "no consumer for pay"],
+  ["ordrs:loss", {}, "no topic ordrs"],
+  ["g:loss", { consumers: [{ group: "g" }] }, "g is a group"],
+])("%s is untestable before the run", (condition, input, reason) => {
+  expect(reasons(whyUntestable([condition], resolve(input)))).toContain(reason);
+});
+
+it("limits a condition to a topic, and holds a limit on latency for each", () => {
+  const result = run({
+    cluster: { brokers: 4 },
+    topics: [
+      { name: "orders", replicas: [[1, 2]] },
+      { name: "pay", replicas: [[3, 4]], config: { "min.insync.replicas": 2 } },
+    ],
+    producers: [
+      { rate: 30, topics: ["orders"] },
+      { rate: 1, topics: ["pay"] },
+    ],
+    faults: [{ stop: "b4", at: "1s", for: "6s" }],
+  });
+  for (const condition of ["p50>500ms", "unavailable>2s", "under-min-isr"]) {
+    expect(broken(condition, result), condition).toContain(
+      condition === "under-min-isr" ? "ISR" : "pay",
+    );
+    expect(broken(`pay:${condition}`, result), condition).toContain("in pay");
+    expect(broken(`orders:${condition}`, result), condition).toBeNull();
+  }
+  expect(findingsOf(result, { failOn: ["pay:unavailable"] })[0].topic).toBe("pay");
+  expect(untestedConditions(["orders:skip"], result)).toMatchObject([{ isOnceEnough: true }]);
+  expect(parseFailOn("pay:no-quorum")).toBeNull();
+  expect(whyUnscoped("pay:no-quorum")).toContain("whole cluster");
+  expect(aspectsOf(["pay:p99>1s,unavailable", "offline"])).toEqual(["latency", "outage", "health"]);
+});
+
+it("measures a send with acks=0 until its bytes have left", () => {
+  const producers = [{ rate: 5, padding: "10KB", config: { acks: 0 } }];
+  const limited = (out) => run({ duration: "4s", producers, capacity: { p1: { out } } });
+  expect(broken("p99>1s", limited("20KB/s"))).not.toBeNull();
+  expect(broken("p99>1s", limited("1MB/s"))).toBeNull();
+});
+
+describe("a member of a group", () => {
+  it.each(["auto", "async"])("has an outage while it cannot commit (%s)", (commit) => {
+    const result = run({
+      duration: "30s",
+      cluster: { brokers: 4, config: { "offsets.topic.num.partitions": 1 } },
+      topics: [
+        { name: "orders", replicas: [[1]] },
+        { name: "__consumer_offsets", replicas: [[3, 4]], config: { "min.insync.replicas": 2 } },
+      ],
+      consumers: [{ group: "g", commit }],
+      faults: [{ stop: "b4", at: "8s", for: "18s" }],
+    });
+    expect(result.outcome.memberOutages[0]).toMatchObject({ of: "commits", client: "c1" });
+    expect(broken("g:unavailable>10s", result)).not.toBeNull();
+    expect(broken("g:unavailable>30s", result)).toBeNull();
+  });
+
+  it("has an outage while it cannot join", () => {
+    const faults = [{ partition: "c2", peers: "brokers", at: "0s", for: "15s" }];
+    const result = run({ duration: "20s", consumers: [{ group: "g", count: 2 }], faults });
+    expect(broken("unavailable>10s", result)).toContain("c2 could not join g");
+  });
+
+  it.each(["classic", "consumer"])("has none if it is idle (%s)", (protocol) => {
+    const consumers = [{ group: "g", count: 3, config: { "group.protocol": protocol } }];
+    const { outcome } = run({ kafka: "4.4", duration: "20s", consumers });
+    expect(outcome.memberOutages).toBeUndefined();
+  });
+});

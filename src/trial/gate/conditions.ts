@@ -1,0 +1,126 @@
+/** Decides whether a trial had anything to measure for each condition of `--fail-on`. */
+import {
+  type Aspect,
+  GUARANTEED,
+  type UntestedRequirement,
+  untested,
+} from "../../scenario/requirement.ts";
+import { plural } from "../../util/numbers.ts";
+import { type FailOn, isOfReaders, parseFailOn } from "../failure/conditions.ts";
+import { failedSends } from "../failure/harms.ts";
+import { conditionsIn } from "../failure/requirements.ts";
+import { outcomesIn } from "../failure/scope.ts";
+import { unsentByUser } from "../outcome/health/load.ts";
+import type { Outcome } from "../outcome/outcome.ts";
+import type { TrialResult } from "../result.ts";
+import { blindSpot } from "./blind-spots.ts";
+import { type Lack, missingClients } from "./missing-clients.ts";
+
+type Trial = Omit<TrialResult, "history">;
+
+/** Returns what the conditions are about. */
+export function aspectsOf(failOn: readonly string[]): Aspect[] {
+  const aspects = conditionsIn(failOn).flatMap((text): readonly Aspect[] => {
+    const of = parseFailOn(text)?.of;
+    if (of === "known-bug") return [...GUARANTEED, "skip", "outage"];
+    return of === undefined ? [] : [of === "unavailable" ? "outage" : of];
+  });
+  return [...new Set(aspects)];
+}
+
+/** Returns the conditions that would hold only because this trial did not measure them. */
+export function untestedConditions(
+  failOn: readonly string[],
+  result: Trial,
+): UntestedRequirement[] {
+  return untestedAmong(failOn, (condition) => {
+    if (condition.of === "known-bug") return null;
+    const empty = nothingMeasured(condition, result);
+    if (empty !== null)
+      return { ...(missingClients(condition, result.scenario) ?? empty), isOnceEnough: true };
+    if (condition.of === "duplicate") return equalRecords(result);
+    if (condition.of === "unavailable") return blindSpot(condition, result);
+    if (condition.of === "latency")
+      return blindSpot(condition, result) ?? skippedRecords(condition, result);
+    return null;
+  });
+}
+
+export function untestedAmong(
+  failOn: readonly string[],
+  lackOf: (condition: FailOn) => Lack | null,
+): UntestedRequirement[] {
+  return conditionsIn(failOn).flatMap((text) => {
+    const condition = parseFailOn(text);
+    const lack = condition && lackOf(condition);
+    if (lack === null) return [];
+    const name = `--fail-on ${text}`;
+    return untested(
+      { kind: "condition", name },
+      { ...lack, reason: `${name} cannot be tested, because ${lack.reason}` },
+    );
+  });
+}
+
+function nothingMeasured(condition: FailOn, { outcome, znodes }: Trial): Lack | null {
+  const { of, scope } = condition;
+  const outcomes = outcomesIn(scope, outcome);
+  const some = (test: (own: Outcome) => unknown): boolean => outcomes.some(test);
+  const where = scope === undefined ? "" : ` in ${scope}`;
+  if (outcomes.length === 0)
+    return {
+      reason: `the trial had no topic or group ${scope}`,
+      remedy: `Correct or remove "${scope}:"`,
+    };
+  if (of === "health")
+    return some(({ health }) => health)
+      ? null
+      : { reason: `health was not measured${where}`, remedy: "Remove the condition" };
+  const hasZnodes = scope === undefined && (znodes?.acknowledged ?? 0) > 0;
+  if (hasZnodes && (of === "loss" || of === "unavailable")) return null;
+  const hasSent = some((own) =>
+    of === "latency" ? own.load : own.acknowledged + failedSends(own) + own.longestOutage,
+  );
+  if (!hasSent)
+    return {
+      reason: `no record was sent${where}`,
+      remedy: "Add a producer that starts before the load ends",
+    };
+  if (of === "latency" || of === "unavailable" || of === "failed-send") return null;
+  if (!some(({ acknowledged }) => acknowledged > 0))
+    return {
+      reason: `no record was acknowledged${where}`,
+      remedy: "Let some sends succeed, for example before the first fault",
+    };
+  const isRead = some(({ scopes }) =>
+    scopes?.some(({ related, figures }) => related.length > 0 && figures.acknowledged > 0),
+  );
+  return isRead || !isOfReaders(condition)
+    ? null
+    : {
+        reason: `no consumer read a topic with records${where}`,
+        remedy: "Add a consumer for a topic that a producer writes to",
+      };
+}
+
+/** The records that `maxOpen` skips are those that would have waited longest. */
+function skippedRecords({ scope }: FailOn, { outcome }: Trial): Lack | null {
+  if (unsentByUser(outcome) === 0) return null;
+  const [load] = outcomesIn(scope, outcome).flatMap((own) => own.load ?? []);
+  const skipped = load ? load.due - load.acknowledged - load.failed - load.open : 0;
+  if (skipped === 0) return null;
+  return {
+    reason: `maxOpen skipped ${plural(skipped, "record")}, whose latency is unknown`,
+    remedy: "Remove maxOpen",
+  };
+}
+
+/** Only the requests of an application are visible, and an equal record may be a retry or deliberate. */
+function equalRecords({ outcome, followed }: Trial): Lack | null {
+  const count = outcome.wireOnly?.equalRecords ?? 0;
+  if (count === 0 || followed !== undefined) return null;
+  return {
+    reason: `${plural(count, "record")} had the topic, key and value of another, which may be deliberate`,
+    remedy: "Give each record a unique key or value",
+  };
+}

@@ -1,0 +1,55 @@
+/** Finds what a scenario lacks for a condition: its clients, its topic or its group. */
+import { isInternal } from "../../model/protocol/internal-topics.ts";
+import type { UntestedRequirement } from "../../scenario/requirement.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { subscriptionOf } from "../assemble/clients.ts";
+import { type FailOn, isOfReaders, scopesOf } from "../failure/conditions.ts";
+
+/** Why a condition was not tested. The reason continues a sentence after "because". */
+export type Lack = Pick<UntestedRequirement, "reason" | "remedy" | "isOnceEnough">;
+
+export function missingClients(failOn: FailOn, scenario: Scenario): Lack | null {
+  if (failOn.of === "known-bug") return null;
+  const { cluster, streams, transfers, apps, zookeeperClients } = scenario;
+  if (failOn.of === "health" && cluster.brokers === 0 && failOn.measure !== "no-quorum")
+    return { reason: "the scenario has no brokers", remedy: "Set cluster.brokers" };
+  const { scope } = failOn;
+  const consumers = scenario.consumers.filter(({ count }) => count > 0);
+  // Applications and stream applications choose their own topics and groups, so only a trial shows those.
+  const hasPrograms = apps.length > 0 || streams !== undefined;
+  const topics = scenario.topics.map(({ name }) => name);
+  const groups = [...new Set(consumers.flatMap(({ group }) => group ?? []))];
+  const isTopic = scope !== undefined && (topics.includes(scope) || isInternal(scope));
+  if (scope !== undefined && !isTopic) {
+    const takesGroup = scopesOf(failOn).includes("group");
+    const remedy = `Limit it to one of ${[...topics, ...(takesGroup ? groups : [])].join(", ")}`;
+    if (groups.includes(scope) && !takesGroup)
+      return { reason: `it is about a topic, and ${scope} is a group`, remedy };
+    if (!groups.includes(scope) && !hasPrograms)
+      return {
+        reason: `the scenario has no topic ${takesGroup ? "or group " : ""}${scope}`,
+        remedy,
+      };
+  }
+  if (failOn.of === "health") return null;
+  const uses = (listed: readonly string[] | undefined): boolean =>
+    !isTopic || subscriptionOf(scenario, listed).includes(scope);
+  const absent = (client: string, field: string): Lack => ({
+    reason: `the scenario has no ${client}${isTopic ? ` for ${scope}` : ""}`,
+    remedy: `Add ${field}: [{${isTopic ? ` topics: [${scope}] ` : ""}}]`,
+  });
+  const hasProducer = scenario.producers.some(
+    ({ count, topics: listed, sends }) =>
+      count > 0 && uses(sends?.map(({ to }) => to.replace(/-\d+$/, "")) ?? listed),
+  );
+  const hasWriter =
+    hasProducer ||
+    (failOn.of !== "latency" && (apps.length > 0 || (isTopic && streams !== undefined))) ||
+    (failOn.of !== "latency" && failOn.of !== "failed-send" && transfers !== undefined) ||
+    ((failOn.of === "loss" || failOn.of === "unavailable") && zookeeperClients !== undefined);
+  const hasReader =
+    hasPrograms ||
+    consumers.some((one) => (one.group === scope && scope !== undefined) || uses(one.topics));
+  if (isOfReaders(failOn) && !hasReader) return absent("consumer", "consumers");
+  return hasWriter ? null : absent("producer", "producers");
+}

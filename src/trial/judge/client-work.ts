@@ -1,0 +1,84 @@
+/** Finds when the writers of a trial had work, which a condition on outages or latency needs. */
+
+import { formatFault } from "../../faults/written.ts";
+import { clipped, type Span, without } from "../../observe/spans.ts";
+import { producerNames } from "../../scenario/facts.ts";
+import { writtenFaults } from "../../scenario/written-input.ts";
+import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
+import { getOrCreate, listOf } from "../../util/maps.ts";
+import type { Assembly } from "../assembly.ts";
+import { ZOOKEEPER } from "../outcome/outages/outages.ts";
+import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
+import type { Tally } from "../outcome/tally.ts";
+import type { ClientWork, FaultInForce, WriterWork } from "../outcome/work.ts";
+
+/** A client that sends to a topic less often than this has no work between its sends. */
+const LONGEST_PAUSE: Micros = 10 * SECOND;
+
+export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
+  const { scenario, phases, watch, participants, world } = parts;
+  const end = phases.at(-1)?.to ?? world.now;
+  const load = phases.find(({ name }) => name === "chaos") ?? { from: 0, to: end };
+  const producers = new Map(
+    scenario.producers.flatMap((group, i) =>
+      producerNames(scenario, i).map((name) => [name, group] as const),
+    ),
+  );
+  const writer = (client: string, topic: string, spans: readonly Span[]): WriterWork => {
+    const stopped = clipped(watch.stoppedSpans(client), { from: 0, to: end });
+    const working = spans.flatMap((span) => without(span, stopped));
+    return { client, topic, isProducer: producers.has(client), working, stopped };
+  };
+  const ofRecords = [...sendsOf(tally, end)].flatMap(([client, topics]) => {
+    const { sends, start = "0s" } = producers.get(client) ?? {};
+    // A steady load has no gap before its first record or after its last one.
+    const edges = sends ? [] : [load.from + (parseDuration(start) as Micros), load.to];
+    const instants = edges.map((at) => ({ from: at, to: at }));
+    return [...topics].map(([topic, own]) => writer(client, topic, joined([...own, ...instants])));
+  });
+  const sessions = participants.flatMap(({ sessions = [] }) => sessions);
+  const ofZnodes = [...new Set(sessions.map(({ client }) => client))].map((client) =>
+    writer(client, ZOOKEEPER, [{ from: load.from, to: load.to }]),
+  );
+  return { faults: faultsInForce(parts, end), writers: [...ofRecords, ...ofZnodes] };
+}
+
+function faultsInForce({ options, injector, world }: Assembly, traceEnd: Micros): FaultInForce[] {
+  if (options.plan != null) return [];
+  return writtenFaults(options.scenario).flatMap(({ entry }) =>
+    (injector.progressOf(entry)?.applied ?? []).map(({ at, end, targets }) => ({
+      fault: formatFault(entry),
+      from: at,
+      to: end ?? traceEnd,
+      isOnClients: targets.every((name) => world.nodeNamed(name)?.group === "client"),
+    })),
+  );
+}
+
+/** Returns the time of each send, by client and topic. */
+function sendsOf(
+  { records, producerNames: names, keys }: Tally,
+  end: Micros,
+): Map<string, Map<string, Span[]>> {
+  const sends = new Map<string, Map<string, Span[]>>();
+  for (const [partition, key] of keys.entries()) {
+    const topic = topicOfKey(key);
+    for (const value of records.valuesOf(partition)) {
+      const [from = -1, to = -1] = [records.sentAt[value], records.endedAt[value]];
+      const client = names[records.producer[value] as number] ?? "outside";
+      const topics = getOrCreate(sends, client, () => new Map<string, Span[]>());
+      listOf(topics, topic).push({ from, to: to < from ? end : to });
+    }
+  }
+  return sends;
+}
+
+function joined(spans: Span[]): Span[] {
+  const runs: { from: Micros; to: Micros }[] = [];
+  for (const { from, to } of spans.sort((a, b) => a.from - b.from)) {
+    const last = runs.at(-1);
+    if (last !== undefined && from - last.to <= LONGEST_PAUSE) last.to = Math.max(last.to, to);
+    else runs.push({ from, to });
+  }
+  return runs;
+}
