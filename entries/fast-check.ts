@@ -26,8 +26,9 @@ export * from "../src/api/fast-check/index.ts";
  * Shrinking keeps the same failure. The report has the minimal
  * scenario as YAML, an explanation, and commands that replay it from `store/`.
  *
- * Timeouts are shortened unless the cluster has `timeouts: "default"`. A predicate that reads a duration
- * under shortened timeouts gets a warning on standard error.
+ * Timeouts are shortened unless the cluster has `timeouts: "default"`. If the predicate reads a duration,
+ * the cluster must name its `timeouts`. The property is also inconclusive if a fault or an action that you
+ * wrote happens in none of its runs.
  *
  * @param arbitraries The parts of the trial: `cluster`, `settings`, `workload`, `faults`, `actions`, `seed`,
  *   `ownFaults` and `ownWorkloads`.

@@ -211,12 +211,6 @@ test.each(["duration=100d", "converge=1s"])("audit warns that it ignores %s", as
   expect(out).toContain(`--set ${setting.split("=")[0]} has no effect`);
 });
 
-test("SimulatedCluster warns about a setting that is capped", () => {
-  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-  new SimulatedCluster({ mode: "zookeeper", settings: { "zookeeper.session.timeout.ms": 18_000 } });
-  expect(write.mock.calls.join()).toContain("is lowered to 4000");
-});
-
 test("odds leaves the user's files next to a failure file alone", async () => {
   await ask("run", "--out f.json");
   folder.write("whole.yaml", "mine");

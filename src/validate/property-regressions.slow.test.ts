@@ -1,9 +1,10 @@
-/** Tests what keeps a property useful across releases: stored examples, and warnings about unused input. */
+/** Tests what keeps a property useful across releases: stored examples, and the rejection of unused input. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import {
+  assertProperty,
   faultPlans,
   operatorActions,
   SimulatedCluster,
@@ -29,10 +30,11 @@ const check = (parts, predicate, examples = []) =>
     examples,
   });
 
-function warningsOf(act: () => unknown): string {
-  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-  act();
-  return write.mock.calls.join("");
+function summaryOf(parts, examples = []): string {
+  const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  const property = trialProperty(parts, () => true, { cwd: folder.path });
+  assertProperty(property, { seed: 1, numRuns: 1, examples });
+  return write.mock.calls.join("").replace(/\s+/g, " ");
 }
 
 test("a stored example gives the predicate the same trial, whatever the generators produce", () => {
@@ -54,7 +56,7 @@ test("a stored example gives the predicate the same trial, whatever the generato
     JSON.stringify({ ...file, generated: undefined, fingerprint: "0".repeat(16) }),
   );
   const old = storedExamples(join(folder.path, "old.json"));
-  expect(warningsOf(() => check({}, () => true, old))).toContain("another fingerprint");
+  expect(summaryOf({}, old)).toContain("another fingerprint");
   expect(check({}, (_, trial) => !trial.faults, old).errorInstance.message).toContain(
     "does not record trial.faults",
   );
@@ -62,10 +64,8 @@ test("a stored example gives the predicate the same trial, whatever the generato
 
 test("a property with production settings passes, and names each unused one", () => {
   const settings = { "retention.ms": 86_400_000, "default.replication.factor": 3 };
-  const warnings = warningsOf(() =>
-    expect(check({ ...PARTS, settings }, () => true).failed).toBe(false),
-  );
-  for (const name of Object.keys(settings)) expect(warnings).toContain(`${name} has no effect`);
+  const summary = summaryOf({ ...PARTS, settings });
+  for (const name of Object.keys(settings)) expect(summary).toContain(`the setting "${name}"`);
 });
 
 test.each([
@@ -74,7 +74,25 @@ test.each([
   ["triggers", () => fc.sample(faultPlans({ maxFaults: 1, triggers: ["controller changes"] }))],
   ["maxDuration", () => fc.sample(faultPlans({ kinds: ["reset"], maxDuration: "1s" }))],
   ["minReplicas", () => fc.sample(operatorActions({ kinds: ["elect"], minReplicas: 1 }))],
-  ["num.partitions", () => new SimulatedCluster({ settings: { "num.partitions": 3 } })],
-])("an unused %s gets a warning", (name, create) => {
-  expect(warningsOf(create)).toContain(`warning: ${name}: `);
+  ["variant", () => new SimulatedCluster({ kafka: "4.4", variant: "zookeeper-no-truncation" })],
+])("an unused %s is rejected", (name, create) => {
+  expect(create).toThrow(`${name}: `);
+});
+
+test.each([
+  ["a fault", { faults: [...PARTS.faults, { pause: "b2", at: "4s", for: "100ms" }] }],
+  ["the only fault", { faults: [{ pause: "b2", at: "4s", for: "100ms" }] }],
+  ["an action", { actions: [{ elect: "preferred", at: "4s" }] }],
+])("%s must happen in one run, and not in all", (_, parts) => {
+  const withLoads = (...durations) => {
+    const workload = fc
+      .constantFrom(...durations)
+      .map((duration) => ({ duration, producers: [{ rate: 2 }] }));
+    const property = trialProperty({ ...PARTS, ...parts, workload }, () => true, {
+      cwd: folder.path,
+    });
+    return fc.check(property, { seed: 1, numRuns: 1, unbiased: true });
+  };
+  expect(withLoads("2s", "2100ms", "2200ms", "5s")).toMatchObject({ failed: false, numRuns: 1 });
+  expect(fc.defaultReportMessage(withLoads("2s"))).toContain("INCONCLUSIVE");
 });

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, describe, expect, test, vi } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { faultPlans } from "../api/fast-check/fault-plans.ts";
 import { clusters } from "../api/fast-check/generators.ts";
 import { realKafkaOverrides } from "../api/fast-check/implied-settings.ts";
@@ -134,18 +134,10 @@ describe("a passing property", () => {
   const fault = { pause: "b1", at: "1s", for: "100ms" };
   const pauses = (more) => faultPlans({ kinds: ["pause"], targets: ["b1"], within: "1s", ...more });
 
-  function warningsOf(parts, read = () => {}) {
-    const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-    try {
-      const all = { cluster, workload, faults: [fault], ...parts };
-      fc.assert(
-        trialProperty(all, (result) => void read(result), options),
-        { seed: 1, numRuns: 2 },
-      );
-      return write.mock.calls.map(([text]) => text);
-    } finally {
-      write.mockRestore();
-    }
+  function errorOf(parts, read = () => {}) {
+    const all = { cluster, workload, faults: [fault], ...parts };
+    const property = trialProperty(all, (result) => void read(result), options);
+    return fc.check(property, { seed: 1, numRuns: 2 }).errorInstance?.message;
   }
 
   test.each([
@@ -156,29 +148,28 @@ describe("a passing property", () => {
     "latency",
     "available",
     "longestLeaderless",
-  ])("is warned once if it reads %s under shortened timeouts", (name) => {
-    expect(warningsOf({}, ({ outcome }) => outcome[name])).toEqual([
-      expect.stringContaining(`reads ${name}`),
-    ]);
+  ])("cannot read %s under timeouts that it did not choose", (name) => {
+    expect(errorOf({}, ({ outcome }) => outcome[name])).toContain(`reads ${name}`);
   });
 
-  test("is not warned if it reads counts, or has Kafka's timeouts", () => {
-    expect(warningsOf({}, (result) => expect(result.outcome.lost).toBe(0))).toEqual([]);
-    const parts = { cluster: { ...cluster, timeouts: "default" } };
-    expect(warningsOf(parts, ({ outcome }) => outcome.latency)).toEqual([]);
+  test("can read counts, and durations under the timeouts that it names", () => {
+    expect(errorOf({}, (result) => expect(result.outcome.lost).toBe(0))).toBeUndefined();
+    for (const timeouts of ["default", "fast"]) {
+      const parts = { cluster: { ...cluster, timeouts } };
+      expect(errorOf(parts, ({ outcome }) => outcome.latency)).toBeUndefined();
+    }
+  });
+
+  test("can have a fault that healing cuts short", () => {
+    expect(errorOf({ faults: [{ ...fault, for: "1m" }] })).toBeUndefined();
   });
 
   test.each([
-    ["should last 1m", { faults: [{ ...fault, for: "1m" }] }],
     ["maxDuration is", { faults: pauses({ maxDuration: "1m" }) }],
-    ["faults need up to", { faults: pauses(), cluster: { ...cluster, timeouts: "default" } }],
-    ["not reach the producers or consumers", { settings: { "request.timeout.ms": 2_000 } }],
-    ["not reach the consumers", { settings: { "retry.backoff.ms": 50 } }],
-    ["is lowered to 4000", { settings: { "zookeeper.session.timeout.ms": 18_000 } }],
     ["runs with kraft", { cluster: { ...cluster, kafka: "4.4" } }],
     ["field topics replaces", { workload: { ...workload, topics: [{ name: "orders" }] } }],
-  ])("is warned of an input that applies only in part: %s", (message, parts) => {
-    expect(warningsOf(parts)).toEqual([expect.stringContaining(message)]);
+  ])("cannot have an input that it would ignore: %s", (message, parts) => {
+    expect(errorOf(parts)).toContain(message);
   });
 });
 

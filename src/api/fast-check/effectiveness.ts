@@ -2,29 +2,22 @@
 
 import fc from "fast-check";
 import type { Fault } from "../../faults/plan.ts";
-import { isWarning, settingWarnings } from "../../scenario/settings/names/relevance.ts";
-import { formatDuration, parseDuration } from "../../sim/index.ts";
-import {
-  formatUnfired,
-  ignoredReconfigurations,
-  unusedProducerSettings,
-  whyNotInjected,
-  whyUnfired,
-} from "../../trial/judge/warnings.ts";
+import { type Requirement, untested } from "../../scenario/requirement.ts";
+import { formatUnfired, whyNotInjected, whyUnfired } from "../../trial/judge/warnings.ts";
 import type { Trial } from "../../trial/trial.ts";
 import { getOrCreate } from "../../util/maps.ts";
-import { messageShape } from "../../util/message-shape.ts";
 import { type GeneratedTrial, inTimeOrder } from "./generated-scenario.ts";
-import { writtenValue } from "./implied-settings.ts";
+import { IGNORED_INPUTS, limitsBeyondLoad, replacedCluster } from "./ignored-input.ts";
 import { kindOfAction } from "./operator-actions.ts";
 import { hasLongFault, nameOfInput, type Origin, originOf, writtenNames } from "./origins.ts";
-import type { Warning } from "./print-warning.ts";
+import type { Trials } from "./trials.ts";
 import { unmetByObservation, unmetBySetting, unmetByVariant } from "./unused-settings.ts";
-import { clientSettingsOf } from "./workloads.ts";
 
 /** A fault or an operator action of a finished trial. */
 export interface Attempt {
   readonly type: "fault" | "action";
+  /** Its index in the part `faults` or `actions`. */
+  readonly position: number;
   /** Such as `kill` or `reassign`. */
   readonly kind: string;
   /** Undefined if the user wrote it. */
@@ -69,6 +62,7 @@ function attemptsOf(
       const hasFired = reason === null || reason.outcome === "took effect only in part";
       return {
         type: "fault",
+        position: faults.indexOf(written),
         kind: fault.kind,
         origin: originOf(written),
         problem,
@@ -86,6 +80,7 @@ function attemptsOf(
       const problem = problems[i] ?? null;
       return {
         type: "action",
+        position: actions.indexOf(action),
         kind,
         origin: originOf(action),
         problem,
@@ -108,20 +103,6 @@ export function disablesFault(before: readonly Attempt[], after: readonly Attemp
   return fired(after) === 0 || length === faultsOf(before).length;
 }
 
-/** Describes a client's setting that `settings` overrides, or a producer that never starts. */
-function unusedInWorkload({ settings, workload }: GeneratedTrial): string | null {
-  const normal = (value: unknown): string => (value === "all" ? "-1" : String(value));
-  for (const [name, value] of clientSettingsOf(workload)) {
-    const other = settings[name as keyof typeof settings];
-    if (other === undefined || normal(other) === normal(value)) continue;
-    return `The workload's ${name}=${value} has no effect, because settings has ${name}=${other}.`;
-  }
-  const end = parseDuration(String(workload.duration)) ?? Number.POSITIVE_INFINITY;
-  const late = workload.producers?.find(({ start }) => (parseDuration(String(start)) ?? 0) >= end);
-  if (late === undefined) return null;
-  return `A producer starts at ${late.start}, but the load ends after ${workload.duration}.`;
-}
-
 /** An option that has missed this often, and never taken effect, is not missing by chance. */
 const MAX_MISSES = 30;
 /** A few samples usually show that an input has an effect, and generating them all takes long. */
@@ -129,94 +110,71 @@ const SAMPLES = [8, 200];
 
 /** Follows the runs of one property. */
 export class Effectiveness {
-  readonly #trials: fc.Arbitrary<GeneratedTrial>;
+  readonly #trials: Trials;
   readonly #samples = new Map<number, readonly GeneratedTrial[]>();
   /** By option: how often it has missed, or null once it has taken effect. */
   readonly #misses = new Map<string, number | null>();
 
-  constructor(trials: fc.Arbitrary<GeneratedTrial>) {
+  constructor(trials: Trials) {
     this.#trials = trials;
   }
 
-  /** Describes each setting, variant or time limit that cannot take effect. */
-  *unusedInputs(trial: GeneratedTrial, variant: string | undefined): Iterable<Warning> {
+  /** Describes input that none of the generated trials would use, or returns null. */
+  ignoredInput(trial: GeneratedTrial, variant: string | undefined): string | null {
+    const needs = variant === undefined ? null : this.#unmet(trial, unmetByVariant, variant);
+    if (needs !== null) return `The variant ${variant} has no effect. It needs ${needs}.`;
+    const ofCluster = this.#trials.hasOwnCluster ? [replacedCluster] : [];
+    const find = [...IGNORED_INPUTS, ...ofCluster, limitsBeyondLoad(trial)].find(
+      (find) => find(trial) !== null && this.#holdsForAll((one) => find(one) !== null),
+    );
+    return find?.(trial) ?? null;
+  }
+
+  /** Describes a setting that Kafka would have no use for in any of these trials, or returns null. */
+  unusedSetting(trial: GeneratedTrial): string | null {
     for (const name of writtenNames(trial.settings)) {
       const needs = this.#unmet(trial, unmetBySetting, name);
-      if (needs !== null)
-        yield [`unused ${name}`, `The setting ${name} has no effect. It needs ${needs}.`];
+      if (needs !== null) return `The setting ${name} has no effect. It needs ${needs}.`;
     }
-    const unused = unusedInWorkload(trial);
-    if (unused !== null) yield [messageShape(unused), unused];
     for (const { set = {} } of trial.actions.filter((action) => !originOf(action)?.isBackground)) {
       const afterAction: typeof unmetBySetting = (name, one) =>
         unmetBySetting(name, { ...one, settings: { ...one.settings, ...set } });
       for (const name of Object.keys(set)) {
         const needs = this.#unmet(trial, afterAction, name);
         if (needs !== null)
-          yield [
-            `unused action ${name}`,
-            `An operator action sets ${name} to no effect. It needs ${needs}.`,
-          ];
+          return `An operator action sets ${name} to no effect. It needs ${needs}.`;
       }
     }
-    const needs = variant === undefined ? null : this.#unmet(trial, unmetByVariant, variant);
-    if (needs !== null)
-      yield ["unused variant", `The variant ${variant} has no effect. It needs ${needs}.`];
-    const entries = [...trial.faults, ...trial.actions];
-    const within = Math.max(0, ...entries.map((entry) => originOf(entry)?.within ?? 0));
-    const isTooShort = ({ workload }: GeneratedTrial) =>
-      within > (parseDuration(String(workload.duration)) ?? within);
-    if (!isTooShort(trial) || !this.#holdsForAll(isTooShort)) return;
-    yield [
-      "unused within",
-      `within is ${formatDuration(within)}, but the load ends after ${trial.workload.duration}. Raise the workload's duration.`,
-    ];
+    return null;
   }
 
-  /** Describes an observation that none of the clusters can emit, or returns null. */
-  impossibleObservation(trial: GeneratedTrial, kinds: Iterable<string>): string | null {
-    for (const kind of kinds) {
+  /** The subscriptions to observations that none of the clusters can emit. */
+  impossibleObservations(trial: GeneratedTrial, kinds: Iterable<string>): Requirement[] {
+    return [...kinds].flatMap((kind) => {
       const needs = this.#unmet(trial, unmetByObservation, kind);
-      if (needs !== null) return `An invariant never receives ${kind}. It needs ${needs}.`;
-    }
-    return null;
+      if (needs === null) return [];
+      return untested(
+        { kind: "check", name: kind },
+        { reason: `An invariant never receives ${kind}`, remedy: `Run it on ${needs}` },
+      );
+    });
   }
 
-  /** Describes a setting that the resolved scenario overrides or ignores, or returns null. */
-  ignoredSetting(
-    { settings, workload }: GeneratedTrial,
-    { scenario, options }: Trial,
-  ): string | null {
-    if (
-      writtenValue(settings, "enable.auto.commit") === "false" &&
-      workload.consumers?.some(({ commit }) => commit === "auto")
-    ) {
-      return 'The workload\'s commit: "auto" has no effect, because enable.auto.commit is false.';
-    }
-    const notes = (options.scenario.notes ?? []).filter(isWarning);
-    const [warning] = [
-      ...settingWarnings(notes.filter(({ name }) => Object.hasOwn(settings, name))),
-      ...unusedProducerSettings(scenario),
-      ...ignoredReconfigurations(scenario),
-    ];
-    return warning === undefined ? null : `A setting has no effect: ${warning}.`;
-  }
-
-  /** Describes a written entry that missed or an option that always misses, or returns null. */
-  miss(attempts: readonly Attempt[]): string | null {
-    for (const { origin, isApplied } of attempts) {
+  /** Counts a run's misses, and returns the generators' options that have always missed. */
+  futileOptions(attempts: readonly Attempt[]): Requirement[] {
+    const futile = new Map<string, Requirement>();
+    for (const { type, origin, isApplied } of attempts) {
       for (const option of origin?.options ?? []) {
-        const misses = this.#misses.get(option);
-        this.#misses.set(option, isApplied || misses === null ? null : (misses ?? 0) + 1);
+        const before = this.#misses.get(option);
+        const misses = isApplied || before === null ? null : (before ?? 0) + 1;
+        this.#misses.set(option, misses);
+        const reason = `In ${MAX_MISSES} attempts, ${option} never took effect`;
+        const remedy = "Correct or remove it, or set allowMisses";
+        if (misses === null || misses < MAX_MISSES) futile.delete(option);
+        else futile.set(option, untested({ kind: type, name: option }, { reason, remedy }));
       }
     }
-    for (const { type, origin, problem } of attempts) {
-      if (problem === null) continue;
-      if (origin === undefined) return `The ${type} ${problem}.`;
-      const option = origin.options.find((one) => (this.#misses.get(one) ?? 0) >= MAX_MISSES);
-      if (option !== undefined) return `In ${MAX_MISSES} attempts, ${option} never took effect.`;
-    }
-    return null;
+    return [...futile.values()];
   }
 
   /** It is enough that some of the generated clusters and workloads have what `name` needs. */

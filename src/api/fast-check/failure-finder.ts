@@ -1,6 +1,7 @@
 /** Finds out whether a finished trial fails a property, and whether that refutes its claim. */
 
 import fc from "fast-check";
+import type { Requirement } from "../../scenario/requirement.ts";
 import { harmFindings, ofCheck, type TrialFinding } from "../../trial/failure/findings.ts";
 import { HARMS, successOf } from "../../trial/failure/harms.ts";
 import {
@@ -22,13 +23,19 @@ import { plural } from "../../util/numbers.ts";
 import { UnevaluatedCheck, unevaluatedWith } from "../assert-checks.ts";
 import { DAMAGE, damageOf, ruledOutBy } from "../ruled-out-damage.ts";
 import type { FailedCode } from "./counterexample.ts";
-import type { Effectiveness } from "./effectiveness.ts";
+import type { Attempt, Effectiveness } from "./effectiveness.ts";
 import { bugsIn, withoutBugs } from "./known-bugs.ts";
 import { isMistake } from "./mistakes.ts";
 import { isPass } from "./options.ts";
 import { harmReadBy, type ReadHarm } from "./predicate-reads.ts";
 import type { TrialPredicate, TrialPropertyOptions } from "./property-options.ts";
-import type { PropertyWarnings } from "./property-warnings.ts";
+import {
+  describeUnmet,
+  missedAttempts,
+  missedOwnFaults,
+  missingLayer,
+  PredicateQuestions,
+} from "./property-requirements.ts";
 import type { Run, TrialRunner } from "./trial-runner.ts";
 
 export interface Failure {
@@ -41,6 +48,8 @@ export interface Failure {
   readonly code?: FailedCode | undefined;
   /** Set if no fault fired, no write succeeded, or a known bug kept the records from being read. */
   readonly isMiss?: true;
+  /** Set if the user wrote the faults, and none took effect. They may in another run. */
+  readonly isWrittenMiss?: true;
   /** Set if no record was damaged, but another run might show that. */
   readonly mayYield?: true;
   /** The known Kafka bug that left a replica without records, if no record was lost in the end. */
@@ -60,7 +69,7 @@ export class FailureFinder {
   readonly #options: TrialPropertyOptions;
   readonly #runner: TrialRunner;
   readonly #effectiveness: Effectiveness;
-  readonly #warnings: PropertyWarnings;
+  readonly questions = new PredicateQuestions();
   readonly #allowed = new WeakMap<TrialResult, Failure>();
 
   constructor(
@@ -68,13 +77,11 @@ export class FailureFinder {
     options: TrialPropertyOptions,
     runner: TrialRunner,
     effectiveness: Effectiveness,
-    warnings: PropertyWarnings,
   ) {
     this.#predicate = predicate;
     this.#options = options;
     this.#runner = runner;
     this.#effectiveness = effectiveness;
-    this.#warnings = warnings;
   }
 
   failureOf(run: Run): Failure | null {
@@ -175,7 +182,7 @@ export class FailureFinder {
   #predicateFailure({ result, generated }: Judged): Failure | null {
     let verdict: unknown;
     try {
-      verdict = this.#predicate(this.#warnings.watch(result), generated);
+      verdict = this.#predicate(this.questions.watch(result, generated), generated);
     } catch (error) {
       if (fc.PreconditionFailure.isFailure(error)) throw error;
       return this.#thrown(error, result);
@@ -186,12 +193,7 @@ export class FailureFinder {
         "trialProperty: the predicate must be synchronous, but it returned a promise",
       );
     }
-    const warn = (message: string): void => this.#warnings.print(["returned value", message]);
-    return isPass(
-      verdict,
-      "trialProperty: the predicate",
-      this.#options.failOnUnused ? undefined : warn,
-    )
+    return isPass(verdict, "trialProperty: the predicate")
       ? null
       : { ...refuted(RETURNED_FALSE), code: this.#predicate };
   }
@@ -224,33 +226,38 @@ export class FailureFinder {
     };
   }
 
-  /** Returns a failure if the trial did not test what the user wrote. */
-  #accident({ generated, trial, result, attempts }: Run): Failure | null {
-    const { allowNoFaults = false, allowMisses = false } = this.#options;
-    const ignored =
-      this.#effectiveness.ignoredSetting(generated, trial) ??
-      this.#effectiveness.impossibleObservation(generated, this.#runner.observed);
-    if (ignored !== null) {
-      if (this.#options.failOnUnused) return unproven(ignored);
-      this.#warnings.print([messageShape(ignored), ignored]);
-    }
-    const idleness = this.idleness(result);
-    if (idleness !== null) return idleness;
-    const required = attempts.filter(({ type }) => !allowNoFaults || type !== "fault");
-    const miss = allowMisses ? null : this.#effectiveness.miss(required);
-    if (miss === null) return null;
-    const message = `${miss} To accept that, set allowMisses.`;
+  /** What a run that passed had to test, and what became of that. Call it once for each run. */
+  requirementsOf({ generated, result, attempts }: Run): Requirement[] {
+    const { allowNoFaults, allowMisses } = this.#options;
+    const required = this.#required(attempts);
+    return [
+      ...this.questions.requirementsOf(result),
+      ...this.#effectiveness.impossibleObservations(generated, this.#runner.observed),
+      ...this.#effectiveness.futileOptions(required),
+      ...missedAttempts(required),
+      ...(allowMisses || allowNoFaults ? [] : missedOwnFaults(generated, result)),
+      ...missingLayer(generated, result),
+    ];
+  }
+
+  #required(attempts: readonly Attempt[]): Attempt[] {
+    const { allowNoFaults, allowMisses } = this.#options;
+    return attempts.filter(({ type }) => !allowMisses && !(allowNoFaults && type === "fault"));
+  }
+
+  /** Returns a failure if the trial had no fault or no load. */
+  #accident({ result, attempts }: Run): Failure | null {
+    const faults = attempts.filter(({ type }) => type === "fault");
+    const missed = missedAttempts(this.#required(faults));
     // A generated fault that was armed may miss by chance.
     const isTested =
-      allowNoFaults ||
       Boolean(result.ownFaults?.length) ||
-      attempts.some(
-        ({ type, origin, problem, isApplied }) =>
-          type === "fault" && (origin === undefined ? problem === null : isApplied),
+      faults.some(({ origin, problem, isApplied }) =>
+        origin === undefined ? problem === null : isApplied,
       );
-    if (this.#options.failOnUnused || !isTested) return unproven(message);
-    this.#warnings.print([messageShape(miss), message]);
-    return null;
+    const idleness = this.idleness(result);
+    if (isTested || missed.length === 0) return idleness;
+    return { ...(idleness ?? unproven(describeUnmet(missed))), isWrittenMiss: true };
   }
 
   /** Returns a failure if the generated faults were armed, but none found anything to act on. */
@@ -288,7 +295,7 @@ function causesOf(error: unknown): readonly unknown[] {
   return [...causes];
 }
 
-function refuted(message: string): Failure {
+export function refuted(message: string): Failure {
   return { signature: messageShape(message), error: new Error(message), property: { message } };
 }
 

@@ -11,7 +11,6 @@ import type { FaultPlanOptions } from "./fault-plan-options.ts";
 import { checkCount, checkList, checkNames, checkOptions } from "./options.ts";
 import { Paced } from "./paced.ts";
 import { densePlans, mixedPlans, relatedPlans } from "./plan-arbitraries.ts";
-import { warn } from "./print-warning.ts";
 import { exercisedOptions, kindsOf, relatedLimits, timeLimitOf } from "./related-plans.ts";
 
 const LIMITS = ["dense", "targets", "triggers", "maxFaults", "within", "maxDuration"] as const;
@@ -64,12 +63,12 @@ function checkPlanOptions(options: FaultPlanOptions): void {
   if (!Array.isArray(triggers)) throw new RangeError("triggers: expected a list, or false");
   for (const trigger of triggers) checkTrigger(trigger);
   if (maxFaults === 1 && triggers.length > 0) {
-    warn("triggers: one fault has a fixed time, so maxFaults must be at least 2");
+    throw new RangeError("triggers: one fault has a fixed time, so maxFaults must be at least 2");
   }
   if (dense && options.triggers)
-    warn("triggers: has no effect on dense faults, which all have a fixed time");
+    throw new RangeError("triggers: has no effect on dense faults, which all have a fixed time");
   if (options.maxDuration !== undefined && kinds.every(hasFixedDuration)) {
-    warn(`maxDuration: has no effect on ${kinds.join(", ")}`);
+    throw new RangeError(`maxDuration: has no effect on ${kinds.join(", ")}`);
   }
   if (targets !== undefined) checkList("targets", targets, "target");
   // A plain word can be a node of a `Simulation`. The code that runs the plan rejects it if it is not.

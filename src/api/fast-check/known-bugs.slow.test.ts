@@ -104,11 +104,9 @@ test("a variant fails if it has the bug's harm where Kafka does not", () => {
   );
 });
 
-test("fc.assert warns of the bug, because it prints no summary", () => {
-  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-  fc.assert(trialProperty(partsWith(), byCheck, { cwd, allowKnownBugs: true }), { numRuns: 1 });
-  expect(write.mock.calls.join("")).toMatch(/known bug gap-between-segments. See store/);
-  write.mockRestore();
+test("fc.assert passes in spite of an allowed bug", () => {
+  const property = trialProperty(partsWith(), byCheck, { cwd, allowKnownBugs: true });
+  expect(fc.check(property, { numRuns: 1 }).failed).toBe(false);
 });
 
 test.each([

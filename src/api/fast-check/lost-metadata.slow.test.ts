@@ -13,7 +13,7 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 const SHAPE = { mode: "kraft", brokers: 3, quorum: 3, partitions: 1 };
 
 test("a topic that the quorum forgets is not taken for a deleted one", () => {
-  const cluster = clusters({ ...SHAPE, kafka: "3.9" });
+  const cluster = clusters({ ...SHAPE, kafka: "3.9", timeouts: "fast" });
   const workload = { duration: "6s", producers: [{ rate: 4 }], consumers: [{}] };
   // The brokers restart, so that they learn of the loss, and the producer creates the topic again.
   const faults = fc.constantFrom("kill", "stop", "power-off").map((restart) => [

@@ -28,7 +28,7 @@ function pass(parts, numRuns) {
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   const statistics = new TrialStatistics();
   assertProperty(
-    trialProperty({ ...SMALL, ...parts }, () => true, { statistics }),
+    trialProperty({ ...SMALL, ...parts }, () => true, { statistics, allowMisses: true }),
     { seed: 1, numRuns },
   );
   return { text: write.mock.calls.join(""), count: (label) => statistics.counts.get(label) ?? 0 };

@@ -8,7 +8,6 @@ import { checkCount, checkList, checkNames, checkOptions, readDuration } from ".
 import { nameOfInput, originOf, withOrigin } from "./origins.ts";
 import { windowOf } from "./pace.ts";
 import { Paced } from "./paced.ts";
-import { warn } from "./print-warning.ts";
 import { Sublists } from "./shrink-list.ts";
 import { Whole } from "./situations.ts";
 
@@ -71,7 +70,7 @@ export function operatorActions(
   checkCount("brokers", brokers, minReplicas);
   for (const name of ["brokers", "minReplicas"] as const) {
     if (options[name] === undefined || kinds.includes("reassign")) continue;
-    warn(`${name}: has no effect unless kinds includes "reassign"`);
+    throw new RangeError(`${name}: has no effect unless kinds includes "reassign"`);
   }
   const ids = Array.from({ length: brokers }, (_, i) => i + 1);
   const given = within === undefined ? undefined : readDuration("within", within);

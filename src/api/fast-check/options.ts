@@ -53,20 +53,12 @@ export function checkCount(name: string, count: number, least: number): void {
   throw new RangeError(`${name}: expected a whole number of at least ${least}, not ${count}`);
 }
 
-/**
- * Interprets what a test returned. Throws TypeError if that is neither a pass nor a failure. With `warn`, a
- * value that cannot stand for false passes, as in `(result) => results.push(result)`.
- */
-export function isPass(verdict: unknown, test: string, warn?: (message: string) => void): boolean {
+/** Interprets what a test returned. Throws TypeError if that is neither a pass nor a failure. */
+export function isPass(verdict: unknown, test: string): boolean {
   if (verdict === undefined || typeof verdict === "boolean") return verdict !== false;
   const isObject = typeof verdict === "object" && verdict !== null;
   // Chai and Vitest return the assertion that passed, for chaining.
   if (isObject && "__flags" in verdict) return true;
   const found = isObject ? "an object" : firstLineOf(verdict) || "an empty value";
-  const message = `${test} must return true, false or nothing, not ${found}`;
-  const isUnevaluated = typeof verdict === "function" || (isObject && "then" in verdict);
-  if (warn === undefined || !verdict || isUnevaluated || verdict instanceof Error)
-    throw new TypeError(message);
-  warn(`${message}. That value counts as a pass.`);
-  return true;
+  throw new TypeError(`${test} must return true, false or nothing, not ${found}`);
 }

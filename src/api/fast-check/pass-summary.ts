@@ -33,6 +33,7 @@ class Tally extends Map<string, number> {
 export class PassSummary {
   #runs = 0;
   #examples = 0;
+  readonly #changed: string[] = [];
   #hasBrokers = false;
   /** The runs in which the user's variant differed from Kafka, or null without a variant. */
   #differed: number | null = null;
@@ -60,7 +61,9 @@ export class PassSummary {
     getOrCreate(this.#knownBugs, name, () => ({ runs: 0, file: save() })).runs++;
   }
 
-  addExample(): void {
+  /** `changed` is the path of an example that now has another fingerprint. */
+  addExample(changed: string | null): void {
+    if (changed !== null) this.#changed.push(changed);
     this.#examples++;
   }
 
@@ -77,7 +80,8 @@ export class PassSummary {
     const bugs = [...this.#knownBugs.keys()];
     const apart = bugs.length > 0 ? `, apart from ${describeBugs(bugs)}` : "";
     const headline = `no counterexample in ${plural(this.#runs, "run")}${stored}${apart}. A pass is not a proof.`;
-    const rows = this.#runs === 0 ? [] : this.#rows();
+    const changed = this.#changed.map((path) => `${path} passed with another fingerprint`);
+    const rows = [...(this.#runs === 0 ? [] : this.#rows()), { label: "Examples", lines: changed }];
     return formatSummary({
       status: "passed",
       headline,

@@ -1,6 +1,7 @@
 /** Notices which parts of a result a predicate reads. */
 
 import type { GroupAccount } from "../../checks/group-accounts.ts";
+import { ASPECTS, type Aspect } from "../../scenario/requirement.ts";
 import { HARMS } from "../../trial/failure/harms.ts";
 import type { PropertyFailure } from "../../trial/failure/property.ts";
 import { predicateFailure } from "../../trial/failure/property-code.ts";
@@ -39,6 +40,20 @@ export function watchDurations(result: TrialResult, onRead: OnRead): TrialResult
   const outcome = watch(result.outcome, OF_OUTCOME, onRead);
   const groups = result.groups?.map((group) => watch(group, OF_GROUP, onRead));
   return watch(lazyCopy(result, { outcome, ...(groups && { groups }) }), OF_RESULT, onRead);
+}
+
+/** Returns an equal result that calls `onRead` with what each figure of the outcome is about. */
+export function watchAspects(result: TrialResult, onRead: (aspect: Aspect) => void): TrialResult {
+  const figures = ASPECTS.flatMap((aspect) => {
+    const harm = HARM_NAMES.find((name) => name === aspect);
+    const names = harm === undefined ? [aspect as keyof Outcome] : HARMS[harm].fields;
+    return names.map((name) => ({ name, aspect }));
+  });
+  const names = new Set(figures.map(({ name }) => name));
+  const outcome = watch(result.outcome, [...names], (read) => {
+    for (const { name, aspect } of figures) if (name === read) onRead(aspect);
+  });
+  return lazyCopy(result, { outcome });
 }
 
 /** Returns an equal result that calls `onRead` for each part that describes only Kafka's clients. */

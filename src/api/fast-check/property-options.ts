@@ -27,14 +27,14 @@ export interface TrialPropertyOptions {
   readonly variant?: Variant | string;
   /** Accept trials in which no fault fired. By default they fail, because they test nothing. */
   readonly allowNoFaults?: boolean;
-  /** Accept written faults that never fire, and operator actions that Kafka rejects, without a warning. */
+  /** Accept written faults that never fire, and operator actions that Kafka always rejects. */
   readonly allowMisses?: boolean;
   /**
    * Let a run pass if known bugs of Kafka are its only failure: true for all of them, or a list of names.
    * With a variant, Kafka itself must fail on that run because of the same bugs.
    */
   readonly allowKnownBugs?: boolean | readonly string[];
-  /** Fail if an input, such as a setting or a fault, has no effect. By default, that prints a warning. */
+  /** Also reject a setting that Kafka would have no use for in any of the trials. */
   readonly failOnUnused?: boolean;
   /**
    * Your own checks on the observations of each trial. They fail by calling `fail`, throwing or returning

@@ -2,20 +2,20 @@
 
 import fc from "fast-check";
 import { formatSummary } from "../../analysis/summary/summary.ts";
-import { OWN_WORKLOAD } from "../../trial/own-parts.ts";
+import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
+import { decide } from "../../trial/gate/decide.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { variantName } from "../../trial/variant/names.ts";
 import { BUG_IN_DOUBT, hasDiffered, NEVER_DIFFERED } from "../../trial/variant/report.ts";
 import { firstLineOf } from "../../util/first-line.ts";
-import { messageShape } from "../../util/message-shape.ts";
 import { folderFor, saveCounterexample, summaryOf } from "./counterexample.ts";
 import { Effectiveness } from "./effectiveness.ts";
-import { type Failure, FailureFinder, unproven } from "./failure-finder.ts";
+import { type Failure, FailureFinder, refuted, unproven } from "./failure-finder.ts";
 import { type GeneratedTrial, SCENARIO_NAME } from "./generated-scenario.ts";
-import { blameBugs, describeBugs } from "./known-bugs.ts";
+import { blameBugs } from "./known-bugs.ts";
 import { PassSummary } from "./pass-summary.ts";
 import type { PropertyHost, TrialPredicate, TrialPropertyOptions } from "./property-options.ts";
-import { PropertyWarnings } from "./property-warnings.ts";
+import { describeUnmet } from "./property-requirements.ts";
 import { type Progress, shrinkNotice } from "./shrink-notice.ts";
 import { type FailedRun, type PropertyContext, Shrinking } from "./shrinking.ts";
 import { labelsOf } from "./statistics.ts";
@@ -27,6 +27,8 @@ import { ACQUITTALS, type Evidence, VariantBlame, WEAK } from "./variant-blame.t
 const MAX_DISCARDED_IN_A_ROW = 3;
 /** A fault that waits for a rare message or disk operation misses much more often. */
 const MAX_UNFIRED_IN_A_ROW = 50;
+/** A property is inconclusive if a written fault or action has not happened in this many runs. */
+const MAX_UNTESTED = 30;
 /** A property fails if a user's variant has not differed from Kafka in this many runs. */
 const MAX_UNCHANGED = 100;
 /** A property fails if this many runs in a row fail without its variant being the cause. */
@@ -57,7 +59,11 @@ export class PropertySearch {
   readonly #context: PropertyContext;
   readonly #options: TrialPropertyOptions;
   readonly #effectiveness: Effectiveness;
-  readonly #warnings = new PropertyWarnings();
+  #untested = new UntestedAcrossTrials();
+  /** The runs that did not count because a requirement was still untested. */
+  #waiting = 0;
+  /** True while a shrunk trial runs. It differs from what the user wrote, so it has no requirements. */
+  #isShrunk = false;
   /** The signatures of the failures that have also occurred without the user's variant. */
   readonly #ofKafka = new Set<string>();
   #discardedInARow = 0;
@@ -86,13 +92,7 @@ export class PropertySearch {
     this.#options = options;
     this.#effectiveness = new Effectiveness(trials);
     const runner = new TrialRunner(options, host);
-    const finder = new FailureFinder(
-      predicate,
-      options,
-      runner,
-      this.#effectiveness,
-      this.#warnings,
-    );
+    const finder = new FailureFinder(predicate, options, runner, this.#effectiveness);
     this.#context = { options, runner, finder, blame: new VariantBlame(runner, finder) };
   }
 
@@ -110,7 +110,12 @@ export class PropertySearch {
     } finally {
       this.#isSupervised = false;
     }
-    if (this.#postponed === null) return;
+    if (this.#postponed === null) {
+      // A time limit can end the runs while they are still waiting for a requirement.
+      const requirements = this.#untested.list();
+      if (decide({ status: "passed", requirements }).exitCode === 0) return;
+      throw new Error(`INCONCLUSIVE  ${describeUnmet(requirements)}`);
+    }
     const { failed } = this.#postponed;
     this.#postponed = null;
     const { text, report, error } = this.#save(failed, this.#folderOf(failed.run));
@@ -168,20 +173,16 @@ export class PropertySearch {
     this.#fail(current, failed, folder);
   }
 
-  /** Runs a trial, and warns of the inputs that had no effect on it. */
+  /** Runs a trial. Throws RangeError instead if the property has input that no trial would use. */
   #run(generated: GeneratedTrial): Run {
-    const variant = variantName(this.#options.variant) ?? undefined;
-    for (const unused of this.#effectiveness.unusedInputs(generated, variant)) {
-      if (this.#options.failOnUnused) throw new RangeError(unused[1]);
-      this.#warnings.print(unused);
+    const { variant, failOnUnused } = this.#options;
+    if (!this.#isShrunk) {
+      const mistake =
+        this.#effectiveness.ignoredInput(generated, variantName(variant) ?? undefined) ??
+        (failOnUnused ? this.#effectiveness.unusedSetting(generated) : null);
+      if (mistake !== null) throw new RangeError(mistake);
     }
-    const run = this.#context.runner.run(generated);
-    this.#warnings.review(generated, run.result.scenario);
-    for (const text of (run.result.requirements ?? []).flatMap((one) =>
-      "reason" in one ? one.reason : [],
-    ))
-      if (text.startsWith(OWN_WORKLOAD)) this.#warnings.print([text, text]);
-    return run;
+    return this.#context.runner.run(generated);
   }
 
   /**
@@ -192,10 +193,11 @@ export class PropertySearch {
   #discardIfMissed(run: Run, failure: Failure | null, isIdleTrial: boolean): void {
     const isIdle = run.result.verdict === "unknown" && run.trial.isIdle;
     const bug = failure?.harmlessBug;
-    const missed =
+    const isByChance =
       (isIdle || failure?.isMiss === true || bug !== undefined) &&
       run.attempts.some(({ type, origin }) => type === "fault" && origin !== undefined);
-    this.#discardedInARow = missed && isIdleTrial ? this.#discardedInARow + 1 : 0;
+    const missed = isByChance || (failure?.isWrittenMiss === true && !this.#isShrunk);
+    this.#discardedInARow = isByChance && isIdleTrial ? this.#discardedInARow + 1 : 0;
     this.#unfiredInARow = missed ? this.#unfiredInARow + 1 : 0;
     const isFailing =
       this.#discardedInARow > MAX_DISCARDED_IN_A_ROW || this.#unfiredInARow > MAX_UNFIRED_IN_A_ROW;
@@ -203,7 +205,6 @@ export class PropertySearch {
     if (bug === undefined)
       this.#discard("no fault had an effect, or nothing could be written or read");
     const reason = `a replica lacked records because of the known bug ${bug}, but none was lost`;
-    this.#warnings.print([reason, `A run does not count, because ${reason}.`]);
     this.#discard(reason);
   }
 
@@ -219,10 +220,7 @@ export class PropertySearch {
       const message = `Kafka did not fail in this way, but ${reason}: ${example}`;
       return { ...unproven(message), mayYield: true };
     }
-    if (++this.#acquittedInARow < MAX_ACQUITTED_IN_A_ROW) {
-      this.#warnings.print([reason, `A run does not count, because ${reason}: ${example}`]);
-      this.#discard(reason);
-    }
+    if (++this.#acquittedInARow < MAX_ACQUITTED_IN_A_ROW) this.#discard(reason);
     this.#isFinal = true;
     this.#acquittedInARow = 0;
     const message = `${MAX_ACQUITTED_IN_A_ROW} runs in a row say nothing about your variant. In the last one, ${reason}: ${example}`;
@@ -235,30 +233,58 @@ export class PropertySearch {
    */
   #lookForDamage(run: Run, failure: Failure | null): void {
     if (failure !== null && this.#postponed === null) {
-      const { real, clients } = this.#options;
-      const runs = FURTHER_RUNS[real || clients !== undefined ? "onRealPrograms" : "onModel"];
+      const runs = this.#furtherRuns();
       this.#postponed = { failed: { run, failure }, runsLeft: runs };
       const message = firstLineOf(failure.error);
-      this.#warnings.print([
-        messageShape(message),
-        `${message}. The property will fail, but first tries up to ${runs} runs for a clearer failure.`,
-      ]);
+      // Some test reporters hide the console's output.
+      process.stderr.write(
+        `kafka-trial warning: ${message}. The property will fail, but first tries up to ${runs} runs for a clearer failure.\n`,
+      );
     }
     if (this.#postponed === null) return;
     fc.pre(this.#postponed.runsLeft-- === 0);
     if (failure === null) this.#shrink(run.generated, this.#postponed.failed);
   }
 
+  #furtherRuns(): number {
+    const { real, clients } = this.#options;
+    return FURTHER_RUNS[real || clients !== undefined ? "onRealPrograms" : "onModel"];
+  }
+
   #count(run: Run): void {
     const { result, attempts, generated } = run;
     this.#acquittedInARow = 0;
     this.#requireDifference(result);
-    if (result.notes?.includes(BUG_IN_DOUBT))
-      this.#warnings.print([BUG_IN_DOUBT, `In one run, ${BUG_IN_DOUBT}.`]);
+    if (result.notes?.includes(BUG_IN_DOUBT)) this.#discard(BUG_IN_DOUBT);
+    if (!this.#isShrunk) this.#requireTested(run);
     const labels = [...run.reachOf().keys(), ...labelsOf(result, attempts)];
     this.#options.statistics?.add(labels, this.#trials.situationsTriedFor(generated));
     this.summary.add(run, labels);
     this.#countKnownBugs(run);
+  }
+
+  /**
+   * fast-check does not say which run is the last, so no run counts while a requirement is untested. The
+   * next runs may test it or refute the claim. If they do neither, the property ends without shrinking.
+   */
+  #requireTested(run: Run): void {
+    const own = this.#context.finder.requirementsOf(run);
+    this.#untested.add(own);
+    const requirements = [
+      ...own.filter(({ state }) => state === "failed"),
+      ...this.#untested.list(),
+    ];
+    const { exitCode, failed, untested } = decide({ status: "passed", requirements });
+    if (exitCode === 0) return;
+    const mayChange = untested.every(({ isOnceEnough }) => isOnceEnough);
+    if (failed.length === 0 && ++this.#waiting < (mayChange ? MAX_UNTESTED : this.#furtherRuns()))
+      this.#discard("something that you wrote had not been tested yet");
+    this.#isFinal = true;
+    this.#waiting = 0;
+    this.#untested = new UntestedAcrossTrials();
+    const message = describeUnmet(requirements);
+    const failure = failed.length > 0 ? refuted(message) : unproven(message);
+    this.#fail(run.generated, { run, failure }, this.#folderOf(run));
   }
 
   /** Saves the first run that each allowed bug would have failed. */
@@ -269,10 +295,6 @@ export class PropertySearch {
     for (const bug of failure.knownBugs) {
       this.summary.addKnownBug(bug, () => {
         saved ??= this.#save({ run, failure }, this.#folderOf(run));
-        // Only `assertProperty` prints the summary.
-        const where = saved.file === null ? "" : ` See ${saved.file}.`;
-        if (!this.#isSupervised)
-          this.#warnings.print([bug, `A run passed in spite of ${describeBugs([bug])}.${where}`]);
         return saved.file;
       });
     }
@@ -313,18 +335,20 @@ export class PropertySearch {
       describeAs(generated, () => `${path}\n\n${summary}`);
       throw failure.error;
     }
-    this.summary.addExample();
-    if (result.fingerprint === file.fingerprint) return;
-    this.#warnings.print([
-      path,
-      `${path} passed with another fingerprint, so its failure may only have moved.`,
-    ]);
+    const requirements = finder.questions.requirementsOf(result);
+    if (decide({ status: "passed", requirements }).exitCode !== 0)
+      throw new Error(`INCONCLUSIVE  ${path}: ${describeUnmet(requirements)}`);
+    this.summary.addExample(result.fingerprint === file.fingerprint ? null : path);
   }
 
   /** Throws if a shrinking attempt fails in the same way as the original did. */
   testSmaller(generated: GeneratedTrial, derivation: Derivation): void {
-    // A warning would blame the user for what shrinking has changed.
-    this.#warnings.silently(() => this.#testSmaller(generated, derivation));
+    this.#isShrunk = true;
+    try {
+      this.#testSmaller(generated, derivation);
+    } finally {
+      this.#isShrunk = false;
+    }
   }
 
   #testSmaller(generated: GeneratedTrial, derivation: Derivation): void {

@@ -14,9 +14,7 @@ import { ClusterRecords, type RecordCounts } from "./cluster-records.ts";
 import { CLUSTER_FIELDS, prepareGenerated } from "./generated-scenario.ts";
 import type { ClusterShape, KafkaSettings } from "./generators.ts";
 import { checkOptions, readDuration } from "./options.ts";
-import { warn } from "./print-warning.ts";
-import { unmetBySetting, unmetByVariant } from "./unused-settings.ts";
-import { unappliedSettings } from "./warnings.ts";
+import { unmetByVariant } from "./unused-settings.ts";
 
 /** The options of a `SimulatedCluster`. */
 export interface SimulatedClusterOptions extends Partial<ClusterShape> {
@@ -91,9 +89,12 @@ export class SimulatedCluster {
   constructor(options: SimulatedClusterOptions = {}) {
     checkOptions("cluster option", options, [...CLUSTER_FIELDS, "settings", "seed", "variant"]);
     this.#options = { ...options };
-    const { settings = {}, seed = 1, variant, ...shape } = options;
+    const { seed = 1, variant } = options;
     checkVariant(variant);
-    const scenario = scenarioOf(shape, settings, seed, variant);
+    const scenario = scenarioOf(options);
+    const needs = unmetByVariantOf(options);
+    if (needs !== null)
+      throw new RangeError(`variant: ${variant} has no effect on this cluster. It needs ${needs}`);
     const [topic] = scenario.topics as [Scenario["topics"][number]];
     this.#driver = new ModelDriver(scenario, { seed: String(seed), variant: variant ?? null });
     this.#records = new ClusterRecords(this.#driver, scenario);
@@ -407,13 +408,20 @@ export class SimulatedCluster {
   }
 }
 
+/** Returns what the options' variant needs and their cluster lacks, or null if it can take effect. */
+export function unmetByVariantOf(options: SimulatedClusterOptions): string | null {
+  return options.variant === undefined ? null : unmetByVariant(options.variant, partsOf(options));
+}
+
 /** Resolves a scenario for the cluster, which validates the options and applies the release's defaults. */
-function scenarioOf(
-  shape: Partial<ClusterShape>,
-  settings: KafkaSettings,
-  seed: string | number,
-  variant: string | undefined,
-): Scenario {
+function scenarioOf(options: SimulatedClusterOptions): Scenario {
+  const trial = partsOf(options);
+  checkOptions("settings", trial.settings);
+  const { trialFor } = prepareGenerated(trial, {}, {}, "cluster options");
+  return trialFor(String(trial.seed)).scenario.scenario;
+}
+
+function partsOf({ settings = {}, seed = 1, variant: _, ...shape }: SimulatedClusterOptions) {
   const kafka = shape.kafka ?? (shape.mode === "zookeeper" ? "3.9" : "4.4");
   const mode = Number.parseFloat(kafka) < 4 ? "zookeeper" : "kraft";
   const defaults: ClusterShape = {
@@ -425,20 +433,5 @@ function scenarioOf(
     replicationFactor: 3,
   };
   const cluster = { ...defaults, ...shape };
-  const trial = { cluster, settings, workload: { producers: [{}] }, faults: [], actions: [], seed };
-  checkOptions("settings", settings);
-  const unused = Object.keys(settings).filter(
-    (name) => unmetBySetting(name, { ...trial, faults: null }) !== null,
-  );
-  if (variant !== undefined && unmetByVariant(variant, trial) !== null) unused.push(variant);
-  for (const name of unused) {
-    warn(
-      `${name}: has no effect on this ${cluster.mode} cluster with these settings, which has one topic and a plain producer`,
-    );
-  }
-  const { trialFor } = prepareGenerated(trial, {}, {}, "cluster options");
-  const { scenario } = trialFor(String(seed)).scenario;
-  for (const [subject, message] of unappliedSettings(Object.keys(settings), scenario))
-    warn(message, subject);
-  return scenario;
+  return { cluster, settings, workload: { producers: [{}] }, faults: [], actions: [], seed };
 }

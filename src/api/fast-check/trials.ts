@@ -45,6 +45,8 @@ export interface Derivation {
 
 /** Generates like `fc.record`, but shrinks along a `ShrinkTree`, because every attempt is a whole trial. */
 export class Trials extends fc.Arbitrary<GeneratedTrial> {
+  /** False if the part `cluster` has its default generator. */
+  readonly hasOwnCluster: boolean;
   readonly #names: readonly string[];
   readonly #parts: readonly fc.Arbitrary<unknown>[];
   readonly #tree: ShrinkTree;
@@ -75,6 +77,7 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
         `${name}: expected a value or a generator, such as the result of settings()`,
       );
     }
+    this.hasOwnCluster = Object.hasOwn(arbitraries, "cluster");
     this.#isEnsemble = isAlone;
     this.#names = Object.keys(parts);
     this.#parts = Object.entries(parts).map(([name, part]) => {

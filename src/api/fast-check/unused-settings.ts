@@ -11,10 +11,7 @@ import { modeNeededBy } from "../../trial/observation-kinds.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import { kafkaNameOf, writtenValue } from "./implied-settings.ts";
 
-/** `faults` is null if a test injects them as it goes. */
-type Parts = Omit<GeneratedTrial, "seed" | "faults"> & {
-  readonly faults: GeneratedTrial["faults"] | null;
-};
+type Parts = Omit<GeneratedTrial, "seed">;
 
 interface Requirement {
   /** Completes the sentence "It needs ...". */
@@ -170,7 +167,6 @@ const REQUIREMENTS: readonly Requirement[] = [
     needs: 'a fault that shuts a broker down, such as "stop" or "rolling-restart"',
     covers: matching(/^controlled\.shutdown\./),
     isMet: ({ faults, workload }) =>
-      faults === null ||
       "faults" in workload ||
       "nemesis" in workload ||
       faults.some((fault) => effectsOfWritten(fault).node?.shutdown === "graceful"),

@@ -8,7 +8,6 @@ import { checkNames, checkOptions, isArbitrary, readDuration } from "./options.t
 import { originOf, withDefaultCommit, withOrigin } from "./origins.ts";
 import type { Pace } from "./pace.ts";
 import { Paced } from "./paced.ts";
-import { warn } from "./print-warning.ts";
 import { shorterTimes } from "./shrink-plan.ts";
 
 /** The clients of a scenario, and how long they run. */
@@ -59,15 +58,15 @@ const WORKLOADS: Required<Omit<WorkloadChoices, "duration">> = {
 export function workloads(choices: WorkloadChoices = {}): fc.Arbitrary<Workload> {
   checkOptions("workloads option", choices, [...Object.keys(WORKLOADS), "duration"]);
   if (choices.keys !== undefined && [choices.kind].flat().every((one) => one === "transactions")) {
-    warn("keys: has no effect on transactions, whose keys are the accounts");
+    throw new RangeError("keys: has no effect on transactions, whose keys are the accounts");
   }
   const kinds = [choices.kind ?? WORKLOADS.kind].flat();
   if (choices.commit !== undefined && kinds.every((one) => !isArbitrary(one) && one !== "group")) {
-    warn('commit: has no effect unless kind includes "group"');
+    throw new RangeError('commit: has no effect unless kind includes "group"');
   }
   for (const option of ["keys", "consumers"] as const) {
     if (choices[option] !== undefined && kinds.every((kind) => kind === "znodes"))
-      warn(`${option}: has no effect on znodes`);
+      throw new RangeError(`${option}: has no effect on znodes`);
   }
   return new Paced((pace) => new Workloads(chosenWorkloads(choices, pace), choices));
 }

@@ -289,7 +289,13 @@ describe("a property cannot pass by accident", () => {
     [{ cluster: { broker: 5 } }, 'Did you mean "brokers"?'],
     [{ settings: { "max.request.size": 1 } }, "No write was acknowledged"],
   ])("with %j", (arbitraries, message) => {
-    expect(errorOf(arbitraries, () => true, { failOnUnused: true })).toContain(message);
+    const failOnUnused = /needs|use clusters|deletes a|includes delete|shorter than|shuts a/.test(
+      message,
+    );
+    // A fault that never happens takes many runs, so they are short.
+    const isMiss = /never|No fault|did not|matched no|rejected/.test(message);
+    const short = isMiss && { workload: { duration: "2s", producers: [{ rate: 2 }] } };
+    expect(errorOf({ ...short, ...arbitraries }, () => true, { failOnUnused })).toContain(message);
   });
 
   test.each([
@@ -298,9 +304,7 @@ describe("a property cannot pass by accident", () => {
   ])("with an invariant on %s in the mode %s", (kind, mode) => {
     const invariants = [{ name: "own", attach: (observers) => observers.on(kind, () => false) }];
     const arbitraries = { cluster: clusters({ kafka: "3.9", mode }), faults: [kill] };
-    expect(errorOf(arbitraries, () => true, { invariants, failOnUnused: true })).toContain(
-      `never receives ${kind}`,
-    );
+    expect(errorOf(arbitraries, () => true, { invariants })).toContain(`never receives ${kind}`);
   });
 
   test("with an asynchronous predicate", () => {
@@ -312,9 +316,7 @@ describe("a property cannot pass by accident", () => {
   });
 
   test("with a predicate that returns an object, unless that is an assertion", () => {
-    expect(
-      errorOf({ faults: [kill] }, (result) => result.outcome, { failOnUnused: true }),
-    ).toContain("not an object");
+    expect(errorOf({ faults: [kill] }, (result) => result.outcome)).toContain("not an object");
     expect(check({ faults: [kill] }, () => expect(1).to.equal(1)).failed).toBe(false);
     expect(check({ faults: [kill] }, () => expect(1).toBe(1)).failed).toBe(false);
   });
@@ -375,7 +377,7 @@ describe("a property cannot pass by accident", () => {
     const property = trialProperty(
       { faults, workload: workloads({ duration: "2s" }) },
       () => true,
-      { ...options, failOnUnused: true },
+      options,
     );
     expect(messageOf(property, { endOnFailure: true })).toContain(
       '"isr(orders-0) is 9" never took effect',

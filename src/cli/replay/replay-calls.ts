@@ -1,7 +1,11 @@
 /** `trial replay` and `trial view` for the failure file of a test that operated a `SimulatedCluster`. */
 import type { Summary } from "../../analysis/summary/summary.ts";
 import { type Call, type CallFile, callLines } from "../../api/fast-check/call-file.ts";
-import { SimulatedCluster } from "../../api/fast-check/simulated-cluster.ts";
+import {
+  SimulatedCluster,
+  type SimulatedClusterOptions,
+  unmetByVariantOf,
+} from "../../api/fast-check/simulated-cluster.ts";
 import { REPORT } from "../../campaign/files/output-kinds.ts";
 import { callReportHtml } from "../../ui/report/files/call-report.ts";
 import { headlineLine, rowLines } from "../../ui/report/terminal/summary-lines.ts";
@@ -9,6 +13,7 @@ import { paint } from "../../ui/report/terminal/text.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
+import { rejectOtherFlags } from "../ignored-flags.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import type { Output } from "../output.ts";
@@ -69,17 +74,20 @@ export function viewCallFile(
 }
 
 function rejectOptions(options: object, allowed: readonly string[], path: string): void {
-  for (const [name, value] of Object.entries(options)) {
-    const isUnset = value === undefined || (Array.isArray(value) && value.length === 0);
-    if (isUnset || allowed.includes(name)) continue;
-    throw new UsageError(`--${name}: does not apply to ${path}, which records the calls of a test`);
-  }
+  rejectOtherFlags(
+    options,
+    allowed,
+    `does not apply to ${path}, which records the calls of a test`,
+  );
 }
 
 function replay(file: CallFile, path: string): Replayed {
   let cluster: SimulatedCluster;
   try {
-    cluster = new SimulatedCluster(file.options);
+    // An older file may name a variant that had no effect, which a new cluster rejects.
+    const options: SimulatedClusterOptions = file.options;
+    const { variant: _, ...onKafka } = options;
+    cluster = new SimulatedCluster(unmetByVariantOf(options) === null ? options : onKafka);
   } catch (error) {
     throw new UsageError(`${path}: options: ${firstLineOf(error)}`);
   }

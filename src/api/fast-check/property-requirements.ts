@@ -1,0 +1,113 @@
+/** Collects what a property requires of its runs, beyond the predicate's claim. */
+
+import { coordinatorsOf } from "../../scenario/random/dense.ts";
+import {
+  type Aspect,
+  bearingOn,
+  GUARANTEED,
+  type Requirement,
+  untested,
+} from "../../scenario/requirement.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import type { Attempt } from "./effectiveness.ts";
+import type { GeneratedTrial } from "./generated-scenario.ts";
+import { originOf } from "./origins.ts";
+import { watchAspects, watchDurations, watchKafkaParts } from "./predicate-reads.ts";
+
+/** Learns from a predicate's reads which questions it asks. */
+export class PredicateQuestions {
+  readonly #aspects = new Set<Aspect>(GUARANTEED);
+  readonly #unanswered = new WeakMap<TrialResult, Requirement>();
+
+  /** Returns an equal result, to be passed to the predicate. */
+  watch(result: TrialResult, generated: GeneratedTrial): TrialResult {
+    const { timeouts, cluster: nodes } = result.scenario;
+    const cannotAnswer = (reason: string, remedy: string): void => {
+      const needed = { kind: "check", name: "the predicate" } as const;
+      if (!this.#unanswered.has(result))
+        this.#unanswered.set(result, untested(needed, { reason, remedy }));
+    };
+    if (nodes.brokers === 0)
+      return watchKafkaParts(result, (name) =>
+        cannotAnswer(
+          `The predicate reads ${name}, which describes Kafka's clients and is empty without brokers`,
+          "For ZooKeeper's clients, read znodes",
+        ),
+      );
+    const watched = watchAspects(result, (aspect) => this.#aspects.add(aspect));
+    // An older stored example does not record its parts.
+    const { cluster, workload }: Partial<GeneratedTrial> = { ...generated };
+    const isChosen = cluster === undefined || "timeouts" in { ...cluster, ...workload };
+    if (timeouts === "default" || isChosen) return watched;
+    return watchDurations(watched, (name) =>
+      cannotAnswer(
+        `The predicate reads ${name}, but its trials run with shortened timeouts, so they recover sooner than Kafka does by default`,
+        `Use clusters({ timeouts: "default" }), or timeouts: "${timeouts}" if the claim is about the shortened ones`,
+      ),
+    );
+  }
+
+  /** The trial's requirements that bear on those questions. Call it after the predicate. */
+  requirementsOf(result: TrialResult): Requirement[] {
+    // A trial cannot tell written faults and actions from generated ones, so the property lists them.
+    const isMiss = (one: Requirement): boolean =>
+      (one.kind === "fault" || one.kind === "action") && "isOnceEnough" in one;
+    const own = this.#unanswered.get(result);
+    return [
+      ...bearingOn([...this.#aspects], result.requirements).filter((one) => !isMiss(one)),
+      ...(own === undefined ? [] : [own]),
+    ];
+  }
+}
+
+/** The written faults and operator actions that did not happen in this run. */
+export function missedAttempts(attempts: readonly Attempt[]): Requirement[] {
+  return attempts.flatMap(({ type, origin, problem, position }) => {
+    if (origin !== undefined || problem === null) return [];
+    return untested(
+      { kind: type, name: `${type}s[${position}]` },
+      {
+        reason: `The ${type} ${problem}`,
+        remedy: `Correct or remove ${type}s[${position}], or set allowMisses`,
+        isOnceEnough: true,
+      },
+    );
+  });
+}
+
+export function missedOwnFaults(
+  { ownFaults = [] }: GeneratedTrial,
+  result: TrialResult,
+): Requirement[] {
+  const applied = new Set(result.ownFaults?.map(({ name }) => name));
+  return ownFaults.flatMap(({ name }) => {
+    if (applied.has(name)) return [];
+    const reason = `Your fault "${name}" never fired`;
+    const remedy = "Raise the workload's duration, or set allowMisses";
+    return untested({ kind: "fault", name }, { reason, remedy, isOnceEnough: true });
+  });
+}
+
+export function missingLayer({ faults }: GeneratedTrial, { scenario }: TrialResult): Requirement[] {
+  const isWanted = faults.some((fault) => originOf(fault)?.dense === "coordinators");
+  if (!isWanted || coordinatorsOf(scenario).length > 0) return [];
+  return [
+    untested(
+      { kind: "fault", name: "dense" },
+      {
+        reason: 'dense: "coordinators" has no target without a group or transactions',
+        remedy: 'Use workloads({ kind: "group" })',
+        isOnceEnough: true,
+      },
+    ),
+  ];
+}
+
+/** Gives the reason and the remedy of each requirement, on one line. */
+export function describeUnmet(requirements: readonly Requirement[]): string {
+  return requirements
+    .flatMap((one) => (one.state === "met" ? [] : [one.reason, "remedy" in one ? one.remedy : []]))
+    .flat()
+    .map((sentence) => `${sentence}.`)
+    .join(" ");
+}
