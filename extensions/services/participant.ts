@@ -89,13 +89,15 @@ export class ApplicationsParticipant implements Participant {
     const { applications } = this;
     const { scenario, injector } = this.#parts;
     const { crash } = this.#twins;
+    const { requirements, notes } = applications.remarks;
     if (scenario.compare) applications.coverage.set(STATE_DIFFERS, this.#comparison.skipped);
     this.#setup ??= {
       ...(scenario.services.length > 0 && { services: applications.engines }),
       ...applications.dependencies(),
     };
     return {
-      notes: [...applications.notes, ...this.#comparison.notes],
+      requirements: [...requirements, ...(this.#comparison.requirements ?? [])],
+      notes: [...notes, ...this.#comparison.notes],
       coverage: applications.coverage,
       doubt: applications.whyUnfaithful,
       doubtUntilReview: applications.needsComparison ? NO_EFFECTS : null,

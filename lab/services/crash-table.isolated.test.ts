@@ -716,8 +716,10 @@ describe("what a result reports", () => {
 
   test("a consumer that got no record", () => {
     const http = { requests: [{ post: "/{{id}}" }] };
-    const { warnings } = run("await send(id); commit()", "1", { http, producers: [] });
-    expect(warnings.join()).toContain("Not covered: what shop does with orders");
+    const { requirements } = run("await send(id); commit()", "1", { http, producers: [] });
+    expect(requirements).toContainEqual(
+      expect.objectContaining({ reason: "shop got no record from orders" }),
+    );
   });
 });
 

@@ -57,10 +57,10 @@ clients: { module: testing/faulty.cjs, env: { FAULT: unprepared } }`);
   });
 
   it("is judged by what it reports, although nothing is on the wire", () => {
-    const { violations, notes, coverage } = faulty("liar");
+    const { violations, requirements, coverage } = faulty("liar");
     expect(violations.map(({ check }) => check)).toContain("NoAcknowledgedWriteLost");
-    expect(notes).toContain(
-      "Without effect, because the driver of faulty.cjs does not translate: x",
+    expect(requirements).toContainEqual(
+      expect.objectContaining({ reason: "the driver of faulty.cjs does not translate x" }),
     );
     const reason = "a real client library does not show its internal steps";
     expect(coverage.skipped).toContainEqual({ check: "TruncationIsReal", reason });

@@ -8,6 +8,7 @@ import {
   type ServiceKind,
   type ServiceSpec,
 } from "../../../src/scenario/applications/services-schema.ts";
+import { untested } from "../../../src/scenario/requirement.ts";
 import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
 import type { World } from "../../../src/sim/index.ts";
 import { canFixAddresses, lockstep, NoLockstep } from "../../runtime/native/installation.ts";
@@ -133,15 +134,21 @@ export function engineOf(spec: ServiceSpec): ChosenEngine {
   }
   const title = `${real.title} ${version}`;
   const wanted = spec[kind] ?? "";
-  const warnings = isVersion(version, wanted)
-    ? []
-    : [`${name} runs ${title}, because version ${wanted} is not installed`];
+  const reason = `${name} runs ${title}, because version ${wanted} is not installed`;
+  const remedy = `Install version ${wanted}, or set ${kind}: latest`;
+  const isOther = !isVersion(version, wanted);
+  // Without `engine: real`, the scenario accepts even a stand-in.
+  const isRequired = isOther && spec.engine === "real";
+  const warnings = isOther && !isRequired ? [reason] : [];
   if (real.dependsOnAddresses && !canFixAddresses()) {
     warnings.push(
       `seeds may not repeat with ${title}, because this machine or container enforces address randomization`,
     );
   }
-  return { name, engine: "real", version, title, warnings, installHint };
+  const missing = isRequired && {
+    untested: untested({ kind: "release", name }, { reason, remedy }),
+  };
+  return { name, engine: "real", version, title, warnings, installHint, ...missing };
 }
 
 /** `place` counts the services of this kind in the trial. Throws ScenarioError. */

@@ -1,5 +1,6 @@
 /** What a result says about applications that were tested only in part, or not at all. */
 import type { Liveness } from "../../../src/cluster/liveness.ts";
+import { type Requirement, untested } from "../../../src/scenario/requirement.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 import type { HistoryRecorder } from "../../../src/workloads/history-recorder.ts";
 import { type InstanceAccount, whyIdle } from "./application-account.ts";
@@ -7,8 +8,36 @@ import type { ApplicationActivity } from "./application-activity.ts";
 import { missingNeighbor } from "./missing-neighbors.ts";
 import type { Neighbors } from "./neighbors/neighbors.ts";
 import type { Obstacle } from "./obstacle.ts";
+import type { RecordSchemas } from "./schemas/record-schemas.ts";
 
-export function setupNotes(
+export interface Remarks {
+  readonly requirements: readonly Requirement[];
+  readonly notes: readonly string[];
+}
+
+/** `notes` are those that were taken while the applications ran. */
+export function remarksOn(
+  { scenario, schemas }: { readonly scenario: Scenario; readonly schemas: RecordSchemas },
+  activities: readonly ApplicationActivity[],
+  neighbors: Neighbors | null,
+  notes: readonly string[],
+): Remarks {
+  return {
+    requirements: [
+      ...activities.flatMap(unfedConsumer),
+      ...schemas.untested.values(),
+      ...(neighbors?.services.requirements ?? []),
+    ],
+    notes: [
+      ...setupNotes(scenario, activities),
+      ...notes,
+      ...activities.flatMap(({ name, kafka }) => kafka.passedOver(name) ?? []),
+      ...(neighbors?.notes ?? []),
+    ],
+  };
+}
+
+function setupNotes(
   { notCovered = [], apps }: Scenario,
   activities: readonly ApplicationActivity[],
 ): string[] {
@@ -27,6 +56,16 @@ export function unfedNotes({ name, kafka, topicsRead }: ApplicationActivity): st
   const unfed = topicsRead.filter((topic) => !fed.includes(topic));
   if (unfed.length === 0) return [];
   return [`Not covered: what ${name} does with ${unfed.join(", ")}, of which it got no record`];
+}
+
+/** An application that got no record from any of its topics has not been tested as a consumer. */
+function unfedConsumer({ name, kafka, topicsRead }: ApplicationActivity): Requirement[] {
+  if (topicsRead.length === 0 || kafka.fetched.size > 0) return [];
+  const reason = `${name} got no record from ${topicsRead.join(" or ")}`;
+  const remedy = `Add a producer for ${topicsRead[0]}`;
+  return [
+    untested({ kind: "check", name: `input of ${name}` }, { reason, remedy, isOnceEnough: true }),
+  ];
 }
 
 /** An application that did no work has not been tested. */

@@ -33,7 +33,7 @@ import { InstanceAccount } from "./application-account.ts";
 import { ApplicationActivity } from "./application-activity.ts";
 import { ApplicationHistory } from "./application-history.ts";
 import { ApplicationMachines, type Role } from "./application-machine.ts";
-import { setupNotes, unfedNotes, whyUntested } from "./application-notes.ts";
+import { type Remarks, remarksOn, unfedNotes, whyUntested } from "./application-notes.ts";
 import { type Application, type HostParts, isBrief } from "./application-runtime.ts";
 import { ApplicationTransactions } from "./application-transactions.ts";
 import { checkedHttp, checkedRecords } from "./checked-traffic.ts";
@@ -243,17 +243,10 @@ export class Applications {
     return dependenciesOfTrial(this.#parts, this.#host?.machines.secrets);
   }
 
-  /** Notes to show next to the verdict. */
-  get notes(): readonly string[] {
-    const passedOver = this.activities.flatMap(({ name, kafka }) => kafka.passedOver(name) ?? []);
-    return [
-      ...setupNotes(this.#parts.scenario, this.activities),
-      ...(this.#host?.machines.notes ?? []),
-      ...this.#notes,
-      ...this.#parts.schemas.notes,
-      ...passedOver,
-      ...(this.#neighbours?.notes ?? []),
-    ];
+  /** What the trial could not test, and what the applications did on the way. */
+  get remarks(): Remarks {
+    const notes = [...(this.#host?.machines.notes ?? []), ...this.#notes];
+    return remarksOn(this.#parts, this.activities, this.#neighbours, notes);
   }
 
   #prepare(cluster: Cluster, seed: string): Host {

@@ -6,6 +6,7 @@
 import type { Finding } from "../../../src/checks/finding.ts";
 import { effectsOf } from "../../../src/faults/plan.ts";
 import { onlyKills } from "../../../src/observe/declared-effects.ts";
+import { type Requirement, untested } from "../../../src/scenario/requirement.ts";
 import { distinctBy, groupBy } from "../../../src/util/group-by.ts";
 import { getOrCreate } from "../../../src/util/maps.ts";
 import type { Input } from "../../../src/workloads/input-script.ts";
@@ -57,6 +58,7 @@ const BROKEN_CHAIN = "a request failed in a sequence of dependent ones";
 export interface Compared {
   readonly findings: readonly Finding[];
   readonly notes: readonly string[];
+  readonly requirements?: readonly Requirement[];
   /** Why nothing was compared, or null. */
   readonly skipped: string | null;
   /** Why the trial cannot pass without the comparison. */
@@ -91,10 +93,21 @@ function tryComparison(trial: ServiceRun, runTwin: RunTwin, known: ServiceRun | 
     return new Comparison(trial, runTwin, known).run();
   } catch (error) {
     if (!(error instanceof NotComparable)) throw error;
-    const note = `Not covered: the comparison with a run without faults, because ${error.message}`;
+    const reason = `the comparison with a run without faults, because ${error.message}`;
+    const missed = untested(
+      { kind: "check", name: "compare" },
+      {
+        reason: `the trial lacks ${reason}`,
+        remedy: "Run other seeds, or set compare: false",
+        isOnceEnough: true,
+      },
+    );
+    // If the load cannot be repeated, the scenario's other checks are all that it can ask for.
+    const isPossible = whyUnrepeatable(trial.result.scenario) === null;
     return {
       findings: [],
-      notes: [note],
+      notes: [`Not covered: ${reason}`],
+      requirements: isPossible ? [missed] : [],
       skipped: error.message,
       doubt: whyNeeded(trial, error.message),
     };

@@ -81,6 +81,9 @@ describe.skipIf(isMissing("postgres"))("setting up real Postgres", () => {
     expect(result.warnings).toContain(
       `postgres runs Postgres ${version}, because version 1 is not installed`,
     );
+    expect(run({ postgres: "1", init: [] }).requirements).toContainEqual(
+      expect.objectContaining({ kind: "release", state: "untested" }),
+    );
     const text = formatFailureFile(failureFile(result, { version: "0", build: "0" }));
     const serviceIn = (json: string) => parseFailureFile(json, "failure.json").scenario.services[0];
     expect(serviceIn(text)).toMatchObject({ postgres: version, engine: "real" });

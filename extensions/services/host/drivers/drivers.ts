@@ -31,6 +31,7 @@ import { RemoteConsumer } from "./remote-consumer.ts";
 import { RemoteProducer } from "./remote-producer.ts";
 import type { DriverSession, LibraryResults } from "./session.ts";
 import { ClientTraffic } from "./traffic.ts";
+import { untestedByDriver } from "./untested.ts";
 
 const TRIAL = { host: "127.0.0.1", port: 7070 };
 const BROKER_PORT = 9092;
@@ -61,6 +62,8 @@ export class Drivers implements ClientLibrary, Participant {
   readonly #program: PreparedDriver | null = null;
   readonly #sessions = new WeakMap<ProcessContext, DriverSession>();
   readonly #ignored = new Set<string>();
+  /** The settings that describe the model's clients of some release. A library has its own behavior. */
+  readonly #features = new Set<string>();
   readonly #probes = new Set<number>();
 
   constructor(clients: Clients, parts: HostParts) {
@@ -90,34 +93,15 @@ export class Drivers implements ClientLibrary, Participant {
   }
 
   contribution(): Contribution {
-    return { notes: this.#notes(), setup: this.#setup() };
-  }
-
-  #notes(): readonly string[] {
     const name = formatClients(this.#clients);
-    const { streams, producers, consumers, transfers } = this.#scenario;
-    const fields = ["partitioner", "resubscribeEvery", "migrates", "seeks"].filter((field) =>
-      [...producers, ...consumers].some((client) => Reflect.get(client, field)),
-    );
-    const ignored = [...this.#ignored, ...fields].sort().join(", ");
-    const isUsed = producers.length + consumers.length > 0 || transfers !== undefined;
-    return [
-      ...(ignored === ""
-        ? []
-        : [`Without effect, because the driver of ${name} does not translate: ${ignored}`]),
-      ...(streams === undefined ? [] : [`streams ran on the model's clients, not on ${name}`]),
-      ...(consumers.some(
-        ({ subscribe = "names", commit }) => subscribe !== "names" || commit === "async",
-      )
-        ? [
-            `${name} subscribed by name and committed synchronously, because its driver does no more`,
-          ]
-        : []),
-      ...this.#javaNotes(name),
-      ...(isUsed
-        ? []
-        : [`${name} did not run: the scenario has no producers, consumers or transfers`]),
-    ];
+    return {
+      requirements: untestedByDriver(name, this.#scenario, [...this.#ignored].sort()),
+      notes: [
+        ...[...this.#features].map((key) => `${key} applies only to the model's clients`),
+        ...this.#javaNotes(name),
+      ],
+      setup: this.#setup(),
+    };
   }
 
   #javaNotes(name: string): string[] {
@@ -214,7 +198,7 @@ export class Drivers implements ClientLibrary, Participant {
   /** Empty values are the model's way to leave a setting out, and `feature.*` only exists in the model. */
   #settingsOf(config: object, { name }: ProcessContext): { [name: string]: string } {
     const given = Object.entries(stringify(config)).filter(([, value]) => value !== "");
-    for (const [key] of given) if (key.startsWith("feature.")) this.#ignored.add(key);
+    for (const [key] of given) if (key.startsWith("feature.")) this.#features.add(key);
     const brokers = this.#cluster.brokers.map((broker) => `${broker.name}:${BROKER_PORT}`);
     return {
       "bootstrap.servers": brokers.join(","),

@@ -2,6 +2,7 @@
 
 import type { SocketHandler, VirtualSocket } from "../../../../src/cluster/sockets.ts";
 import type { ServiceSpec } from "../../../../src/scenario/applications/services-schema.ts";
+import type { Requirement } from "../../../../src/scenario/requirement.ts";
 import type { Scenario } from "../../../../src/scenario/scenario.ts";
 import type { Disk, Flow, Process, ProcessContext } from "../../../../src/sim/index.ts";
 import type { ServiceEngine } from "../../../../src/trial/applications/records.ts";
@@ -12,6 +13,8 @@ export const SEQUENCE_GAP = 1_000_000;
 export interface ChosenEngine extends ServiceEngine {
   /** Settings that do not take effect on this engine. */
   readonly warnings: readonly string[];
+  /** Present if the scenario requires a real server of another version. */
+  readonly untested?: Requirement;
   /** How to get the real server. */
   readonly installHint: string;
 }

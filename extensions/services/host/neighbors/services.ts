@@ -13,6 +13,7 @@ import {
   type ServiceSpec,
 } from "../../../../src/scenario/applications/services-schema.ts";
 import { applicationNames } from "../../../../src/scenario/facts.ts";
+import { type Requirement, untested } from "../../../../src/scenario/requirement.ts";
 import type { Scenario } from "../../../../src/scenario/scenario.ts";
 import type { ProcessContext, SimNode } from "../../../../src/sim/index.ts";
 import type { ServiceEngine } from "../../../../src/trial/applications/records.ts";
@@ -55,7 +56,7 @@ export class Services {
   readonly lastWrites = new Map<string, number>();
   readonly #services: readonly Service[];
   readonly #parts: ServicesParts;
-  readonly #unseen: string[] = [];
+  readonly #unseen: Requirement[] = [];
   #whyUnfaithful: string | null = null;
 
   constructor(parts: ServicesParts) {
@@ -91,9 +92,14 @@ export class Services {
     return services.filter((one) => kindOfService(one) === "redis").map(machineOfService);
   }
 
-  /** Notes on settings that did not take effect, and on writes that were not seen. */
+  /** Notes on the engines that ran. */
   get notes(): readonly string[] {
-    return [...this.#services.flatMap(({ engine }) => engine.warnings), ...this.#unseen];
+    return this.#services.flatMap(({ engine }) => engine.warnings);
+  }
+
+  /** The versions that did not run, and the writes that were not seen. */
+  get requirements(): readonly Requirement[] {
+    return [...this.#services.flatMap(({ engine }) => engine.untested ?? []), ...this.#unseen];
   }
 
   /** The machine of a service that is still starting, or null. */
@@ -175,8 +181,11 @@ export class Services {
       inconclusive: stuck,
       failed: (why) => stuck(`${name} cannot start: ${why}`),
       unsupported: (what) => stuck(gap(what)),
-      unseen: (what) =>
-        void this.#unseen.push(`Not covered: some steps, because ${gap(`cannot see ${what}`)}`),
+      unseen: (what) => {
+        const reason = `some steps were not checked, because the embedded engine of ${name} cannot see ${what}`;
+        const remedy = `Install the real server (${engine.installHint})`;
+        this.#unseen.push(untested({ kind: "check", name: reason }, { reason, remedy }));
+      },
       delayed: (what) => {
         this.#whyUnfaithful ??= gap(what);
       },

@@ -1,9 +1,11 @@
 /** Writes and reads records in Confluent's wire format: a zero, the schema's ID in four bytes, and the data. */
+
 import type { Bytes, Record } from "../../../../src/protocol/records.ts";
 import {
   type RecordPart,
   schemaFileOf,
 } from "../../../../src/scenario/applications/record-schemas.ts";
+import { type Requirement, untested } from "../../../../src/scenario/requirement.ts";
 import type { Scenario } from "../../../../src/scenario/scenario.ts";
 import { ScenarioError } from "../../../../src/scenario/scenario-error.ts";
 import type { World } from "../../../../src/sim/index.ts";
@@ -20,7 +22,7 @@ const HEADER_LENGTH = 1 + ID_SHIFTS.length;
 
 export class RecordSchemas {
   readonly registry = new SchemaRegistry((id) => this.#codec(id).serialized?.());
-  readonly notes = new Set<string>();
+  readonly untested = new Map<string, Requirement>();
   readonly #scenario: Scenario;
   readonly #formats: SchemaFormats;
   readonly #codecs = new Map<number, Codec>();
@@ -96,9 +98,10 @@ export class RecordSchemas {
       return this.#codec(id).decode(bytes.slice(HEADER_LENGTH));
     } catch {
       // The library's message may quote a private value.
-      this.notes.add(
-        `Not covered: the fields of the records in ${topic} that schema ${id} cannot decode`,
-      );
+      const name = `schema ${id} in ${topic}`;
+      const reason = `schema ${id} cannot decode some records in ${topic}, so their fields were not checked`;
+      const remedy = `Write the records of ${topic} with the schema whose ID they carry`;
+      this.untested.set(name, untested({ kind: "check", name }, { reason, remedy }));
       return undefined;
     }
   }
