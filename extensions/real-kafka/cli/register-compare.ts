@@ -2,8 +2,10 @@
 
 import { OWN_FILE } from "../../../src/campaign/files/output-kinds.ts";
 import { packageRoot } from "../../../src/campaign/library.ts";
+import { rejectOtherFlags } from "../../../src/cli/ignored-flags.ts";
 import { OutputOption } from "../../../src/cli/output-flags.ts";
 import { JSON_HELP, type Listing, type Registrar } from "../../../src/cli/registrar.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
 import { comparedPath } from "../../../src/validate/claims/compared.ts";
 import type { CompareOptions } from "./compare-command.ts";
 import type { RandomOptions } from "./compare-random.ts";
@@ -53,9 +55,17 @@ export function registerCompare({ command, end, io }: Registrar): void {
     .option("--json", JSON_HELP)
     .action(async (stories: string[], options: CompareOptions & RandomOptions) => {
       if (options.random !== undefined) {
+        const used = ["random", "kafka", "steps", "seed", "variant", "all", "json"];
+        rejectOtherFlags(options, used, "cannot be combined with --random");
+        if (stories.length > 0) throw new UsageError("--random: takes no stories");
         const { compareRandomly } = await import("./compare-random.ts");
         return end(await compareRandomly(options, io));
       }
+      rejectOtherFlags(
+        options,
+        ["kafka", "mode", "protocol", "write", "logs", "cold", "json"],
+        "needs --random",
+      );
       const { compareCommandLine } = await import("./compare-command.ts");
       end(await compareCommandLine(stories, options, io));
     });

@@ -27,6 +27,7 @@ import {
 } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
+import { rejectOtherFlags } from "../ignored-flags.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import { readBudget, readWorkers } from "../options.ts";
@@ -206,6 +207,7 @@ function ofJournal(
   say: (lines: readonly string[]) => void,
   io: Io,
 ): ExitCode {
+  rejectOtherFlags(options, ["json", "code", "runCode"], "does not apply to a journal");
   const colors = paint(io.color);
   const path = resolve(io.cwd, argument);
   readJournalHeader(path, argument, "");

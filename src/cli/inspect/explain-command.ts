@@ -20,6 +20,7 @@ import { nearest } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import { lookUp } from "../help/lookup.ts";
+import { rejectOtherFlags } from "../ignored-flags.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import { printerOf } from "../output.ts";
@@ -55,6 +56,7 @@ export async function explainCommandLine(
   if (!isWhy && (recordName ?? options.at ?? groupName) === undefined) {
     const ofTrial = options.seed ?? options.set?.[0] ?? options.variant;
     if (ofTrial === undefined && !/\.(json|ya?ml)$/.test(argument)) {
+      rejectOtherFlags(options, ["json", "code", "runCode"], "only applies to a trial");
       return lookUp(argument, options, io);
     }
     throw new UsageError("expected --record orders-0@17, --at 12.3s or --group NAME, or --why");

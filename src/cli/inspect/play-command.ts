@@ -10,6 +10,7 @@ import { grouped } from "../../ui/report/terminal/text.ts";
 import { nearest } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
+import { rejectOtherFlags } from "../ignored-flags.ts";
 import type { Io } from "../io.ts";
 import { viewCommandLine } from "./view-command.ts";
 
@@ -28,6 +29,8 @@ export async function playCommandLine(
   const titles: { readonly [id: string]: { readonly title: string } } = en.lessons;
   const questions = LESSONS.map(({ id }) => ({ name: id, asks: titles[id]?.title ?? id }));
   if (options.list === true) {
+    rejectOtherFlags(options, ["list", "json"], "cannot be combined with --list");
+    if (question !== undefined) throw new UsageError("--list: takes no question");
     if (options.json === true) io.out(`${JSON.stringify(questions)}\n`);
     else io.out(questions.map(({ name, asks }) => `${name.padEnd(22)}${asks}\n`).join(""));
     return ExitCode.HELD;

@@ -43,7 +43,6 @@ import type { RequestExtension } from "../request/extension.ts";
 import {
   type NamedTrial,
   type NamingOptions,
-  printWarnings,
   trialFileName,
   trialOfRequest,
 } from "../request/named-trial.ts";
@@ -115,12 +114,7 @@ async function parse(argument: string, options: RunOptions, io: Io): Promise<Par
   const log = readLog(options.log);
   const { seed } = readSeed(options.seed);
   if (isSeedRange(seed))
-    printWarnings(
-      [
-        `--seed ${seed} runs one trial, with that text as its seed. ${campaignHint(argument, seed)}`,
-      ],
-      io,
-    );
+    throw new UsageError(`--seed ${seed}: expected one seed. ${campaignHint(argument, seed)}`);
   const failOn = readFailOn(options.failOn);
   const fingerprint = readFingerprint(options.fingerprint);
   for (const part of parts) part.accepted(source);
@@ -128,6 +122,8 @@ async function parse(argument: string, options: RunOptions, io: Io): Promise<Par
   const request = { ...forScenarios(flags, [source], options, io), source };
   const named = await trialOfRequest(request, seed, io, logs);
   refuseUnmeasured(options.failOn, [named.trial.scenario.scenario]);
+  if (options.history !== undefined && named.trial.scenario.scenario.zookeeperClients !== undefined)
+    throw new UsageError("--history: cannot record the requests of zookeeperClients");
   if (options.report === true) io.outputs.check(`${trialFileName(named.trial)}.html`, REPORT);
   return { ...named, log, failOn, fingerprint };
 }
@@ -163,8 +159,6 @@ async function print(
   printResult({ ...executed, summary }, trial, commands, output, { failures, above });
   if (options.history !== undefined)
     io.outputs.tryWrite(options.history, historyParts(options.history, result.history), HISTORY);
-  if (options.history !== undefined && result.znodes !== undefined)
-    io.err("warning: --history leaves out the requests of zookeeperClients\n");
   const testCase = {
     name: `${result.scenario.name} seed ${name.seed}`,
     file: parsed.request.source.file,

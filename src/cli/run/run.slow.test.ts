@@ -224,8 +224,8 @@ describe("list and schema", () => {
 });
 
 test.each([
-  ["--seed 7..9", 0, "7..9"],
-  ["--seed 7..", 0, "7.. --budget 1m"],
+  ["--seed 7..9", 64, "7..9"],
+  ["--seed 7..", 64, "7.. --budget 1m"],
   ["--seed v1..v2", 0, undefined],
   ["--seeds=7..9", 64, "7..9"],
   ["--seeds", 64, "1..100"],

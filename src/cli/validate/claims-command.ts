@@ -56,6 +56,8 @@ export async function claimsCommandLine(
   const seeds = readCount("--seeds", options.seeds, 1);
   const workers = readWorkers(options.workers) ?? availableParallelism();
   const claims = readClaims(ids);
+  if (options.planes === true && options.matrix === true)
+    throw new UsageError("--planes: cannot be combined with --matrix");
   const table = options.planes === true ? "--planes" : options.matrix === true ? "--matrix" : null;
   const { name: kafka, modes } = releaseNamed(options.kafka ?? NEWEST_KAFKA.name, "--kafka");
   if (table === null) {

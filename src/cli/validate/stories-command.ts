@@ -33,6 +33,8 @@ export function storiesCommandLine(
   options: StoriesOptions,
   io: Io,
 ): ExitCode {
+  if (options.show === true && options.rewrite === true)
+    throw new UsageError("--rewrite: cannot be combined with --show");
   const stories =
     names.length === 0 ? shippedStories() : names.map((name) => findStory(name, io.cwd));
   if (options.kafka !== undefined) return runOnRelease(options.kafka, stories, options, io);
