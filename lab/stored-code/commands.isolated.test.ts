@@ -1,6 +1,7 @@
 /**
  * Opens each plant with each command. Starting a process and reading a planted program both fail here, so
- * no JVM or database boots, and a command ends soon after it has reached the code.
+ * no JVM or database boots, and a command ends soon after it has reached the code. The folder is the user's
+ * project, and the plants are not committed there. Those in `suite` are committed in a repository of their own.
  */
 import childProcess from "node:child_process";
 import fs from "node:fs";
@@ -34,6 +35,13 @@ let recorded = null;
 let header = null;
 const leave = folder.enter();
 
+const { execFileSync } = childProcess;
+
+function git(repository, ...words) {
+  const user = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];
+  execFileSync("git", ["-C", repository, ...user, ...words], { cwd: folder.path, stdio: "ignore" });
+}
+
 function ran(what) {
   saidBefore ??= { what, text: folder.said };
   throw new Error(`${what} ran`);
@@ -58,8 +66,18 @@ beforeAll(async () => {
   recorded = JSON.parse(fs.readFileSync("recorded.json", "utf8"));
   header = { kind: "campaign", tool: recorded.tool, seeds: "1..1", variant: null };
   globalThis.planted = ran;
-  for (const name of ["spawn", "spawnSync", "execFile", "execFileSync"])
+  write("suite/README", "");
+  for (const repository of [".", "suite"]) git(repository, "init");
+  git(".", "add", "small.yaml");
+  git(".", "commit", "--message=First");
+  for (const name of ["spawn", "spawnSync", "execFile"])
     vi.spyOn(childProcess, name).mockImplementation(ran);
+  // The gate asks Git whether a file is committed.
+  vi.spyOn(childProcess, "execFileSync").mockImplementation((program, words, options) =>
+    program === "git" && words[2] === "cat-file"
+      ? execFileSync(program, words, options)
+      : ran(program),
+  );
   const read = fs.readFileSync;
   vi.spyOn(fs, "readFileSync").mockImplementation((path, ...rest) =>
     Object.keys(PROGRAMS).some((name) => String(path).endsWith(name))
@@ -88,12 +106,24 @@ function failureWith({ file, scenario }) {
   };
 }
 
-/** Returns whether the command runs the plant. If it does, it names it first, and the flag stops it. */
-async function expectGuarded(line, shown) {
-  const open = await trial(line);
+/**
+ * Returns whether the command runs the plant with `--run-code`. If it does, it names it first, and does not run it
+ * by default or with `--no-code`.
+ */
+async function expectGuarded(line, shown, isRelease = false) {
+  const byDefault = await trial(line);
+  const open = await trial(`${line} --run-code`);
   const isNamed = open.err.split("\n").some((one) => /^note: /.test(one) && one.includes(shown));
   if (open.before !== null)
     expect(open.before.text, `${line}: ${open.before.what}`).toContain(shown);
+  if (isRelease) expect(byDefault.text, line).not.toContain("--run-code");
+  // A confirmation starts real Kafka by itself.
+  else if (isNamed || !line.includes("--confirm")) expect(byDefault.before, line).toBeNull();
+  if (isNamed && !isRelease) {
+    expect(byDefault.code, `${line}: ${byDefault.text}`).toBeOneOf([1, 2]);
+    expect(byDefault.text.replace(/\s+/g, " "), line).toContain(shown);
+    expect(byDefault.err.replaceAll('"', ""), line).toContain(`trial ${line} --run-code\n`);
+  }
   if (line.includes("--confirm")) return isNamed;
   const closed = await trial(`${line} --no-code`);
   expect(closed.before, line).toBeNull();
@@ -131,6 +161,8 @@ describe.each(PLANTS)("$fields naming $shown", (plant) => {
   test("in a failure file", async () => {
     for (const name of ["failure.json", "suite/failure.json"]) write(name, failureWith(plant));
     write("suite/failure.property.mjs", MODULES["failure.property.mjs"]);
+    git("suite", "add", ".");
+    git("suite", "commit", "--allow-empty", "--message=Sent");
     const line = { ...failureWith({}), kind: "trial", scenario: "small", file: "failure.json" };
     const lines = [{ ...header, scenarios: ["small"], expectations: [{}] }, line];
     write(
@@ -139,7 +171,7 @@ describe.each(PLANTS)("$fields naming $shown", (plant) => {
     );
     const unneeded = [];
     for (const [name, command] of Object.entries(COMMANDS)) {
-      if (!(await expectGuarded(command, plant.shown))) unneeded.push(name);
+      if (!(await expectGuarded(command, plant.shown, plant.isRelease))) unneeded.push(name);
     }
     expect(unneeded).toEqual(unneededBy(plant));
   });
@@ -159,7 +191,9 @@ describe.each(PLANTS)("$fields naming $shown", (plant) => {
     });
     const shown = plant.shown.replace("planted.env", "PLANTED");
     write("planted.env", "PLANTED=1\n");
-    expect(await expectGuarded("campaign --resume open.ndjson --workers 0", shown)).toBe(true);
+    expect(
+      await expectGuarded("campaign --resume open.ndjson --workers 0", shown, plant.isRelease),
+    ).toBe(true);
     expect((await trial("merge open.ndjson")).before).toBeNull();
   });
 });
@@ -186,18 +220,22 @@ test.each(["run", "view", "shrink", "odds", "explain --at 1s", "campaign"])(
 );
 
 test.each(["--seeds 1..1", "--seeds 5..6 --shard 1/2", "--resume stored.ndjson"])(
-  "a campaign with %s names the code in its store, and leaves no result without it",
+  "a campaign with %s does not pass without the code in its store",
   async (flags) => {
     const { scenarioDigest: _, ...failure } = failureWith({ scenario: { checks: ["check.js"] } });
     write("store/small/1/failure.json", failure);
-    write("stored.ndjson", { ...header, scenarios: ["small"], arguments: ["small.yaml"] });
     const line = `campaign small.yaml ${flags} --workers 0`;
-    const files = () => fs.readdirSync(folder.path, { recursive: true }).sort();
-    const before = files();
-    const closed = await trial(`${line} --no-code --junit results.xml`);
-    expect(closed.text).toMatch(/^INCONCLUSIVE .+store\/small\/1\/failure\.json/s);
-    expect([closed.code, closed.before, files()]).toEqual([2, null, before]);
-    expect((await trial(line)).err).toMatch(/^note: .*check\.js/m);
+    for (const flag of ["", " --no-code", " --run-code"]) {
+      write("stored.ndjson", { ...header, scenarios: ["small"], arguments: ["small.yaml"] });
+      const { code, text, err, before } = await trial(line + flag);
+      if (flag === " --run-code") return expect(err).toMatch(/^note: .*check\.js/m);
+      expect(text).toMatch(/^INCONCLUSIVE .*store\/small\/1\/failure\.json/s);
+      expect([code, before]).toEqual([2, null]);
+      const journal = flags.includes("resume")
+        ? "stored.ndjson"
+        : `store/campaigns/${fs.readdirSync("store/campaigns").sort().at(-1)}`;
+      expect((await trial(`merge ${journal}`)).text).toContain("store/small/1/failure.json");
+    }
   },
 );
 

@@ -7,6 +7,8 @@ export interface Plant {
   readonly shown: string;
   readonly file?: object;
   readonly scenario?: object;
+  /** True if it is an unmodified release, which needs no trust. */
+  readonly isRelease?: true;
 }
 
 const hook = (name: string): string => `globalThis.planted(${JSON.stringify(name)});\n`;
@@ -40,6 +42,7 @@ function plant(fields: string, shown: string, scenario: object, file = {}): Plan
   return { fields: fields.split(" "), shown, scenario, file };
 }
 
+const release = (of: Plant): Plant => ({ ...of, isRelease: true });
 const app = (fields: object) => ({ apps: [{ module: "app.js", name: "app", ...fields }] });
 const java = (fields: object) => ({ clients: { library: "java", version: "4.1.0", ...fields } });
 const database = (fields: object) => ({ ...app({}), services: [{ engine: "real", ...fields }] });
@@ -72,7 +75,12 @@ export const PLANTS: readonly Plant[] = [
   plant("scenario.clients.command", "echo driver", {
     clients: { module: ".", command: ["echo", "driver"] },
   }),
-  plant("scenario.clients.version", "java 4.1.0", java({})),
+  release(plant("scenario.clients.version", "java 4.1.0", java({}))),
+  plant(
+    "scenario.clients.version",
+    "franz-go 1.18.1",
+    java({ library: "franz-go", version: "1.18.1" }),
+  ),
   plant("scenario.clients.patch", "patch.jar", java({ patch: "patch.jar" })),
   plant("scenario.clients.env", "-javaagent:x.jar", java({ env: { OPTS: "-javaagent:x.jar" } })),
   plant("scenario.clients.producer", CLASS, java({ producer: SETTING })),
@@ -88,11 +96,13 @@ export const PLANTS: readonly Plant[] = [
   ),
   plant("scenario.producers.keySchema", "order.avsc", producer({ keySchema: "order.avsc" })),
   plant("scenario.producers.valueSchema", "order.avsc", producer({ valueSchema: "order.avsc" })),
-  plant("real", "Kafka release 4.1.0", {}, REAL),
+  release(plant("real", "Kafka release 4.1.0", {}, REAL)),
+  plant("real", "4.1.0-planted", {}, { real: "4.1.0-planted" }),
   plant("real", "./jars", {}, { real: "./jars" }),
   plant("patch", "patch.jar", {}, { ...REAL, patch: "patch.jar" }),
   plant("base", "./jars", {}, { ...REAL, base: "./jars" }),
-  plant("zookeeper", "3.9.3", {}, { ...REAL, zookeeper: "3.9.3" }),
+  release(plant("zookeeper", "3.9.3", {}, { ...REAL, zookeeper: "3.9.3" })),
+  plant("zookeeper", "./jars", {}, { ...REAL, zookeeper: "./jars" }),
   plant("jvmOptions", "-javaagent:x.jar", {}, { ...REAL, jvmOptions: ["-javaagent:x.jar"] }),
   plant(
     "scenario.cluster.properties",
@@ -112,17 +122,30 @@ export const PLANTS: readonly Plant[] = [
     REAL,
   ),
   plant(
-    "scenario.cluster.config scenario.cluster.brokerConfig",
-    "RackAwareReplicaSelector",
+    "scenario.cluster.properties",
+    "sasl.jaas.config",
     {
       cluster: {
         ...CLUSTER,
-        config: {
-          "replica.selector.class": "org.apache.kafka.common.replica.RackAwareReplicaSelector",
-        },
+        properties: { "sasl.jaas.config": "org.example.\\u0050lanted required;" },
       },
     },
     REAL,
+  ),
+  release(
+    plant(
+      "scenario.cluster.config scenario.cluster.brokerConfig",
+      "RackAwareReplicaSelector",
+      {
+        cluster: {
+          ...CLUSTER,
+          config: {
+            "replica.selector.class": "org.apache.kafka.common.replica.RackAwareReplicaSelector",
+          },
+        },
+      },
+      REAL,
+    ),
   ),
   plant(
     "scenario.topics.properties",
@@ -130,12 +153,14 @@ export const PLANTS: readonly Plant[] = [
     { topics: [{ name: "orders", properties: SETTING }] },
     REAL,
   ),
-  plant("scenario.rollout.target", "4.0.1", rollout({ target: "4.0.1" }), REAL),
-  plant(
-    "scenario.rollout.steps.kafka",
-    "4.0.1",
-    rollout({ steps: [{ roll: "brokers", kafka: "4.0.1" }] }),
-    REAL,
+  release(plant("scenario.rollout.target", "4.0.1", rollout({ target: "4.0.1" }), REAL)),
+  release(
+    plant(
+      "scenario.rollout.steps.kafka",
+      "4.0.1",
+      rollout({ steps: [{ roll: "brokers", kafka: "4.0.1" }] }),
+      REAL,
+    ),
   ),
   plant(
     "scenario.rollout.files.properties",

@@ -21,7 +21,7 @@ export function isInProject(path: string, cwd: string): boolean {
   }, false);
 }
 
-/** True if the file came with this package. In a clone, the user can add files, so it must be committed too. */
+/** True if the file came with this package. In a clone, it must also be committed. */
 export function isShipped(path: string): boolean {
   return orElse(() => {
     const [root, file] = [realpathSync(packageRoot()), realpathSync(path)];
@@ -32,8 +32,8 @@ export function isShipped(path: string): boolean {
 }
 
 /**
- * The project is the outermost repository, because a folder in it may have brought its own. Only a submodule or
- * a worktree of that repository takes its place. A repository of the whole home folder is not a project.
+ * The project is the outermost repository, because a folder in it may have brought its own. Only a submodule
+ * or a worktree of that repository takes its place. A repository of the home folder comes last.
  */
 function projectOf(cwd: string): string | undefined {
   const home = orElse(() => realpathSync(homedir()), "");

@@ -13,6 +13,9 @@ export interface ScenarioUse extends Omit<CodeSource, "scenario"> {
   readonly overrides?: readonly Override[];
 }
 
+/** These overrides take only the names of releases and modes. */
+const CHOOSE_CLUSTER = ["kafka", "mode", "fit"];
+
 /** Keeps the matches of a pattern from being read or inferred. */
 const NAMES_ONLY: Extension = { findScenario: (argument) => ({ argument, file: "", text: "" }) };
 
@@ -65,7 +68,9 @@ function codeOfFile(
   // Another seed may pick other code, or be valid where this one is not.
   const settings = [
     ...writtenAt(fields, file.value, ""),
-    ...overrides.map(({ key, value }) => `${key}=${value}`),
+    ...overrides
+      .filter(({ key }) => !CHOOSE_CLUSTER.includes(key))
+      .map(({ key, value }) => `${key}=${value}`),
   ];
   return [...codeIn(use, extensions), ...settings.map((name) => ({ kind: "setting", name }))];
 }

@@ -68,10 +68,7 @@ export async function bisectCommandLine(
   const moved = withJarsIn(tree, file, git("rev-parse", "--show-toplevel"));
   const path = moved === null ? resolve(io.cwd, argument) : join(folder, "failure.json");
   if (moved !== null) saveFailure(path, { text: formatFailureFile(moved), isForeign: true });
-  // The file has passed the gate. Older commits lack `--run-code`, so the checkouts get a record of their own.
-  const state = join(folder, "state");
-  for (const stored of [path, propertyPathOf(path)].filter(existsSync))
-    recordAsOwn(readText(stored, stored, "failure file"), state);
+  const state = trustedIn(join(folder, "state"), path);
   const test = (commit: Commit): boolean | null => {
     git("-C", tree, "checkout", "--quiet", "--force", commit.id);
     const shown = shows({
@@ -115,6 +112,16 @@ export async function bisectCommandLine(
     git("worktree", "remove", "--force", tree);
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/**
+ * The file has passed the gate. Older commits lack `--run-code`, so the checkouts get a record of their own,
+ * in which it is trusted. Returns `state`.
+ */
+function trustedIn(state: string, failure: string): string {
+  for (const path of [failure, propertyPathOf(failure)].filter(existsSync))
+    recordAsOwn(readText(path, path, "failure file"), state);
+  return state;
 }
 
 /**
