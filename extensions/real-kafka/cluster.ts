@@ -4,7 +4,7 @@
  * unchanged.
  */
 
-import { appendFileSync, cpSync } from "node:fs";
+import { appendFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { Finding } from "../../src/checks/finding.ts";
 import type { KafkaShadow } from "../../src/checks/invariants/shadow/kafka-shadow.ts";
@@ -50,6 +50,7 @@ import { RealChecks } from "./checks/real-checks.ts";
 import { attributeTruncationsToHighWatermark } from "./decode/older-versions.ts";
 import type { ReplicaState, Report } from "./decode/probe-reports.ts";
 import { isBeforeKafka4, requireServers, requireSupported } from "./limits.ts";
+import { copyLogs } from "./logs-folder.ts";
 import { MISSING_OBSERVATIONS } from "./missing-observations.ts";
 import { ApplicationTap, onCommitAccepted, produceExchangeOf } from "./network/application-tap.ts";
 import { openTraffic } from "./network/broker-traffic.ts";
@@ -98,6 +99,8 @@ interface RealOptions {
   readonly install?: Install;
   /** Where to keep the nodes' files after the trial, or null to delete them. */
   readonly logs: string | null;
+  /** Runs the copy of those files, and reports its failure. By default, that throws. */
+  readonly attempt?: ((copy: () => void) => void) | undefined;
   /**
    * If true, the invariants also see the acknowledgments to clients that are not built in. Otherwise
    * the clients' history has to cover those.
@@ -124,6 +127,7 @@ export class RealCluster implements ClusterBackend {
   readonly #folder: ReturnType<typeof temporaryFolder>;
   readonly #installation: Installation;
   readonly #logs: string | null;
+  readonly #attempt: (copy: () => void) => void;
   readonly #observesAllProducers: boolean;
   readonly #scenario: Scenario;
   readonly #own = new Map<number, Partial<BrokerConfig>>();
@@ -149,6 +153,7 @@ export class RealCluster implements ClusterBackend {
     requireServers(scenario, installation);
     this.#folder = installation.image === undefined ? temporaryFolder() : warmTrialFolder();
     this.#logs = logs;
+    this.#attempt = options.attempt ?? ((copy) => copy());
     this.#observesAllProducers = options.observesAllProducers === true;
     this.world = world;
     this.#scenario = scenario;
@@ -388,7 +393,8 @@ export class RealCluster implements ClusterBackend {
   #close(): void {
     // An index is a sparse 10 MB file that a copy would fill in, and Kafka can rebuild it.
     const filter = (path: string) => basename(path) !== INODES && !isIndex(path);
-    if (this.#logs !== null) cpSync(this.#folder.path, this.#logs, { recursive: true, filter });
+    const logs = this.#logs;
+    if (logs !== null) this.#attempt(() => copyLogs(this.#folder.path, logs, filter));
     this.#folder.remove();
   }
 

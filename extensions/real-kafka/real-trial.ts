@@ -11,12 +11,14 @@ import { installNow } from "./install/install-now.ts";
 export interface RealOptions {
   /** Folder in which to keep the servers' files, or null to delete them after the trial. */
   readonly logs?: string | null;
+  /** Runs the copy of those files, and reports its failure. */
+  readonly attempt?: (copy: () => void) => void;
 }
 
 /** Returns the trial options that replace the model with real brokers. */
 export function onRealKafka(
   installation: Installation,
-  { logs = null }: RealOptions = {},
+  { logs = null, attempt }: RealOptions = {},
 ): Pick<TrialOptions, "cluster" | "startDate"> {
   const { assertions, jvmOptions } = installation.changes ?? {};
   const alike = { start: jvmStartOf(installation), changes: changesOf({ assertions, jvmOptions }) };
@@ -26,7 +28,7 @@ export function onRealKafka(
     // Kafka treats a timestamp of 0 as missing.
     startDate: REALISTIC_DATE,
     cluster: (world, scenario) => {
-      return new RealCluster(world, scenario, { installation, install, logs });
+      return new RealCluster(world, scenario, { installation, install, logs, attempt });
     },
   };
 }

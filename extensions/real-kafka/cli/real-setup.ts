@@ -9,6 +9,7 @@ import { UsageError } from "../../../src/util/usage-error.ts";
 import { NoJava } from "../../runtime/jvm/index.ts";
 import { type InstallOptions, installKafka } from "../install/installation.ts";
 import { progressLines } from "../install/progress-lines.ts";
+import { checkLogsFolder } from "../logs-folder.ts";
 import { jvmStartOf } from "../nodes/kafka-jvm.ts";
 import { onRealKafka } from "../real-trial.ts";
 
@@ -17,9 +18,10 @@ const BAR_WIDTH = 20;
 /** See `backendFor`. */
 export async function realBackend(
   wanted: RealKafka,
-  io: Pick<Io, "err" | "terminal">,
+  io: Pick<Io, "err" | "terminal" | "outputs">,
   logs: string | null,
 ): Promise<Backend> {
+  if (logs !== null) checkLogsFolder(logs);
   try {
     const installation = await installKafka(wanted.real, {
       ...installOptions(wanted.jvmStart, io),
@@ -27,7 +29,7 @@ export async function realBackend(
     });
     const kafka = { ...wanted, jvmStart: jvmStartOf(installation) };
     return {
-      backend: onRealKafka(installation, { logs }),
+      backend: onRealKafka(installation, { logs, attempt: (copy) => io.outputs.attempt(copy) }),
       kafka,
       changedCode: installation.changedCode,
     };

@@ -8,6 +8,7 @@
 
 import { parseArgs } from "node:util";
 import { COMMAND_EXTENSIONS } from "../../../entries/command-extensions.ts";
+import { OutputFiles } from "../../../src/cli/output-files.ts";
 import { backendFor } from "../../../src/cli/request/backend.ts";
 import { wantedKafka } from "../../../src/cli/request/real-option.ts";
 import { CoveringPaths } from "../../../src/explore/partition/real/covering-paths.ts";
@@ -34,7 +35,10 @@ const io = {
   err: (text: string) => void process.stderr.write(text),
   terminal: false,
 };
-const { backend } = await backendFor(wantedKafka({ real: true, kafka, mode }, io), io);
+const { backend } = await backendFor(wantedKafka({ real: true, kafka, mode }, io), {
+  ...io,
+  outputs: new OutputFiles(io),
+});
 const settings = {
   kafka,
   mode,

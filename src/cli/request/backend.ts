@@ -13,7 +13,7 @@ export type { Backend };
  */
 export async function backendFor(
   wanted: RealKafka | null,
-  io: Pick<Io, "err" | "terminal" | "extensions">,
+  io: Pick<Io, "err" | "terminal" | "extensions" | "outputs">,
   logs: string | null = null,
 ): Promise<Backend> {
   const { extensions } = io;

@@ -1,10 +1,12 @@
 /** What an extension can add on the way from flags to a trial. */
+
 import type { Extension } from "../../campaign/extension.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
+import type { OutputFiles } from "../output-files.ts";
 import type { Terminal } from "../terminal.ts";
 
 export interface RequestExtension extends Extension {
@@ -21,7 +23,7 @@ export interface RequestExtension extends Extension {
    */
   installBackend?(
     wanted: RealKafka,
-    terminal: Pick<Terminal, "err" | "terminal">,
+    terminal: Pick<Terminal, "err" | "terminal"> & { readonly outputs: OutputFiles },
     logs: string | null,
   ): Promise<Backend>;
 }
