@@ -19,6 +19,6 @@ it("starts every program of npx with --no --", () => {
 
 it("writes the prefix of our commands in one place", () => {
   const tests = [":!*.test.ts", ":!*/testing/*", ":!*.md", ":!*.yaml"];
-  const lines = grep("npx --no -- trial", "src", "extensions", "entries", "bin", ...tests);
+  const lines = grep("--no -- ", "src", "extensions", "entries", "bin", ...tests);
   expect(lines.map((line) => line.split(":")[0])).toEqual(["src/util/trial-command.ts"]);
 });

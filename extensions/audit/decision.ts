@@ -1,15 +1,9 @@
 /** Lists what an audit's question requires, and decides its result. */
-import {
-  ASPECTS,
-  bearingOn,
-  failed,
-  GUARANTEED,
-  type Requirement,
-  untested,
-} from "../../src/scenario/requirement.ts";
+import { bearingOn, failed, type Requirement, untested } from "../../src/scenario/requirement.ts";
 import { untestedSettings } from "../../src/scenario/settings/setting-requirements.ts";
-import { type FailOn, isVacuous, parseFailOn } from "../../src/trial/failure/requirements.ts";
+import { type FailOn, harmOf, parseFailOn } from "../../src/trial/failure/conditions.ts";
 import { type Decision, decide } from "../../src/trial/gate/decide.ts";
+import { aspectsOfQuestion } from "../../src/trial/gate/question.ts";
 import { STATUSES, type Status } from "../../src/trial/status.ts";
 import { distinctBy } from "../../src/util/group-by.ts";
 import type { Audit } from "./audit.ts";
@@ -55,13 +49,14 @@ function requirementsOf(condition: string, audit: Audit, question: Question): Re
   const needed = { kind: "condition", name: `--fail-on ${condition}` } as const;
   const { failures, open } = gateOf([parsed], audit, question.isStrict);
   const unmeasured = [...audit.impacts].filter(([, { runs }]) =>
-    runs.every(({ trial: { outcome } }) => outcome !== null && isVacuous([parsed], outcome)),
+    runs.every(({ trial }) => harmOf(parsed) !== null && trial.outcome?.acknowledged === 0),
   );
   const unconfirmed = parsed.of === "unavailable" ? confirmationOf(audit.impacts).unconfirmed : [];
-  const aspect = parsed.of === "unavailable" ? "outage" : parsed.of;
-  const aspects = [...GUARANTEED, ...ASPECTS.filter((name) => name === aspect)];
   // The gate has tried the unknown values.
   const settings = untestedSettings(audit.system.notes.filter(({ unknown }) => !unknown));
+  const ofTrials = [...audit.impacts.values()]
+    .flatMap(({ runs }) => runs.flatMap(({ trial }) => trial.requirements))
+    .filter(({ kind }) => kind === "setting");
   return [
     ...failures.map((reason) => failed(needed, reason)),
     ...open.map((guess) =>
@@ -70,7 +65,7 @@ function requirementsOf(condition: string, audit: Audit, question: Question): Re
         { reason: reasonOf(guess), remedy: question.remedyFor(guess) },
       ),
     ),
-    ...bearingOn(aspects, settings),
+    ...bearingOn(aspectsOfQuestion({ failOn: [condition] }), [...settings, ...ofTrials]),
     ...unmeasured.slice(0, 1).map(([{ title }]) =>
       untested(needed, {
         reason: `${needed.name} measured nothing, because no write was acknowledged (${title})`,

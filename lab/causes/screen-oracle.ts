@@ -1,8 +1,11 @@
 /** Reads a result screen as a user would, and compares it with the outcome and with twins. */
 
+import { withDecision } from "../../src/analysis/summary/decided-summary.ts";
 import { summarize } from "../../src/analysis/summary/summary.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../src/sim/index.ts";
 import { unmetDemands } from "../../src/trial/failure/requirements.ts";
+import { decide } from "../../src/trial/gate/decide.ts";
+import { failedDemand } from "../../src/trial/gate/question.ts";
 import { isWaived, releasedCause } from "../../src/trial/judge/losses.ts";
 import { causesOf } from "../../src/trial/outcome/outages/outages.ts";
 import type { Outage } from "../../src/trial/outcome/outcome.ts";
@@ -46,12 +49,13 @@ export function runCase(trial: SeveralFaults, invariants = true): TrialResult {
 }
 
 export function screenOf(result: TrialResult, failOn: readonly string[] = []): Screen {
-  const failures = unmetDemands({ failOn }, result).map(({ observed }) => observed);
-  const summary = summarize(result, false, { failOn });
+  const requirements = unmetDemands({ failOn }, result).map(failedDemand);
+  const decision = decide({ status: result.status, requirements });
+  const summary = withDecision(summarize(result, false, { failOn }), decision);
   const setup = { scenario: result.scenario, drawn: [] };
   const commands = [["Reproduce", `${TRIAL_COMMAND} run case.yaml`] as const];
   const lines = runLines(
-    { result, resolved: setup, details: null, summary, failures, commands },
+    { result, resolved: setup, details: null, summary, commands },
     paint(false),
   );
   const text = lines.join("\n").replaceAll("\u00a0", " ");

@@ -2,7 +2,9 @@
  * Runs the same seeds under several settings (`--with`). A seed counts only once it has run under
  * all of them, so that every column covers the same seeds.
  */
+
 import type { Override } from "../scenario/overrides.ts";
+import type { Question } from "../trial/gate/question.ts";
 import type { Outage } from "../trial/outcome/outcome.ts";
 import { noStatuses, type StatusCounts } from "../trial/status.ts";
 import type { ScenarioSource } from "./library.ts";
@@ -30,9 +32,16 @@ export class SweepSchedule {
   readonly #alternatives: readonly Alternative[];
   readonly #range: SeedRange;
   readonly #variant: string | null;
+  readonly #question: Pick<Batch, "failOn" | "allowKnownBugs">;
   #handedOut = 0;
 
-  constructor(alternatives: readonly Alternative[], range: SeedRange, variant: string | null) {
+  constructor(
+    alternatives: readonly Alternative[],
+    range: SeedRange,
+    variant: string | null,
+    { failOn = [], allowKnownBugs = false }: Question = {},
+  ) {
+    this.#question = { failOn, allowKnownBugs };
     this.#alternatives = alternatives;
     this.#range = range;
     this.#variant = variant;
@@ -52,7 +61,7 @@ export class SweepSchedule {
     this.#handedOut++;
     const { source, overrides, notes = [] } = this.#alternatives[scenario] as Alternative;
     const seeds = [{ seed: String(seed), verify: false, known: false }];
-    return { scenario, source, variant: this.#variant, overrides, notes, seeds };
+    return { scenario, source, variant: this.#variant, overrides, notes, seeds, ...this.#question };
   }
 
   /** This schedule ignores trial costs. */

@@ -12,9 +12,9 @@ export const ExitCode = {
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
 export const EXIT_CODES_HELP = `Exit codes:
-  0    passed, expected or known-bug (see --fail-on known-bug)
-  1    violated, or a --fail-on condition or expect: failed
-  2    inconclusive: the trial could not be completed or checked
+  0    everything was tested, and nothing failed
+  1    a violation, a failed --fail-on or expect:, or a loss to a known bug
+  2    inconclusive: something that you asked for was not tested
   3    two runs of the same trial differed
   64   invalid arguments or input file
   70   internal error

@@ -7,6 +7,7 @@ import { prepare } from "../campaign/trial-request.ts";
 import { Exploration } from "../explore/exploration.ts";
 import type { Answer } from "../explore/partition/partition-answer.ts";
 import { headlineOf, mainCounterexample } from "../explore/partition/partition-text.ts";
+import { decide } from "../trial/gate/decide.ts";
 import { watchReach } from "../trial/outcome/health/reach.ts";
 import { stepTable } from "../trial/steps/step-table.ts";
 import { Trial } from "../trial/trial.ts";
@@ -18,7 +19,6 @@ import type { Paint } from "../ui/report/terminal/text.ts";
 import type { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { outputOf, warnAboutStore } from "./output.ts";
-import { exitCodeOf } from "./run/execute.ts";
 import { openingOf } from "./validate/explore-screen.ts";
 
 const CLUSTERS = [
@@ -47,7 +47,9 @@ export function start(io: Io, seeds = 10, variant: string | null = null): ExitCo
   const loss = run({ scenario: "acks-1-loss", seed: "1", variant: null, overrides: [] });
   const { say, colors } = outputOf({}, io);
   say(startLines(columns, loss, counterexampleLines(io, colors), colors));
-  return exitCodeOf(worstOf([...columns.flatMap(({ trials }) => trials), loss]).result);
+  const { result } = worstOf([...columns.flatMap(({ trials }) => trials), loss]);
+  // These are shipped searches, whose generated faults may miss.
+  return decide({ status: result.status, requirements: [] }).exitCode;
 }
 
 function counterexampleLines(io: Io, colors: Paint): string[] {

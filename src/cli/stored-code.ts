@@ -10,6 +10,7 @@ import { field, items } from "../ui/report/terminal/fields.ts";
 import { ESCAPE } from "../ui/report/terminal/safe-output.ts";
 import { headlineLine } from "../ui/report/terminal/summary-lines.ts";
 import { TRIAL_COMMAND } from "../util/trial-command.ts";
+import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import type { Output } from "./output.ts";
 
@@ -84,5 +85,5 @@ export function printWithheld(withheld: CodeWithheld, { say, colors }: Output): 
     ),
   ]);
   const notRun = code.map(({ kind, name }) => ({ kind, name }));
-  return { status, verdict: "unknown", why, file, notRun, recorded };
+  return { status, exitCode: ExitCode.UNKNOWN, verdict: "unknown", why, file, notRun, recorded };
 }

@@ -27,7 +27,7 @@ import {
 import { inItsMode, type Mode, modeOf, withoutZooKeeper } from "./cluster/mode.ts";
 import { withTopicDefaults } from "./cluster/topic-defaults.ts";
 import { inZooKeeperForm } from "./cluster/zookeeper-form.ts";
-import { splitExpectations } from "./expectations.ts";
+import { expectationsFor } from "./expectations.ts";
 import { withExpectedStatus } from "./expected-status.ts";
 import { unknownExtras, withExtras } from "./extras/index.ts";
 import { type Fields, isFields } from "./fields.ts";
@@ -77,8 +77,6 @@ export interface ResolvedScenario {
   readonly notes?: readonly SettingNote[];
   /** The fields of `expect:` that the file sets explicitly. Only these are enforced. */
   readonly expected?: Expected;
-  /** What the file expects, but perhaps of another release or mode. A trial that differs gets a warning. */
-  readonly unenforced?: Expected;
   /** True if it was resolved from a scenario that comes with kafka-trial. */
   readonly isShipped?: boolean | undefined;
   /** Where the file has the faults and actions that a pass needs. Without it, all of them may miss. */
@@ -170,14 +168,14 @@ function chooseRelease(given: Focused, { file, seed, overrides, variant, draw }:
   const passed = passedOn(focused.overrides, own, isReal);
   const requested = isUsers ? yieldToRelease(own, passed) : passed;
   const implied = withImpliedRelease(own, requested, seed, variant);
-  return { ...kafkaOf(own, implied, draw, isReal), own, implied, isShipped, isUsers, isReal };
+  return { ...kafkaOf(own, implied, draw, isReal), own, isShipped, isUsers, isReal };
 }
 
 function resolveFocused({ rounds, ...given }: Focused, request: Request): ResolvedScenario {
   const { file, seed, overrides, notes, variant, draw } = request;
   const { streams, drawn } = draw;
   const chosen = chooseRelease(given, request);
-  const { kafka, file: written, others, own, implied, isShipped, isUsers, isReal } = chosen;
+  const { kafka, file: written, others, own, isShipped, isUsers, isReal } = chosen;
   const locate = (path: readonly PropertyKey[]): string =>
     formatPlace(file.file, file.lineOf(path));
   const { mode, others: remaining } = modeOf(others, kafka?.release.modes);
@@ -232,10 +230,10 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   const leveled = isReal ? withFeatureLevels(extended, kafka, isWritten) : extended;
   const searched = withCrash(withRolloutFaults(leveled, streams, drawn), seed, drawn);
   const scenario = withMaintenance(underLoad(searched), streams, drawn);
-  const choice = { own, converted: meant, kafka, overrides: implied, seed, variant, isShipped };
-  const expected = splitExpectations(writtenOf(resolved, scenario.expect), choice);
+  const isElsewhere = isShipped && meant !== own;
+  const expected = expectationsFor(writtenOf(resolved, scenario.expect), isElsewhere);
   const input = { isShipped, written: writtenInput(parsed, file, drawn, value as Fields) };
-  return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], ...expected, ...input };
+  return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], expected, ...input };
 }
 
 /** Translates the overrides that real brokers or a real client library take under their own names. */

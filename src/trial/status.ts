@@ -43,8 +43,6 @@ export interface LabeledStatus {
   readonly isOfZooKeeper?: boolean | undefined;
   /** True for a campaign over all shipped scenarios, where a known bug is no news. */
   readonly isTour?: boolean | undefined;
-  /** True for a merged campaign that lacks shards. */
-  readonly isIncomplete?: boolean | undefined;
   /** True for a trial that meets a `--fail-on` condition, or misses its `expect:`. */
   readonly hasFailed?: boolean | undefined;
   /** True for the answer of an exhaustive search. */
@@ -52,19 +50,17 @@ export interface LabeledStatus {
 }
 
 export function statusLabel(labeled: LabeledStatus): string {
-  const { status, isSuspected, isOfZooKeeper, isTour, isIncomplete } = labeled;
+  const { status, isSuspected, isOfZooKeeper, isTour } = labeled;
   if (labeled.hasFailed) return "FAILED";
   if (labeled.isSearch && status === "passed") return "HOLDS";
-  if (isIncomplete && (status === "passed" || status === "expected")) return "INCOMPLETE";
   if (status !== "known-bug") return STATUS_LABELS[status];
   if (isTour) return "NO NEW VIOLATION";
   return `${isSuspected ? "SUSPECTED" : "KNOWN"} ${isOfZooKeeper ? "ZOOKEEPER" : "KAFKA"} BUG`;
 }
 
-/** The status whose color a label gets. Only a complete pass is green. */
-export function colorStatus({ status, isIncomplete, hasFailed }: LabeledStatus): Status {
-  if (hasFailed) return "violated";
-  return isIncomplete && status === "passed" ? "inconclusive" : status;
+/** The status whose color a label gets. */
+export function colorStatus({ status, hasFailed }: LabeledStatus): Status {
+  return hasFailed ? "violated" : status;
 }
 
 export function noStatuses(): StatusCounts {

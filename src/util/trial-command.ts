@@ -1,5 +1,9 @@
+/** How every command that we print or run starts. */
+
 /**
- * How every command that we print or run starts. Without `--no`, npx would fetch an unrelated package of that
- * name if ours is not installed. Without `--`, it would take our flags for its own.
+ * Without `--no`, npx would fetch an unrelated package if ours is not installed. Without `--`, it would take our
+ * flags for its own.
  */
-export const TRIAL_COMMAND: string = "npx --no -- trial";
+export const NPX_FLAGS: string = "--no -- ";
+
+export const TRIAL_COMMAND: string = `npx ${NPX_FLAGS}trial`;

@@ -5,6 +5,8 @@
 
 import { isIP } from "node:net";
 import { failureFile, failureFileParts } from "../../../src/analysis/replay/failure-file.ts";
+import { withDecision } from "../../../src/analysis/summary/decided-summary.ts";
+import { summarize } from "../../../src/analysis/summary/summary.ts";
 import { Store } from "../../../src/campaign/files/store.ts";
 import { findScenario } from "../../../src/campaign/library.ts";
 import { prepare } from "../../../src/campaign/trial-request.ts";
@@ -12,18 +14,19 @@ import { TOOL } from "../../../src/campaign/version.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
 import { readCount, readSeed, readVariant } from "../../../src/cli/options.ts";
-import { warnAboutStore } from "../../../src/cli/output.ts";
+import { type Output, outputOf, warnAboutStore } from "../../../src/cli/output.ts";
 import {
   readSettingsOptions,
   type SettingsOptions,
 } from "../../../src/cli/request/settings-option.ts";
 import { toWritten } from "../../../src/faults/written.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
+import { decideTrial } from "../../../src/trial/gate/question.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
 import { commandLines, replayCommand } from "../../../src/ui/report/terminal/commands.ts";
 import { field } from "../../../src/ui/report/terminal/fields.ts";
 import { planLines } from "../../../src/ui/report/terminal/plan-lines.ts";
-import { runLines } from "../../../src/ui/report/terminal/run-screen.ts";
+import { type RunScreen, runLines } from "../../../src/ui/report/terminal/run-screen.ts";
 import { settingLines } from "../../../src/ui/report/terminal/setting-lines.ts";
 import { setupLines } from "../../../src/ui/report/terminal/setup-lines.ts";
 import { paint } from "../../../src/ui/report/terminal/text.ts";
@@ -37,6 +40,7 @@ import { MOST_RECORDED, ServedCluster } from "../server/served-cluster.ts";
 export interface ServeCommandOptions extends SettingsOptions {
   readonly seed?: string;
   readonly variant?: string;
+  readonly allowKnownBugs?: boolean;
   readonly host: string;
   readonly advertisedHost?: string;
   readonly port: string;
@@ -115,9 +119,25 @@ export async function serveCommandLine(
   control.close();
   const result = await cluster.finish();
   const recorded = record(cluster, result, overrides, io);
-  say(["", ...runLines({ result, resolved, details: null }, colors)]);
-  if (recorded !== null) say(["", ...commandLines([["Replay", replayCommand(recorded)]])]);
-  return result.verdict === "violated" ? ExitCode.VIOLATED : ExitCode.HELD;
+  return printServed({ result, resolved, recorded }, options, outputOf({}, io));
+}
+
+interface Served extends Pick<RunScreen, "result" | "resolved"> {
+  /** The path of the recording, or null. */
+  readonly recorded: string | null;
+}
+
+function printServed(
+  { result, resolved, recorded }: Served,
+  { allowKnownBugs }: ServeCommandOptions,
+  { say, colors }: Output,
+): ExitCode {
+  const decision = decideTrial({ allowKnownBugs, isShipped: resolved.isShipped }, result);
+  const summary = withDecision(summarize(result), decision);
+  say(["", ...runLines({ result, resolved, summary, details: null }, colors)]);
+  if (recorded !== null)
+    say(["", ...commandLines([["Replay", replayCommand(recorded, { allowKnownBugs })]])]);
+  return decision.exitCode;
 }
 
 function interrupted(io: Io): Promise<void> {

@@ -1,4 +1,5 @@
 /** Registers the commands that serve a cluster to real clients. */
+import { allowKnownBugsOption } from "../../../src/cli/known-bugs-option.ts";
 import {
   CONFIG_HELP,
   KAFKA_HELP,
@@ -47,6 +48,7 @@ export function registerServing({ command, end, io }: Registrar): void {
     .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .option("--variant <name>", VARIANT_HELP)
+    .addOption(allowKnownBugsOption())
     .option("--host <address>", "the address to listen on", "127.0.0.1")
     .option(
       "--advertised-host <name>",

@@ -2,14 +2,7 @@
 import { waiversOf } from "../../checks/waivers/table.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
-import { parseFailOn } from "../../trial/failure/conditions.ts";
-import {
-  expectationName,
-  isVacuous,
-  type Unmet,
-  unmetDemands,
-  whyUnmeasured,
-} from "../../trial/failure/requirements.ts";
+import { expectationName, type Unmet, unmetDemands } from "../../trial/failure/requirements.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import { HARM_OF_FIGURE, type HarmName } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -68,12 +61,7 @@ export function whyHiddenBySettings(
     if (cause?.status === "known-bug" && isNamed && allowed?.status === "expected")
       return `the same harm remains, and these settings only allow it (${allowed.name})`;
   }
-  for (const condition of failOn) {
-    const why = whyUnmeasured(condition, result.scenario);
-    if (why !== null) return `${condition} cannot be measured, because ${why.reason}`;
-  }
-  const conditions = failOn.flatMap((condition) => parseFailOn(condition) ?? []);
-  return isVacuous(conditions, result.outcome) ? "with these settings, every send failed" : null;
+  return null;
 }
 
 function healedAfter({ scenario: { duration, healAfter = "0s" } }: TrialResult): Micros {

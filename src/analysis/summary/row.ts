@@ -22,6 +22,7 @@ export interface SummaryRow {
     | "outage"
     | "actions"
     | "warning"
+    | "requirement"
     | "property"
     | "link"
     | "statuses"

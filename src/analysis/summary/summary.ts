@@ -10,15 +10,9 @@ import { formatTime } from "../../sim/index.ts";
 import { formatWork } from "../../trial/applications/work.ts";
 import { findingsOf, type Requirements } from "../../trial/failure/findings.ts";
 import { formatHealth, formatRedundancy } from "../../trial/failure/health.ts";
-import {
-  lighterLoadWarnings,
-  unenforcedWarnings,
-  untestedConditions,
-} from "../../trial/failure/requirements.ts";
 import { failsRun } from "../../trial/failure/trial-finding.ts";
 import { changeCoverageOf, otherTrialOf } from "../../trial/judge/change-coverage.ts";
 import { possibleBugsOf } from "../../trial/judge/possible-bugs.ts";
-import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import type { Backlog, Outcome } from "../../trial/outcome/outcome.ts";
 import { whyNotCounted } from "../../trial/outside-clients.ts";
 import { formatMemberOutage } from "../../trial/phrases.ts";
@@ -97,7 +91,7 @@ export function summarize(
   // Next to worse harm, a full screen leaves out the rows that only give context.
   const context = { isContext: true, ...(!hasOnlyDelays(printing) && { brief: [] }) };
   const rows = [
-    ...openingRows(result, verbose, required),
+    ...openingRows(result, verbose),
     ...table,
     ...damageRows(printing),
     { label: "Your variant", lines: variantLines(result.variantReport, verbose) },
@@ -145,14 +139,9 @@ export function summarize(
 }
 
 /** The rows that precede the harms: what failed, and what qualifies the whole result. */
-function openingRows(result: SummaryInput, verbose: boolean, required: Requirements): SummaryRow[] {
+function openingRows(result: SummaryInput, verbose: boolean): SummaryRow[] {
   const names = verbose ? Infinity : NAMES;
-  const untested = [
-    ...untestedConditions(required.failOn, result.scenario),
-    ...lighterLoadWarnings(required.failOn, unsentByUser(result.outcome)),
-  ];
-  const unmet = unenforcedWarnings(required, result);
-  const warnings = [...notCountedLines(result), ...unmet, ...result.warnings, ...untested];
+  const warnings = [...notCountedLines(result), ...result.warnings];
   return [
     { label: "Must edit", lines: requiredEditLines(result.runbook) },
     ...violationRows(result, names),

@@ -5,6 +5,7 @@ import type { DrivenProducer, DriverFinding, Settings } from "../../cluster/driv
 import { pendingServers } from "../../cluster/liveness.ts";
 import type { TopicPartition } from "../../model/clients/api.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { untestedSettings } from "../../scenario/settings/setting-requirements.ts";
 import { formatTime, type Micros, SECOND, type SimNode } from "../../sim/index.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { checkVariant } from "../test-options.ts";
@@ -418,7 +419,11 @@ function scenarioOf(options: SimulatedClusterOptions): Scenario {
   const trial = partsOf(options);
   checkOptions("settings", trial.settings);
   const { trialFor } = prepareGenerated(trial, {}, {}, "cluster options");
-  return trialFor(String(trial.seed)).scenario.scenario;
+  const { scenario, notes = [] } = trialFor(String(trial.seed)).scenario;
+  // A test of such a cluster can assert anything, so every setting bears on it.
+  const [lacking] = untestedSettings(notes);
+  if (lacking !== undefined) throw new RangeError(`settings: ${lacking.reason}. ${lacking.remedy}`);
+  return scenario;
 }
 
 function partsOf({ settings = {}, seed = 1, variant: _, ...shape }: SimulatedClusterOptions) {

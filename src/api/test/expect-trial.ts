@@ -1,6 +1,7 @@
 /** Runs trials as tests. A failed expectation throws, so this works with any test runner. */
 
 import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
+import { withDecision } from "../../analysis/summary/decided-summary.ts";
 import { formatSummary, type SummaryRow, summarize } from "../../analysis/summary/summary.ts";
 import type { Extension } from "../../campaign/extension.ts";
 import { Store } from "../../campaign/files/store.ts";
@@ -13,7 +14,9 @@ import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { rejectIgnoredInput } from "../../scenario/settings/setting-requirements.ts";
 import { parseDuration } from "../../sim/index.ts";
-import { brokenBy, type FailOn } from "../../trial/failure/conditions.ts";
+import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
+import { type Decision, decide } from "../../trial/gate/decide.ts";
+import { type Question, requirementsOf } from "../../trial/gate/question.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -47,6 +50,8 @@ export interface ExpectedTrialOptions extends OwnParts {
    * a self-contained function like `Main`.
    */
   readonly judge?: string | ((topics: JudgedTopics) => unknown);
+  /** Excuses the harm of Kafka's known bugs, like `--allow-known-bugs`. */
+  readonly allowKnownBugs?: boolean;
 }
 
 const OPTIONS = [
@@ -57,6 +62,7 @@ const OPTIONS = [
   "variant",
   "plan",
   "judge",
+  "allowKnownBugs",
   "workloads",
   "checks",
   "faults",
@@ -95,9 +101,9 @@ export class TrialExpectationError extends Error {
   }
 }
 
-/** Each method runs the trials and throws a TrialExpectationError if its expectation is not met. */
+/** Each method runs the trials, and throws a TrialExpectationError if its expectation fails or was not tested. */
 export interface TrialExpectation {
-  /** No seed is violated or inconclusive. Expected losses and known bugs pass. Returns all results. */
+  /** No seed is violated or inconclusive, or loses records to a known bug. Expected losses pass. Returns all results. */
   toHold(): TrialResult[];
   /** Every seed has the status `passed`: nothing was lost, duplicated or waived. Returns all results. */
   toPass(): TrialResult[];
@@ -134,42 +140,27 @@ export function expectSubject(
   options: ExpectedTrialOptions = {},
 ): TrialExpectation {
   const trials = new TestTrials(subjectOf, options);
-  const avoids = (condition: FailOn, expected: string) =>
-    trials.every(expected, (result) => unlessAvoided(condition, result));
+  const avoids = (condition: string, expected: string) =>
+    trials.every(expected, { failOn: [condition] });
   return withCallerStack({
-    toHold: () => trials.every("every seed to hold", unlessHeld),
-    toPass: () =>
-      trials.every("every seed to pass", ({ status }) =>
-        status === "passed" ? null : `the status is ${status}`,
-      ),
-    toLoseNothing: () => avoids({ of: "loss" }, "no loss"),
-    toDuplicateNothing: () => avoids({ of: "duplicate" }, "no duplicates"),
-    toKeepOrder: () => avoids({ of: "reorder" }, "no reordering"),
-    toSkipNothing: () => avoids({ of: "skip" }, "no skipped records"),
+    toHold: () => trials.every("every seed to hold", {}),
+    toPass: () => trials.every("every seed to pass", { expected: { status: "passed" } }),
+    toLoseNothing: () => avoids("loss", "no loss"),
+    toDuplicateNothing: () => avoids("duplicate", "no duplicates"),
+    toKeepOrder: () => avoids("reorder", "no reordering"),
+    toSkipNothing: () => avoids("skip", "no skipped records"),
     toStayAvailable(exceptFor) {
-      const longerThan = parseDuration(exceptFor ?? "0s");
-      if (longerThan === null) {
+      if (parseDuration(exceptFor ?? "0s") === null) {
         throw new RangeError(`toStayAvailable ${exceptFor}: expected a duration such as 30s`);
       }
       return avoids(
-        { of: "unavailable", longerThan },
+        `unavailable>${exceptFor ?? "0s"}`,
         exceptFor ? `no outage longer than ${exceptFor}` : "no outage",
       );
     },
     toViolate: (check) => findViolation(trials, check),
     toBeOutside: (clause) => findWaived(trials, clause),
   });
-}
-
-function unlessAvoided(condition: FailOn, result: TrialResult): string | null {
-  if (result.verdict === "unknown") return "the trial is inconclusive";
-  const isOfZooKeeper = result.znodes !== undefined && condition.of === "unavailable";
-  if (result.outcome.acknowledged === 0 && !isOfZooKeeper) return "no record was written";
-  return brokenBy(condition, result);
-}
-
-function unlessHeld({ verdict, status }: TrialResult): string | null {
-  return verdict === "held" ? null : `the trial is ${status}`;
 }
 
 function findViolation(trials: TestTrials, check: string): TrialResult {
@@ -194,7 +185,7 @@ function findWaived(trials: TestTrials, clause: string): TrialResult {
       `unknown waiver or clause "${clause}".${suggestion(clause, Object.keys(WAIVERS))}`,
     );
   }
-  const results = trials.every("every seed to hold", unlessHeld);
+  const results = trials.every("every seed to hold", {}, clause);
   const found = results.find(({ outside }) => outside.some((one) => isUnder(one, clause)));
   if (found !== undefined) return found;
   const seen = [...new Set(results.flatMap(({ outside }) => outside.map((one) => one.clause)))];
@@ -215,6 +206,7 @@ class TestTrials {
   readonly #overrides: readonly Override[];
   readonly #isInline: TestSubject["isInline"];
   readonly #own: OwnParts;
+  readonly #question: Question;
   readonly #variant: Variant | string | null;
 
   constructor(subjectOf: () => TestSubject, options: ExpectedTrialOptions) {
@@ -224,7 +216,18 @@ class TestTrials {
         `expectTrial: unknown option "${unknown}".${suggestion(unknown, OPTIONS)}`,
       );
     }
-    const { seeds = 1, kafka, clients, set, variant, plan, judge, ...own } = options;
+    const {
+      seeds = 1,
+      kafka,
+      clients,
+      set,
+      variant,
+      plan,
+      judge,
+      allowKnownBugs,
+      ...own
+    } = options;
+    this.#question = { allowKnownBugs };
     checkAnyVariant(variant);
     this.#variant = variant ?? null;
     this.seeds =
@@ -273,33 +276,61 @@ class TestTrials {
     return result;
   }
 
-  /** Runs every seed. `problemOf` describes what is wrong with a result, or returns null. */
-  every(expected: string, problemOf: (result: TrialResult) => string | null): TrialResult[] {
+  /** Runs every seed, and decides as a campaign does. `clause` is a waiver that the test expects. */
+  every(expected: string, demands: Question, clause?: string): TrialResult[] {
+    const across = new UntestedAcrossTrials();
+    const { isShipped } = this.#prepared.file;
     const results = this.seeds.map((seed) => {
       const result = this.run(seed);
-      const problem = problemOf(result);
-      if (problem !== null)
-        throw this.failure(`expected ${expected}, but with seed ${seed}: ${problem}`, result);
-      return result;
+      const isShown = clause !== undefined && result.outside.some((one) => isUnder(one, clause));
+      const question = { ...(isShown && { expected: { outside: [clause] } }), ...demands };
+      const requirements = requirementsOf({ ...question, ...this.#question, isShipped }, result);
+      across.add(requirements);
+      const decision = decide({
+        status: result.status,
+        requirements: requirements.filter(({ state }) => state === "failed"),
+      });
+      if (decision.exitCode === 0) return result;
+      const problem = decision.failed[0]?.reason ?? `the trial is ${decision.status}`;
+      throw this.failure(
+        `expected ${expected}, but with seed ${seed}: ${problem}`,
+        result,
+        decision,
+        demands,
+      );
     });
+    const first = results[0] as TrialResult;
+    const decision = decide({ status: first.status, requirements: across.list() });
+    if (decision.exitCode !== 0)
+      throw this.failure(
+        `expected ${expected}, but ${decision.untested[0]?.reason}`,
+        first,
+        decision,
+        demands,
+      );
     if (results.every(({ variantReport }) => variantReport && !hasDiffered(variantReport)))
-      throw this.failure(`expected ${expected}, but ${NEVER_DIFFERED}`, results[0] as TrialResult);
+      throw this.failure(`expected ${expected}, but ${NEVER_DIFFERED}`, first);
     return results;
   }
 
-  failure(message: string, result: TrialResult): TrialExpectationError {
-    const summary = summarize(result);
+  failure(
+    message: string,
+    result: TrialResult,
+    decision?: Decision,
+    question: Question = {},
+  ): TrialExpectationError {
+    const summary = decision ? withDecision(summarize(result), decision) : summarize(result);
     const rows = [
       ...summary.rows,
       { label: "Fingerprint", lines: [result.fingerprint] },
-      ...this.#commands(result),
+      ...this.#commands(result, { ...this.#question, ...question }),
     ];
     const text = `${result.scenario.name}: ${message}\n\n${formatSummary({ ...summary, rows })}`;
     return new TrialExpectationError(text, result);
   }
 
   /** Only prints commands that repeat the trial exactly. */
-  #commands(result: TrialResult): SummaryRow[] {
+  #commands(result: TrialResult, question: Question): SummaryRow[] {
     const { scenario, seed, variant } = result;
     const hasFunctions = Object.values(this.#own).some((parts) => parts?.length > 0);
     const hints = inlineVariantLines(result);
@@ -315,7 +346,9 @@ class TestTrials {
         },
       ];
     }
-    const text = formatFailureFile(failureFile(result, TOOL, this.#overrides, process.cwd()));
+    const text = formatFailureFile(
+      failureFile(result, TOOL, this.#overrides, process.cwd(), question.failOn),
+    );
     const file = new Store(process.cwd()).writeFailure(scenario.name, seed, variant, text);
     const replay =
       file === null
@@ -325,6 +358,8 @@ class TestTrials {
     const run = [`${TRIAL_COMMAND} run`, shellWord(this.#argument), "--seed", shellWord(seed)];
     for (const { key, value } of this.#overrides) run.push("--set", shellWord(`${key}=${value}`));
     if (variant !== null) run.push("--variant", shellWord(variant));
+    for (const condition of question.failOn ?? []) run.push("--fail-on", shellWord(condition));
+    if (question.allowKnownBugs) run.push("--allow-known-bugs");
     run.push("--fingerprint", result.fingerprint);
     return [{ label: "Reproduce", lines: [run.join(" ")] }, ...replay];
   }

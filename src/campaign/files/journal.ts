@@ -15,6 +15,7 @@ import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
 import type { Crash } from "../../scenario/applications/crashes.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import type { UntestedRequirement } from "../../scenario/requirement.ts";
 import type { Expected } from "../../scenario/scenario.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
@@ -57,6 +58,7 @@ export interface JournalHeader extends KafkaChanges {
   readonly warnings?: readonly string[];
   readonly budgetMs?: number | null;
   readonly failOn?: readonly string[];
+  readonly allowKnownBugs?: true;
   /** The shard of a split campaign, such as `3/10`. */
   readonly shard?: string | null;
   /** The real Kafka that it runs on: a release, or the folder of its jars. Absent for the model. */
@@ -131,6 +133,8 @@ export function trialLine(
     ...(violations.length === 0 ? {} : { violations: firstOfEach(violations) }),
     ...(outside.length === 0 ? {} : { outside }),
     ...(goals.length === 0 ? {} : { goals }),
+    ...(trial.requirements.length === 0 ? {} : { requirements: trial.requirements }),
+    ...(trial.excused && { excused: trial.excused }),
     ...(trial.warnings.length === 0 ? {} : { warnings: trial.warnings }),
     ...(trial.losses.length === 0 ? {} : { losses: trial.losses }),
     ...(trial.harms && { harms: trial.harms }),
@@ -212,6 +216,8 @@ function trialOf(line: TrialLine): JournalTrial {
       withKind(withCurrentWaiver(one)),
     ),
     failureFile: null,
+    requirements: line.requirements ?? [],
+    ...(line.excused && { excused: line.excused }),
     ...(line.harms && { harms: line.harms }),
     ...(line.flaws && { flaws: line.flaws }),
     ...realEvidenceOf(line),
@@ -286,9 +292,18 @@ export function unfinishedJournal(folder: string): string | null {
   return null;
 }
 
-/** False if the journal's campaign was killed or interrupted, or is still running. */
-export function hasFinished(path: string): boolean {
-  return isFinalEnd(stateOf(path).end);
+/** The last line of a campaign that has ended. */
+export interface JournalEnd {
+  readonly reason?: unknown;
+  readonly trials?: number;
+  /** What the campaign as a whole left untested. */
+  readonly untested?: readonly UntestedRequirement[];
+}
+
+/** Null if the journal's campaign was killed or interrupted, or is still running. */
+export function finalEndOf(path: string): JournalEnd | null {
+  const { end } = stateOf(path);
+  return isFinalEnd(end) ? end : null;
 }
 
 function isFinalEnd(end: JournalState["end"]): boolean {
@@ -296,7 +311,7 @@ function isFinalEnd(end: JournalState["end"]): boolean {
 }
 
 interface JournalState {
-  readonly end: { readonly reason?: unknown } | null;
+  readonly end: JournalEnd | null;
   /** The process that is still writing the journal. */
   readonly writer: ProcessMark | null;
 }

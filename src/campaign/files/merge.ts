@@ -1,24 +1,26 @@
 /** Merges the journals of a campaign's shards into one, as if a single machine had run every trial. */
+
 import { existsSync, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
+import { formatNames } from "../../analysis/summary/summary.ts";
+import { type UntestedRequirement, untested } from "../../scenario/requirement.ts";
+import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { CodeGate } from "../code/code-gate.ts";
 import { recordAsOwn } from "../code/trust-record.ts";
 import { formatShard, parseShard } from "../planning/shard.ts";
-import {
-  hasFinished,
-  readJournalHeader,
-  readJournalTrials,
-  type WrittenHeader,
-} from "./journal.ts";
+import { shellWord } from "../shell-word.ts";
+import { finalEndOf, readJournalHeader, readJournalTrials, type WrittenHeader } from "./journal.ts";
 import { appendOutput, writeOutput } from "./output-file.ts";
 import { NEW_FILE } from "./output-kinds.ts";
+import { relativePath } from "./paths.ts";
 import { eachLine } from "./text-file.ts";
 
 export interface Merged {
   /** The shards for which no finished journal was given. */
   readonly missing: readonly string[];
-  readonly header: WrittenHeader;
+  /** What the journals leave untested, including those shards. */
+  readonly untested: readonly UntestedRequirement[];
 }
 
 /** The header fields that all journals of a campaign share, and how an error describes a difference. */
@@ -30,6 +32,7 @@ const SAME = {
   overrides: "its settings",
   isTour: "whether its scenarios were named",
   failOn: "its --fail-on conditions",
+  allowKnownBugs: "its --allow-known-bugs",
   real: "the Kafka that it ran on",
   jvmStart: "how its JVMs started (see --cold)",
   assertions: "its --assertions",
@@ -57,7 +60,11 @@ export function mergeJournals(
     }
     const header = readJournalHeader(file, name, "");
     gate.open(name, JSON.stringify(header));
-    return { name, file, header, elapsedMs: readJournalTrials(file, name, () => {}) };
+    let trials = 0;
+    const elapsedMs = readJournalTrials(file, name, () => trials++);
+    const end = finalEndOf(file);
+    // A journal that lacks some of its lines has not shown what they said.
+    return { name, file, header, elapsedMs, end: trials < (end?.trials ?? 0) ? null : end };
   });
   const [first] = parts;
   if (first === undefined) throw new UsageError("expected journals: store/campaigns/*.ndjson");
@@ -79,12 +86,27 @@ export function mergeJournals(
     });
     flush();
   }
-  const given = new Set(
-    parts.filter(({ file }) => hasFinished(file)).map((part) => part.header.shard),
-  );
+  const finished = parts.filter(({ end }) => end !== null);
   const of = shard === undefined || shard === null ? 0 : parseShard(shard).of;
-  const all = Array.from({ length: of }, (_, i) => formatShard({ number: i + 1, of }));
-  return { missing: all.filter((one) => !given.has(one)), header };
+  const missing = Array.from({ length: of }, (_, i) => formatShard({ number: i + 1, of })).filter(
+    (one) => !finished.some((part) => part.header.shard === one),
+  );
+  const isCut = of === 0 ? finished.length === 0 : missing.length > 0;
+  const remedy = `Run the other trials with: ${TRIAL_COMMAND} campaign --resume ${shellWord(relativePath(cwd, path))}`;
+  const lacking = untested(
+    { kind: "bound", name: "--shard" },
+    { reason: whyCut(missing, first.name), remedy },
+  );
+  return {
+    missing,
+    untested: [...(isCut ? [lacking] : []), ...finished.flatMap(({ end }) => end?.untested ?? [])],
+  };
+}
+
+function whyCut(missing: readonly string[], journal: string): string {
+  if (missing.length === 0) return `the campaign in ${journal} did not finish`;
+  const names = formatNames(missing, 3);
+  return `${missing.length === 1 ? `shard ${names} is` : `shards ${names} are`} missing or unfinished`;
 }
 
 const LINES_AT_ONCE = 1_000;

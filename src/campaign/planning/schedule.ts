@@ -54,6 +54,7 @@ export interface ScheduleOptions {
   readonly batchMs?: number;
   /** The values of `--fail-on`. */
   readonly failOn?: readonly string[];
+  readonly allowKnownBugs?: boolean;
   /** End each trial at its first violation. */
   readonly verdictOnly?: boolean;
   /** The real Kafka to run on, or null for the model. */
@@ -81,6 +82,7 @@ export class Schedule {
   readonly #batchMs: number;
   readonly #verdictOnly: boolean;
   readonly #failOn: readonly string[];
+  readonly #allowKnownBugs: boolean;
   readonly #real: ScheduleOptions["real"];
 
   constructor(
@@ -93,6 +95,7 @@ export class Schedule {
       verdictOnly = false,
       real = null,
       failOn = [],
+      allowKnownBugs = false,
     }: ScheduleOptions = {},
   ) {
     this.#range = range;
@@ -102,6 +105,7 @@ export class Schedule {
     this.#verdictOnly = verdictOnly;
     this.#real = real;
     this.#failOn = failOn;
+    this.#allowKnownBugs = allowKnownBugs;
     this.#lanes = scenarios.map((scenario, index) => {
       const { weight, knownSeeds, crashSeeds = [], done } = scenario;
       const { seeds, wallMs } = done ?? { seeds: new Set<string>(), wallMs: 0 };
@@ -185,6 +189,7 @@ export class Schedule {
       ...(notes.length === 0 ? {} : { notes }),
       ...(this.#verdictOnly ? { verdictOnly: true } : {}),
       ...(this.#failOn.length === 0 ? {} : { failOn: this.#failOn }),
+      ...(this.#allowKnownBugs && { allowKnownBugs: true }),
       ...(seeds.some(({ seed }) => lane.scenario.crashSeeds?.includes(seed)) && {
         twinKey: this.#twinKey,
       }),

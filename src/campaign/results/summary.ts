@@ -10,6 +10,7 @@ import { isUnder, waiversOf } from "../../checks/waivers/table.ts";
 import { addZnodeCounts, type ZnodeCounts } from "../../checks/znodes/counts.ts";
 import { addFollowed, type Followed } from "../../trial/applications/followed.ts";
 import { type ApplicationWork, sumWork } from "../../trial/applications/work.ts";
+import type { Decision } from "../../trial/gate/decide.ts";
 import type { Loss } from "../../trial/judge/losses.ts";
 import { knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { Outage } from "../../trial/outcome/outcome.ts";
@@ -48,6 +49,8 @@ export interface ScenarioCounts {
   wallMs: number;
   /** Number of trials with a waived finding, by clause. */
   readonly clauses: Map<string, number>;
+  /** The status of the decision on this scenario alone, once there is one. */
+  decided?: Decision["status"];
 }
 
 /** How many trials had something, and the first of them. */
@@ -158,6 +161,8 @@ export class CampaignSummary {
   applications: readonly ApplicationWork[] | undefined;
   crashes: CrashTally = NO_CRASHES;
   end: CampaignEnd | null = null;
+  /** The answer to the user's question. `status` is only about the checks. */
+  decision: Decision | null = null;
   /** Null if the canary did not run or did not finish. */
   canary: Canary | null = null;
   /** The results of shrinking, by failure file. */
@@ -216,14 +221,18 @@ export class CampaignSummary {
   get status(): Status {
     const expected = this.statuses.expected + this.demonstrations;
     const status = worstStatus({ ...this.statuses, "known-bug": this.unplannedBugs, expected });
-    const isUntrusted =
+    return this.isUntrusted && status !== "violated" ? "inconclusive" : status;
+  }
+
+  get isUntrusted(): boolean {
+    return (
       this.nondeterministic > 0 ||
       this.canary?.caught === false ||
       this.hasMissedChange ||
       this.variantDoubt !== null ||
       this.crashes.hasReachedTooFew ||
-      this.grid?.hasReachedTooFew === true;
-    return isUntrusted && status !== "violated" ? "inconclusive" : status;
+      this.grid?.hasReachedTooFew === true
+    );
   }
 
   /** `file` is the path of the trial's failure file, if it has one. */

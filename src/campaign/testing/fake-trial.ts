@@ -15,6 +15,7 @@ export function fakeTrial(
     known: task.known ?? false,
     verdict: "held" as const,
     coverage: null,
+    requirements: [],
     warnings: [],
     why: null,
     outcome: null,

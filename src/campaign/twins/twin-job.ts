@@ -6,9 +6,16 @@ import { headlineOf } from "../../analysis/summary/headline.ts";
 import { type Twin, twinOptions } from "../../analysis/twins/twin.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import { namesIn, parseTarget } from "../../faults/targets.ts";
+import { type FailedRequirement, failed } from "../../scenario/requirement.ts";
 import { amountOf, type Work, workOf } from "../../trial/failure/amounts.ts";
-import { type Demands, unmetDemands } from "../../trial/failure/requirements.ts";
+import { unmetDemands } from "../../trial/failure/requirements.ts";
 import { findSought, type Sought } from "../../trial/failure/sought.ts";
+import {
+  demandsOn,
+  failedDemand,
+  forbiddenLossToBugs,
+  type Question,
+} from "../../trial/gate/question.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -19,7 +26,7 @@ import { TOOL } from "../version.ts";
 import { type RecordedProperty, recheckProperty } from "./property-recheck.ts";
 
 /** What makes a variation fail, apart from a violation. */
-export interface Conditions extends Demands {
+export interface Conditions extends Question {
   /** The waivers of known Kafka bugs. */
   readonly bugs: readonly string[];
   /** The checks that fail even if a waiver covers their finding. */
@@ -50,7 +57,12 @@ export interface TwinResult {
   /** The nodes that they hit. Absent for a variation. */
   readonly targets?: readonly string[];
   /** Present if a variation failed. */
-  readonly failure?: { readonly headline: string; readonly file: FailureFile };
+  readonly failure?: {
+    readonly headline: string;
+    readonly file: FailureFile;
+    /** True if it only shows the recorded known bug again, with no harm that fails a command. */
+    readonly isAllowed: boolean;
+  };
 }
 
 export function runTwinTask(
@@ -98,7 +110,9 @@ function judgeVariation(
     ...failureFile(result, TOOL, [], process.cwd()),
     ...(recheck?.failure && { property: recheck.failure }),
   };
-  return { isHarmed: true, failure: { headline, file } };
+  const isAllowed =
+    isHeld && !recheck?.failure && failedConditions(conditions, result).length === 0;
+  return { isHarmed: true, failure: { headline, file, isAllowed } };
 }
 
 /** Describes how the trial fails, or returns null if it does not. */
@@ -108,17 +122,21 @@ export function failureUnder(
 ): string | null {
   const hasBug = result.outside.some(({ waiver }) => bugs.includes(waiver));
   if (result.verdict === "violated" || hasBug) return headlineOf(result);
-  return unmetConditions(conditions, result)[0] ?? null;
+  return failedConditions(conditions, result)[0]?.reason ?? null;
 }
 
-/** Describes the unmet demands, or else the first finding of the conditions' checks. */
-export function unmetConditions(
+/** Returns the unmet demands, or else the first finding of the conditions' checks, and any loss to a bug. */
+export function failedConditions(
   conditions: Omit<Conditions, "bugs">,
   result: TrialResult,
-): string[] {
-  const unmet = unmetDemands(conditions, result).map(({ observed }) => observed);
-  const finding = result.outside.find(({ check }) => conditions.checks?.includes(check));
-  return unmet.length > 0 || finding === undefined
-    ? unmet
-    : [`${finding.check}: ${finding.observed}`];
+): FailedRequirement[] {
+  const unmet = unmetDemands(demandsOn(conditions, result), result).map(failedDemand);
+  const finding = result.outside.find(
+    ({ check, bug }) => conditions.checks?.includes(check) && !(bug && conditions.allowKnownBugs),
+  );
+  const ofCheck =
+    unmet.length > 0 || finding === undefined
+      ? []
+      : [failed({ kind: "check", name: finding.check }, `${finding.check}: ${finding.observed}`)];
+  return [...unmet, ...ofCheck, ...forbiddenLossToBugs(conditions, result)];
 }

@@ -25,6 +25,13 @@ import { CannotRunKafka } from "../../cluster/errors.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { nameFromFile } from "../../scenario/scenario-name.ts";
 import { expectedOfEach, unmetDemands } from "../../trial/failure/requirements.ts";
+import {
+  demandsOn,
+  excusedConditions,
+  forbiddenLossToBugs,
+  type Question,
+  requirementsBesideDemands,
+} from "../../trial/gate/question.ts";
 import { otherTrialOf } from "../../trial/judge/change-coverage.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
 import { lossesOf, releasedCause } from "../../trial/judge/losses.ts";
@@ -95,7 +102,10 @@ type RerunSummary = TrialSummary & { readonly rerun: Rerun };
 function rerunStored({ file, text }: StoredTrial, run: Run): RerunSummary {
   const recorded = parseFailureFile(text, file);
   const trial = run(() => recordedOptions(recorded));
-  const failedAgain = isFailure(trial) || unmetDemands(recorded, trial).length > 0;
+  const failedAgain =
+    isFailure(trial) ||
+    trial.requirements.some(({ state }) => state === "failed") ||
+    unmetDemands(recorded, trial).some(({ condition = "" }) => !trial.excused?.includes(condition));
   const sameFingerprint = trial.fingerprint === recorded.fingerprint;
   return { ...trial, rerun: { file, failedAgain, sameFingerprint, isExtra: true } };
 }
@@ -152,6 +162,7 @@ function runSeed(
     const failed = result.verdict !== "held" || (second !== null && second !== result.fingerprint);
     const { verdict, why, violations, outside, goals, fingerprint, events, virtualMicros } = result;
     const endedEarly = verdictOnly && verdict === "violated";
+    const question = questionOf(batch, options);
     const { executed, serverErrors } = result;
     const logged = failed ? formatUnexpectedError(serverErrors, violations[0]?.observed) : null;
     return {
@@ -161,6 +172,7 @@ function runSeed(
       status: result.status,
       verdict,
       coverage: coverageInShort(result.coverage),
+      ...(endedEarly ? { requirements: [] } : openRequirements(question, result)),
       warnings: warningsOf(result, failed),
       ...(endedEarly ? { losses: [] } : damageByCause(result)),
       why,
@@ -185,7 +197,7 @@ function runSeed(
       events,
       virtualMicros,
       wallMs,
-      failureFile: endedEarly ? null : failureText(result, failed, batch, options),
+      failureFile: endedEarly ? null : failureText(result, failed, batch, question),
     };
   } catch (error) {
     if (error instanceof ScenarioError) throw error;
@@ -213,15 +225,37 @@ function controllerWatch({ controllerAfter }: Batch): {
   return { options: { onWorld }, seen };
 }
 
-/** Returns null if the trial has not failed, and meets all demands. */
+function questionOf({ failOn, allowKnownBugs }: Batch, { scenario }: TrialOptions): Question {
+  const { isShipped, expected } = scenario;
+  return { failOn, allowKnownBugs, isShipped, expected };
+}
+
+function openRequirements(
+  question: Question,
+  result: TrialResult,
+): Pick<TrialSummary, "requirements" | "excused"> {
+  const excused = excusedConditions(question, result);
+  return {
+    requirements: requirementsBesideDemands(question, result).filter(
+      ({ state }) => state !== "met",
+    ),
+    ...(excused.length > 0 && { excused }),
+  };
+}
+
+/** Returns null if the trial has not failed, and fails no requirement. */
 function failureText(
   result: TrialResult,
   hasFailed: boolean,
-  { overrides, failOn, source }: Batch,
-  { scenario }: TrialOptions,
+  { overrides, source }: Batch,
+  question: Question,
 ): string | null {
-  const expected = expectedOfEach(scenario.expected);
-  if (!hasFailed && unmetDemands({ failOn, expected }, result).length === 0) return null;
+  const { failOn } = demandsOn(question, result);
+  const expected = expectedOfEach(question.expected);
+  const isUnmet = (): boolean =>
+    unmetDemands({ failOn, expected }, result).length > 0 ||
+    forbiddenLossToBugs(question, result).length > 0;
+  if (!hasFailed && !isUnmet()) return null;
   return formatFailureFile({
     ...failureFile(result, TOOL, overrides, process.cwd(), failOn, expected),
     ...originOf(source),
@@ -291,6 +325,7 @@ export function crashed(
     status: "inconclusive",
     verdict: "unknown",
     coverage: null,
+    requirements: [],
     warnings: [],
     losses: [],
     why: `internal error: ${message}`,

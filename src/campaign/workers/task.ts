@@ -9,6 +9,7 @@ import type { PublicFinding } from "../../checks/finding.ts";
 import type { GroupAccount } from "../../checks/group-accounts.ts";
 import type { ZnodeCounts } from "../../checks/znodes/counts.ts";
 import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
+import type { Requirement } from "../../scenario/requirement.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Followed } from "../../trial/applications/followed.ts";
 import type { ApplicationWork } from "../../trial/applications/work.ts";
@@ -61,6 +62,7 @@ export interface Batch extends TrialRequest, KafkaChanges {
   readonly twinKey?: string;
   /** The values of `--fail-on`. A trial that meets one gets a failure file. */
   readonly failOn?: readonly string[];
+  readonly allowKnownBugs?: boolean;
   /** End each trial at its first violation, without an outcome or a failure file. */
   readonly verdictOnly?: boolean;
   /** Also run each trial without the patch, and find the first difference. */
@@ -88,6 +90,10 @@ export interface TrialSummary {
   readonly verdict: Verdict;
   /** Null if the trial crashed, or if it comes from the journal of an earlier release. */
   readonly coverage: Pick<Coverage, "evaluated" | "partial" | "exposure"> | null;
+  /** The requirements that it failed or left untested, apart from its demands. */
+  readonly requirements: readonly Requirement[];
+  /** The conditions that only harm broke which `--allow-known-bugs` excuses. Absent if there are none. */
+  readonly excused?: readonly string[];
   readonly warnings: readonly string[];
   /** Lost records by cause. */
   readonly losses: readonly Loss[];

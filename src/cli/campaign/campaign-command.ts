@@ -3,6 +3,7 @@
 import { availableParallelism } from "node:os";
 import { Campaign } from "../../campaign/campaign.ts";
 import { type JournalTrial, readJournalTrials } from "../../campaign/files/journal.ts";
+import type { Merged } from "../../campaign/files/merge.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { GridResults } from "../../campaign/overlaps/grid-results.ts";
 import { GridSchedule } from "../../campaign/overlaps/grid-schedule.ts";
@@ -21,10 +22,12 @@ import { modelRunner, realRunner } from "../../campaign/workers/work.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
-import { isVacuous } from "../../trial/failure/requirements.ts";
+import type { UntestedRequirement } from "../../scenario/requirement.ts";
+import type { Decision } from "../../trial/gate/decide.ts";
 import { describeVariant } from "../../trial/variant/names.ts";
+import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
 import { type CampaignTrial, campaignTrial } from "../../ui/report/files/campaign-trial.ts";
-import { campaignJson } from "../../ui/report/files/json.ts";
+import { campaignJson, decisionJson } from "../../ui/report/files/json.ts";
 import { distinctFailures, leadingFile } from "../../ui/report/terminal/campaign-findings.ts";
 import { commandLines } from "../../ui/report/terminal/commands.ts";
 import { formatEngine } from "../../ui/report/terminal/setup-lines.ts";
@@ -43,8 +46,9 @@ import { BackgroundJobs } from "./background-jobs.ts";
 import { type CampaignPart, joinCampaign } from "./campaign-parts.ts";
 import { type CampaignPlan, type PlanOptions, planCampaign } from "./campaign-plan.ts";
 import { CampaignRequirements } from "./campaign-requirements.ts";
-import { readFailOn, reportFailures, withExitCode } from "./ci-output.ts";
+import { readFailOn, reportFailures, withWholeCase } from "./ci-output.ts";
 import { describeOverrides, describeServers } from "./cluster-title.ts";
+import { idleScenarios, untestedSeeds } from "./untested-seeds.ts";
 
 export interface CampaignCommandOptions extends PlanOptions {
   readonly workers?: string;
@@ -58,7 +62,7 @@ export interface CampaignCommandOptions extends PlanOptions {
   /** Path of the HTML report, or true to write it next to the journal. */
   readonly report?: string | true;
   /** Set by `trial merge`. */
-  readonly missingShards?: readonly string[];
+  readonly merged?: Merged;
 }
 
 /** How often the report is refreshed while the campaign runs. */
@@ -85,7 +89,7 @@ export async function campaignCommandLine(
     bail: readCount("--bail", options.bail, 1),
     workers: readWorkers(options.workers) ?? availableParallelism(),
   };
-  readFailOn(options.failOn);
+  readFailOn(options.failOn, options.allowKnownBugs);
   const store = new Store(io.cwd, undefined, gateOf(io));
   const parts = await joinCampaign(options, io);
   let plan = planCampaign(
@@ -104,12 +108,16 @@ export async function campaignCommandLine(
     options,
     store,
     summary: new CampaignSummary(scenarios),
-    requirements: new CampaignRequirements(plan.failOn ?? [], scenarios, variant),
+    requirements: new CampaignRequirements(
+      { failOn: plan.failOn, allowKnownBugs: plan.header.allowKnownBugs },
+      scenarios,
+      variant,
+    ),
     parts,
     trials: [],
   };
   session.summary.notRerun = scenarios.flatMap(({ skipped = [] }) => skipped);
-  session.summary.missingShards = options.missingShards ?? [];
+  session.summary.missingShards = options.merged?.missing ?? [];
   session.summary.variantDigest = plan.header.variantDigest;
   session.summary.isTour = plan.header.isTour === true;
   if (plan.header.isGrid === true) {
@@ -121,8 +129,19 @@ export async function campaignCommandLine(
     readJournalTrials(resumed.path, resumed.shown, (trial, at) => count(session, trial, at));
   }
   const journal = await runTrials(session, limits, io);
-  await print(session, journal, outputOf(options, io));
-  return exitCodeOf(session.summary, session.requirements);
+  return print(session, journal, outputOf(options, io));
+}
+
+/** What the campaign as a whole has left untested. Its journal keeps this for `merge`. */
+function untestedOfWhole({ plan, options, summary }: Session): UntestedRequirement[] {
+  // A tour asks nothing about any one scenario, and a shard may have no seed of one.
+  const needsAll = plan.header.isTour !== true && plan.shard === null;
+  return [
+    ...(options.merged?.untested ?? []),
+    ...plan.scenarios.flatMap(({ untested = [] }) => untested),
+    ...untestedSeeds(summary),
+    ...(needsAll ? idleScenarios(summary) : []),
+  ];
 }
 
 function count(session: Session, { trial, file }: JournalTrial, elapsedMs: number): void {
@@ -131,10 +150,10 @@ function count(session: Session, { trial, file }: JournalTrial, elapsedMs: numbe
   const hasTable = session.summary.grid !== null || session.summary.crashes.cells.length > 0;
   // Such a cell is neither a pass nor a failure, so only its table shows it.
   if (hasTable && isUnreached(trial)) return;
-  if (session.options.report !== undefined)
-    session.trials.push(campaignTrial(trial, file, elapsedMs));
   session.summary.add(trial, file);
-  session.requirements.add(trial, file);
+  const decision = session.requirements.add(trial, file);
+  if (session.options.report !== undefined)
+    session.trials.push(campaignTrial(trial, decision, file, elapsedMs));
   // These name a trial by its seed, which may not give a stored trial.
   if (trial.rerun?.isExtra) return;
   for (const part of session.parts) part.add?.(trial);
@@ -157,6 +176,7 @@ function scheduleOf({ plan, options, summary }: Session): Schedule | GridSchedul
     verdictOnly: options.verdictOnly ?? false,
     real: real && { ...real, ...(header.firstDifference && { firstDifference: true }) },
     failOn,
+    allowKnownBugs: header.allowKnownBugs === true,
     ...(options.queue !== undefined && { batchMs: REMOTE_BATCH_MS }),
   };
   const [first] = scenarios;
@@ -213,7 +233,7 @@ async function runTrials(
     runner,
     budgetMs: runs ? budgetMs : 0,
     bail,
-    failsDemand: (trial) => requirements.unmetBy(trial).length > 0,
+    failsDemand: (trial) => requirements.failedBy(trial).length > 0,
     onTrial,
     now,
   });
@@ -228,7 +248,11 @@ async function runTrials(
     clearInterval(refresh);
   }
   if (summary.end !== null) summary.end = { ...summary.end, wallMs: summary.end.wallMs + before };
-  store.endJournal({ reason: summary.end?.reason, trials: summary.trials });
+  store.endJournal({
+    reason: summary.end?.reason,
+    trials: summary.trials,
+    untested: untestedOfWhole(session),
+  });
   const failures = distinctFailures(summary, options.verbose === true);
   store.offer(leadingFile(failures) ?? requirements.offeredFiles()[0]);
   warnAboutStore(store, io);
@@ -255,16 +279,20 @@ async function pageWriter(
     scenarios,
     variant,
     kafka: realKafkaOf(header),
+    question: session.requirements.question,
   };
-  return (runs) => writeCampaignReport(report, { ...campaign, runs }, io);
+  return (runs) => {
+    if (runs) session.requirements.decide(summary, untestedOfWhole(session));
+    return writeCampaignReport(report, { ...campaign, runs }, io);
+  };
 }
 
-async function print(session: Session, journal: string | null, output: Output): Promise<void> {
+async function print(session: Session, journal: string | null, output: Output): Promise<ExitCode> {
   const { plan, options, summary, requirements, parts } = session;
   const { scenarios, variant, overrides } = plan;
   const { io, say, colors, verbose } = output;
   const { campaignLines } = await import("../../ui/report/terminal/campaign-screen.ts");
-  const failures = requirements.broken();
+  const decision = requirements.decide(summary, untestedOfWhole(session));
   const screen = {
     summary,
     variant,
@@ -276,31 +304,33 @@ async function print(session: Session, journal: string | null, output: Output): 
     ),
     title: titleOf(session),
     notes: plan.notes,
-    unenforced: requirements.warnings(),
     // A shard's journal goes to `merge`, and an interrupted campaign resumes from its own.
     journal:
       verbose || plan.shard !== null || summary.end?.reason === "interrupted" ? journal : null,
-    failures: requirements.summed(),
+    question: requirements.question,
     failedCommands: requirements.commands(),
     verbose,
   };
   say(campaignLines(screen, colors));
   const added = {};
   for (const part of parts) Object.assign(added, await part.report?.(plan, summary, output));
-  const cases = withExitCode(requirements.cases, exitCodeOf(summary, requirements), failures);
+  const code = exitCodeOf(summary, decision);
+  const cases = withWholeCase(requirements.cases, decision, campaignOutcome(summary).headline);
   reportFailures(cases, options.junit, say, io);
   const report = (await pageWriter(session, journal, io))(false);
   if (report !== null) say(commandLines([["Report", report]]));
   if (options.json === true) {
     const json = {
       ...campaignJson(summary, TOOL),
-      demandsNotMet: failures,
+      ...decisionJson(decision, io.outputs.exitCode(code)),
+      demandsNotMet: requirements.broken(),
       ...(summary.crashes.cells.length > 0 && { crashes: summary.crashes.cells }),
       ...(summary.grid && { grid: summary.grid.toJSON() }),
       ...added,
     };
     io.out(jsonLine(report === null ? json : { ...json, report }));
   }
+  return code;
 }
 
 /** Imported on demand, because the queue's libraries are slow to load. */
@@ -363,18 +393,10 @@ function titleOf({ plan, options }: Session): string {
     .join("; ");
 }
 
-export function exitCodeOf(summary: CampaignSummary, requirements: CampaignRequirements): ExitCode {
+/** A campaign that was interrupted or cannot be trusted has an exit code of its own. */
+export function exitCodeOf(summary: CampaignSummary, decision: Decision): ExitCode {
   if (summary.end?.reason === "interrupted") return ExitCode.INTERRUPTED;
   if (summary.errors > 0 || summary.canary?.caught === false) return ExitCode.INTERNAL;
   if (summary.nondeterministic > 0) return ExitCode.NOT_DETERMINISTIC;
-  if (requirements.broken().length > 0) return ExitCode.VIOLATED;
-  if (summary.violated > requirements.expected("violated")) return ExitCode.VIOLATED;
-  if (isVacuous(readFailOn(requirements.failOn), summary.outcomes.summary()))
-    return ExitCode.UNKNOWN;
-  if (summary.variantDoubt !== null) return ExitCode.UNKNOWN;
-  if (summary.hasMissedChange || summary.crashes.hasReachedTooFew || summary.grid?.hasReachedTooFew)
-    return ExitCode.UNKNOWN;
-  return summary.unknown > requirements.expected("unknown") || summary.trials === 0
-    ? ExitCode.UNKNOWN
-    : ExitCode.HELD;
+  return decision.exitCode;
 }

@@ -35,6 +35,7 @@ import {
 import { formatShard, parseShard, type Shard } from "../../campaign/planning/shard.ts";
 import type { TrialRequest } from "../../campaign/trial-request.ts";
 import { prepare } from "../../campaign/trial-request.ts";
+import { rejectUntestable } from "../../campaign/untestable.ts";
 import { variantDigest } from "../../campaign/variants/variant-files.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
@@ -45,6 +46,7 @@ import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { isGrid } from "../../scenario/overlaps/index.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import { type UntestedRequirement, untested } from "../../scenario/requirement.ts";
 import {
   type Expected,
   type ResolvedScenario,
@@ -54,13 +56,12 @@ import {
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { isWarning } from "../../scenario/settings/names/relevance.ts";
-import { type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
+import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import {
   notesOfWarnings,
   rejectIgnoredInput,
 } from "../../scenario/settings/setting-requirements.ts";
 import type { ServiceEngine } from "../../trial/applications/records.ts";
-import { untestedConditions } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";
@@ -72,7 +73,6 @@ import {
   readRequest,
 } from "../request/request-options.ts";
 import { gateOf, guardScenario } from "../stored-code.ts";
-import { refuseUnmeasured } from "./ci-output.ts";
 
 /** The grid has its own seeds, and the options for Kafka do not apply to an ensemble. */
 const RUN_BY_NAME = ["overlaps", "zookeeper-search"];
@@ -81,6 +81,7 @@ export interface PlanOptions extends RequestOptions {
   readonly seeds?: string;
   readonly budget?: string;
   readonly failOn?: readonly string[];
+  readonly allowKnownBugs?: boolean;
   /** Reduce the load, so that every scenario runs within the budget. */
   readonly brief?: boolean;
   /** The shard to run, such as `3/10`. */
@@ -102,7 +103,8 @@ export interface LoadedScenario extends CampaignScenario {
   readonly cost: number;
   readonly expectedOutside: readonly string[];
   readonly expected: Expected;
-  readonly unenforced?: Expected | undefined;
+  /** What no trial of it can test. */
+  readonly untested?: readonly UntestedRequirement[];
   /** In a tour: the older Kafka that it runs as, whatever `--kafka` says. */
   readonly historical?: string;
   readonly services?: Scenario["services"];
@@ -209,6 +211,7 @@ export function planCampaign(
     ...headerOf(plan),
     ...(stored.length === 0 ? {} : { notes: stored }),
     ...(isTour && { isTour }),
+    ...(options.allowKnownBugs === true && { allowKnownBugs: true as const }),
     ...crashesIn(loaded),
     ...(hasGrid && { isGrid: true }),
     ...code,
@@ -304,7 +307,6 @@ function load(
   const { cwd, extensions } = io;
   const { range, gate } = under;
   const scenarios: LoadedScenario[] = [];
-  const samples: Scenario[] = [];
   const firsts: ResolvedScenario[] = [];
   for (const source of sources) {
     const file = parseOnce(source, extensions);
@@ -315,17 +317,18 @@ function load(
     const { scenarioFor } = prepare({ ...under, source, overrides, extensions }, file);
     const first = scenarioFor(String(range.from));
     firsts.push(first);
-    const { scenario, drawn, expected = {}, unenforced } = first;
+    const { scenario, drawn, expected = {} } = first;
     const { name, expect, nemesis } = scenario;
     if (scenarios.some((other) => other.name === name)) {
       throw new UsageError(`two scenarios are named "${name}": the second is ${source.file}`);
     }
     if (under.isNew) printWarnings(sizeWarnings(scenario), io);
     // Another seed of a scenario with random choices may have other clients.
-    const untested = drawn.length === 0 ? untestedConditions(under.failOn, scenario) : [];
     const seeds = drawn.length > 0 && under.failOn?.length ? SAMPLED_SEEDS : 1;
-    for (let i = 0; i < seeds; i++)
-      samples.push(scenarioFor(String(Math.min(range.from + i, range.to))).scenario);
+    const samples = Array.from({ length: seeds }, (_, i) =>
+      i === 0 ? first : scenarioFor(String(Math.min(range.from + i, range.to))),
+    );
+    if (under.isNew && !under.isTour) rejectUntestable(under.failOn, samples);
     const known = () => knownFailures(cwd, name, { ...under, overrides });
     const ownFor = (seed: string) => ({ ...under.kafka, scenario: scenarioFor(seed).scenario });
     scenarios.push({
@@ -336,21 +339,16 @@ function load(
       clients: scenario.clients,
       crashes: crashesOf(scenario),
       overrides,
-      notes: [
-        ...(under.notes ?? []).filter(isWarning),
-        ...untested.map((text) => warningNote("--fail-on", text, { bearsOn: [], isOfCost: true })),
-      ],
+      notes: (under.notes ?? []).filter(isWarning),
       weight: nemesis === undefined ? 1 : NEMESIS_WEIGHT,
       knownSeeds: [],
       ...(gate && planReruns(known(), { source, ownFor }, cwd, gate)),
       expectedOutside: expect.outside,
       expected,
-      unenforced,
       ...(historical !== null && { historical }),
     });
   }
   if (under.isNew) rejectIgnoredInput(firsts);
-  if (under.isNew) refuseUnmeasured(under.failOn, samples);
   return scenarios;
 }
 
@@ -362,14 +360,23 @@ function releaseShownBy(file: ScenarioFile): string | null {
 }
 
 /** Options that a resumed campaign takes from its journal. */
-const FIXED_OPTIONS = ["seeds", "shard", "variant", "set", "config", "brief", "failOn"] as const;
+const FIXED_OPTIONS = [
+  "seeds",
+  "shard",
+  "variant",
+  "set",
+  "config",
+  "brief",
+  "failOn",
+  "allowKnownBugs",
+] as const;
 
 /** Throws UsageError. */
 function rejectFixedOptions(options: PlanOptions): void {
   for (const name of FIXED_OPTIONS) {
     const given = options[name];
     if (given === undefined || (Array.isArray(given) && given.length === 0)) continue;
-    const flag = name === "failOn" ? "fail-on" : name;
+    const flag = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     throw new UsageError(`--${flag}: cannot be changed when resuming a campaign`);
   }
 }
@@ -463,16 +470,19 @@ function summarized(
       const [{ overrides = [], historical }] = loadAll([argument]) as [LoadedScenario];
       release = { overrides, ...(historical !== undefined && { historical }) };
     }
+    const unchecked: UntestedRequirement[] = [];
     try {
       expected ??= expectationsOf(argument, header, io.cwd, io.extensions);
     } catch (error) {
       if (!(error instanceof UsageError || error instanceof ScenarioError)) throw error;
-      io.err(`warning: ${argument} cannot be loaded, so its expectations are not checked\n`);
+      const reason = `${argument} cannot be loaded, so its expectations were not checked`;
+      const remedy = "Merge the journals in the folder of their campaign";
+      unchecked.push(untested({ kind: "condition", name: "expect" }, { reason, remedy }));
     }
     const source = { argument, file: argument, text: "" };
     const unused = { cost: 0, weight: 1, knownSeeds: [] };
     const expects = { expected: expected ?? {}, expectedOutside: expected?.outside ?? [] };
-    return { name, source, ...release, ...unused, ...expects };
+    return { name, source, ...release, ...unused, ...expects, untested: unchecked };
   });
 }
 

@@ -1,38 +1,54 @@
 /**
- * Checks a campaign against the scenarios' `expect:` and against `--fail-on`. An expected clause
- * must occur in at least one trial.
+ * Collects what a campaign's question requires, and decides it. Conditions must hold in every trial, whereas a
+ * written fault or an expected waiver must occur in at least one.
  */
 
 import type { ScenarioSource } from "../../campaign/library.ts";
-import { compareSeeds } from "../../campaign/results/summary.ts";
+import { type CampaignSummary, compareSeeds } from "../../campaign/results/summary.ts";
 import { isFailure, type TrialSummary } from "../../campaign/workers/task.ts";
 import { causeName } from "../../checks/waivers/outside.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import {
+  bearingOn,
+  type FailedRequirement,
+  failed,
+  type Requirement,
+  type UntestedRequirement,
+} from "../../scenario/requirement.ts";
 import type { Expected } from "../../scenario/scenario.ts";
 import {
+  conditionsIn,
+  expectationName,
   expectedOfEach,
-  lighterLoadWarnings,
-  notEnforced,
-  type Unmet,
-  unenforcedWarnings,
   unmetDemands,
 } from "../../trial/failure/requirements.ts";
-import { unsentByUser } from "../../trial/outcome/health/load.ts";
-import type { Verdict } from "../../trial/result.ts";
+import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
+import { type Decision, decide } from "../../trial/gate/decide.ts";
+import { aspectsOfQuestion, failedDemand, type Question } from "../../trial/gate/question.ts";
+import { noStatuses, type StatusCounts, worstStatus } from "../../trial/status.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { formatTrials } from "../../ui/report/campaign-outcome.ts";
 import { type Commands, replayCommand, runCommand } from "../../ui/report/terminal/commands.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import { grouped, plural } from "../../util/numbers.ts";
-import type { Case } from "./ci-output.ts";
+import { type Case, resultOfCase } from "./ci-output.ts";
 
 interface ScenarioRequirements {
   readonly name: string;
   readonly source: ScenarioSource;
   readonly expected: Expected;
-  readonly unenforced?: Expected | undefined;
   readonly overrides?: readonly Override[];
+}
+
+/** What the trials of one scenario have shown so far. */
+class ScenarioEvidence {
+  /** The expected waivers and clauses that occurred. */
+  readonly clauses = new Set<string>();
+  readonly untested = new UntestedAcrossTrials();
+  /** The trials that did not end with the verdict that the scenario expects. */
+  readonly unexpected: StatusCounts = noStatuses();
+  readonly failed: FailedRequirement[] = [];
 }
 
 /** Maximum number of trials to name. */
@@ -53,30 +69,24 @@ function describeBriefly(trial: TrialSummary): string {
 export class CampaignRequirements {
   readonly #cases: { readonly scenario: number; readonly seed: string; readonly case: Case }[] = [];
   readonly #variant: string | null;
-  readonly failOn: readonly string[];
+  readonly question: Pick<Question, "failOn" | "allowKnownBugs">;
   readonly #scenarios: readonly ScenarioRequirements[];
-  /** The expected waivers and clauses that occurred, by scenario. */
-  readonly #clauses = new Map<string, Set<string>>();
-  /** By scenario, the lowest seed that did not meet an expectation which is not enforced. */
-  readonly #warned = new Map<string, { readonly seed: string; readonly warning: string }>();
-  readonly #asExpected = new Map<Verdict, number>();
+  readonly #evidence = new Map<string, ScenarioEvidence>();
   /** The failure files of trials that only failed a demand. */
   readonly #files: { readonly scenario: string; readonly seed: string; readonly file: string }[] =
     [];
-  /** By requirement, the trials that did not meet it, and what was observed in each. */
-  readonly #missed = new Map<string, Map<Case, string>>();
+  /** By requirement, the trials that failed it, and what was observed in each. */
+  readonly #missed = new Map<string, Map<Case, FailedRequirement>>();
   #unmet = 0;
   /** The stored failures that ran in addition to the seeds. */
   #stored = 0;
-  /** The records that the user's `maxOpen` skipped. */
-  #unsent = 0;
 
   constructor(
-    failOn: readonly string[],
+    { failOn, allowKnownBugs }: Question,
     scenarios: readonly ScenarioRequirements[],
     variant: string | null,
   ) {
-    this.failOn = failOn;
+    this.question = { failOn, allowKnownBugs };
     this.#scenarios = scenarios;
     this.#variant = variant;
   }
@@ -101,8 +111,11 @@ export class CampaignRequirements {
 
   /** The commands that repeat the first trials that failed a demand, from their files if they have any. */
   commands(): Commands {
-    const first = this.cases.find(({ failures }) => failures.length > 0);
-    const replays = this.offeredFiles().map((file) => ["Replay", replayCommand(file)] as const);
+    const [first] = this.#failedCases();
+    const { allowKnownBugs } = this.question;
+    const replays = this.offeredFiles().map(
+      (file) => ["Replay", replayCommand(file, { allowKnownBugs })] as const,
+    );
     return first === undefined ? [] : [["Reproduce", first.command], ...replays];
   }
 
@@ -114,124 +127,159 @@ export class CampaignRequirements {
     );
   }
 
-  unmetBy(trial: TrialSummary): Unmet[] {
+  failedBy(trial: TrialSummary): FailedRequirement[] {
     const scenario = this.#scenarios.find(({ name }) => name === trial.scenario);
-    const demands = { failOn: this.failOn, expected: expectedOfEach(scenario?.expected) };
-    return unmetDemands(demands, trial);
+    const failOn = conditionsIn(this.question.failOn).filter(
+      (condition) => !trial.excused?.includes(condition),
+    );
+    const demands = { failOn, expected: expectedOfEach(scenario?.expected) };
+    return [
+      ...unmetDemands(demands, trial).map(failedDemand),
+      ...trial.requirements.filter((requirement) => requirement.state === "failed"),
+    ];
   }
 
-  /** `file` is the path of the trial's failure file. */
-  add(trial: TrialSummary, file: string | null = null): void {
-    const { scenario, seed, verdict, wallMs } = trial;
+  /** `file` is the path of the trial's failure file. Returns the decision on that trial alone. */
+  add(trial: TrialSummary, file: string | null = null): Decision {
+    const { scenario, seed, verdict, status, wallMs } = trial;
     const position = this.#scenarios.findIndex(({ name }) => name === scenario);
-    const required = this.#scenarios[position];
-    if (required === undefined) return;
-    this.#unsent += unsentByUser(trial.outcome ?? {});
-    const { expected, unenforced, source, overrides = [] } = required;
-    const clauses = this.#clauses.get(scenario) ?? new Set();
-    this.#clauses.set(scenario, clauses);
-    for (const code of expected.outside ?? unenforced?.outside ?? []) {
-      if (trial.outside.some((finding) => isUnder(finding, code))) clauses.add(code);
+    const required = this.#scenarios[position] as ScenarioRequirements;
+    const evidence = this.#evidenceOf(scenario);
+    for (const code of required.expected.outside ?? []) {
+      if (trial.outside.some((finding) => isUnder(finding, code))) evidence.clauses.add(code);
     }
-    const [warning] = unenforcedWarnings({ unenforced: expectedOfEach(unenforced) }, trial);
-    const first = this.#warned.get(scenario);
-    if (warning !== undefined && (first === undefined || compareSeeds(seed, first.seed) < 0))
-      this.#warned.set(scenario, { seed, warning });
-    if (expected.verdict === verdict) {
-      this.#asExpected.set(verdict, (this.#asExpected.get(verdict) ?? 0) + 1);
-    }
-    const unmet = this.unmetBy(trial);
-    const failures = unmet.map(({ observed }) => observed);
+    const isExpected = required.expected.verdict === verdict;
+    if (!isExpected) evidence.unexpected[status]++;
+    const failures = this.failedBy(trial);
+    if (evidence.failed.length === 0) evidence.failed.push(...failures);
     if (failures.length > 0 && !isFailure(trial)) {
       this.#unmet++;
       if (file !== null) this.#files.push({ scenario, seed, file });
     }
-    const isExpected = expected.verdict === verdict;
-    // A trial that `--verdict-only` cut short has another fingerprint than a full run.
-    const fingerprint = trial.outcome === null ? undefined : trial.fingerprint;
-    const named = {
-      scenario: source.argument,
-      seed,
-      variant: this.#variant,
-      overrides,
-      fingerprint,
-      failOn: failures.length > 0 ? this.failOn : [],
-    };
     const stored = trial.rerun?.isExtra ? trial.rerun.file : null;
-    if (stored !== null) this.#stored++;
+    // A stored failure is another trial than the scenario describes, so it tests none of its requirements.
+    const requirements = bearingOn(aspectsOfQuestion(this.question), trial.requirements);
+    if (stored === null) evidence.untested.add(requirements);
+    else this.#stored++;
+    const ofEach = requirements.filter(
+      (requirement) =>
+        requirement.state === "untested" && !requirement.isOnceEnough && stored === null,
+    );
+    const decision = decide({ status, isExpected, requirements: [...failures, ...ofEach] });
     const own: Case = {
       name: stored ?? `${scenario} seed ${seed}`,
-      file: source.file,
+      file: required.source.file,
       wallMs,
-      failures,
-      result: {
-        status: trial.status,
-        why: trial.why,
-        violations: trial.violations,
-        // Only known bugs are reported, and a campaign keeps a case for every trial.
-        outside: trial.outside.filter(({ bug }) => bug !== undefined),
-      },
-      summary: describeBriefly(trial),
-      isExpected,
-      command: stored === null ? runCommand(named) : replayCommand(file ?? stored),
+      ...resultOfCase(decision, trial, describeBriefly(trial)),
+      command:
+        stored === null
+          ? this.#commandOf(trial, required)
+          : replayCommand(file ?? stored, this.question),
     };
     this.#cases.push({ scenario: position, seed, case: own });
-    for (const { check, observed } of unmet)
-      getOrCreate(this.#missed, check, () => new Map()).set(own, observed);
+    for (const failure of failures)
+      getOrCreate(this.#missed, failure.name, () => new Map()).set(own, failure);
+    return decision;
   }
 
-  /** Number of trials that had this verdict and were expected to. */
-  expected(verdict: Verdict): number {
-    return this.#asExpected.get(verdict) ?? 0;
+  #commandOf(trial: TrialSummary, { source, overrides = [] }: ScenarioRequirements): string {
+    // A trial that `--verdict-only` cut short has another fingerprint than a full run.
+    const fingerprint = trial.outcome === null ? undefined : trial.fingerprint;
+    const named = { scenario: source.argument, seed: trial.seed, variant: this.#variant };
+    return runCommand({ ...named, overrides, fingerprint, ...this.question });
   }
 
-  /** Describes the unmet requirements, naming the first few trials. */
+  #evidenceOf(scenario: string): ScenarioEvidence {
+    return getOrCreate(this.#evidence, scenario, () => new ScenarioEvidence());
+  }
+
+  #failedCases(): Case[] {
+    const missed = [...this.#missed.values()];
+    return this.cases.filter((one) => missed.some((trials) => trials.has(one)));
+  }
+
+  /**
+   * Decides the campaign and each of its scenarios, and tells the summary. `whole` is what the campaign itself
+   * left untested, such as a shard.
+   */
+  decide(summary: CampaignSummary, whole: readonly UntestedRequirement[]): Decision {
+    const untested = this.#scenarios.flatMap(({ name }) => {
+      const { unexpected, failed: failures, untested: across } = this.#evidenceOf(name);
+      const counts = summary.scenarios.get(name);
+      const own = across.list();
+      const requirements = [...failures, ...this.#missing(name), ...own];
+      if (counts !== undefined)
+        counts.decided = decideOn(worstStatus(counts.statuses), [unexpected], requirements).status;
+      return this.#scenarios.length === 1
+        ? own
+        : own.map((requirement) => ({ ...requirement, reason: `${name}: ${requirement.reason}` }));
+    });
+    const unexpected = [...this.#evidence.values()].map((evidence) => evidence.unexpected);
+    // No scenario can expect a campaign that cannot be trusted.
+    if (summary.isUntrusted || summary.trials === 0)
+      unexpected.push({ ...noStatuses(), inconclusive: 1 });
+    summary.decision = decideOn(summary.status, unexpected, [
+      ...this.#summed(),
+      ...whole,
+      ...untested,
+    ]);
+    return summary.decision;
+  }
+
+  /** Describes the failed requirements, naming the first few trials. */
   broken(): string[] {
-    const failed = this.cases.filter(({ failures }) => failures.length > 0);
-    const named = failed.slice(0, NAMED).map(({ name, failures }) => `${name}: ${failures[0]}`);
-    const more = failed.length - named.length;
+    const cases = this.#failedCases();
+    const named = cases.slice(0, NAMED).map(({ name, failures }) => `${name}: ${failures[0]}`);
+    const more = cases.length - named.length;
     return [
       ...named,
       ...(more > 0 ? [`and ${plural(more, "more trial")}`] : []),
-      ...this.#missing("expected"),
+      ...this.#scenarios.flatMap(({ name }) => this.#missing(name)).map(({ reason }) => reason),
     ];
   }
 
-  /** Describes each unmet requirement once, with its number of trials and the first of them. */
-  summed(): string[] {
+  /** Lists each failed requirement once, with its number of trials and the first of them. */
+  #summed(): FailedRequirement[] {
     const { cases } = this;
     const missed = [...this.#missed].sort(([a], [b]) => (a < b ? -1 : 1));
-    const sums = missed.map(([check, trials]) => {
+    const sums = missed.map(([name, trials]) => {
       const first = cases.find((one) => trials.has(one)) as Case;
-      const example = `${first.name}: ${trials.get(first)}`;
-      if (trials.size === 1) return example;
-      return `${grouped(trials.size)} of ${formatTrials(cases.length, this.#stored)} failed because of ${check}, such as ${example}`;
+      const failure = trials.get(first) as FailedRequirement;
+      const example = `${first.name}: ${failure.reason}`;
+      const cause = failure.kind === "condition" ? ` because of ${name}` : "";
+      const count = `${grouped(trials.size)} of ${formatTrials(cases.length, this.#stored)} failed${cause}`;
+      return { ...failure, reason: trials.size === 1 ? example : `${count}, such as ${example}` };
     });
-    return [...sums, ...this.#missing("expected")];
+    return [...sums, ...this.#scenarios.flatMap(({ name }) => this.#missing(name))];
   }
 
-  /** Describes the unmet expectations that do not fail the campaign, and the conditions that lacked load. */
-  warnings(): string[] {
-    const waived = this.#scenarios.flatMap(({ name }) => {
-      const first = this.#warned.get(name);
-      return first === undefined ? [] : `${name} seed ${first.seed}: ${first.warning}`;
-    });
-    return [
-      ...waived,
-      ...this.#missing("unenforced").map(notEnforced),
-      ...lighterLoadWarnings(this.failOn, this.#unsent),
-    ];
-  }
-
-  #missing(kind: "expected" | "unenforced"): string[] {
+  #missing(scenario: string): FailedRequirement[] {
+    const { expected } = this.#scenarios.find(
+      ({ name }) => name === scenario,
+    ) as ScenarioRequirements;
     // A user's variant may prevent the harm that a scenario expects of Kafka.
-    const expecting = isVariantPath(this.#variant) ? [] : this.#scenarios;
-    return expecting.flatMap(({ name, [kind]: expected }) => {
-      const seen = this.#clauses.get(name);
-      const clauses = (expected?.outside ?? []).filter((clause) => seen?.has(clause) === false);
-      return clauses.length === 0
-        ? []
-        : [`${name}: expected ${clauses.join(", ")} in some trial, but it never occurred`];
-    });
+    if (
+      isVariantPath(this.#variant) ||
+      !this.#cases.some((one) => this.#scenarios[one.scenario]?.name === scenario)
+    )
+      return [];
+    const { clauses } = this.#evidenceOf(scenario);
+    const absent = (expected.outside ?? []).filter((clause) => !clauses.has(clause));
+    const reason = `${scenario}: expected ${absent.join(", ")} in some trial, but it never occurred`;
+    return absent.length === 0
+      ? []
+      : [failed({ kind: "condition", name: expectationName("outside") }, reason)];
   }
+}
+
+/** The trials that ended as their scenario expects may have a worse status than those that decide. */
+function decideOn(
+  worst: CampaignSummary["status"],
+  unexpected: readonly StatusCounts[],
+  requirements: readonly Requirement[],
+): Decision {
+  const status = (["violated", "inconclusive"] as const).find((bad) =>
+    unexpected.some((counts) => counts[bad] > 0),
+  );
+  return decide({ status: status ?? worst, isExpected: status === undefined, requirements });
 }

@@ -4,26 +4,27 @@ import { resolve } from "node:path";
 import { JUNIT } from "../../campaign/files/output-kinds.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
 import { areOfZooKeeper } from "../../checks/bugs/releases.ts";
-import type { Scenario } from "../../scenario/scenario.ts";
 import {
   FAIL_ON_FORMS,
   type FailOn,
   parseFailOn,
   whyUnscoped,
 } from "../../trial/failure/conditions.ts";
-import { conditionsIn, whyUnmeasured } from "../../trial/failure/requirements.ts";
+import { conditionsIn } from "../../trial/failure/requirements.ts";
+import type { Decision } from "../../trial/gate/decide.ts";
 import { areSuspected, knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { statusLabel } from "../../trial/status.ts";
+import { type LabeledStatus, statusLabel } from "../../trial/status.ts";
 import { COMMAND } from "../../ui/report/terminal/safe-output.ts";
 import { type Paint, plural, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import type { Printer } from "../output.ts";
 
 /** Parses repeated or comma-separated `--fail-on` values. Throws UsageError. */
-export function readFailOn(values: readonly string[] = []): FailOn[] {
+export function readFailOn(values: readonly string[] = [], allowKnownBugs = false): FailOn[] {
+  if (allowKnownBugs && conditionsIn(values).includes("known-bug"))
+    throw new UsageError("--allow-known-bugs: cannot be combined with --fail-on known-bug");
   return conditionsIn(values).map((text) => {
     const failOn = parseFailOn(text);
     if (failOn !== null) return failOn;
@@ -33,20 +34,6 @@ export function readFailOn(values: readonly string[] = []): FailOn[] {
     const expected = lacksUnit ? `a unit, as in ${text}ms or ${text}s` : `one of ${FAIL_ON_FORMS}`;
     throw new UsageError(`--fail-on ${text}: expected ${expected}`);
   });
-}
-
-/** Throws UsageError if every one of the scenarios refuses a condition. */
-export function refuseUnmeasured(
-  values: readonly string[] | undefined,
-  scenarios: readonly Scenario[],
-): void {
-  for (const condition of conditionsIn(values)) {
-    const reasons = scenarios.map((scenario) => whyUnmeasured(condition, scenario));
-    if (reasons.length > 0 && reasons.every((why) => why?.isRefused))
-      throw new UsageError(
-        `--fail-on ${condition}: cannot be measured, because ${reasons[0]?.reason}`,
-      );
-  }
 }
 
 /** These lines precede the result, because they decide the exit code. */
@@ -61,50 +48,68 @@ export interface Case {
   /** The scenario file. */
   readonly file: string;
   readonly wallMs: number;
-  /** The unmet requirements. */
+  /** The status of the decision on it. */
+  readonly status: Decision["status"];
+  /** Its first line, with the label of that status. */
+  readonly headline: string;
+  /** Why it does not pass. Empty if it does. */
   readonly failures: readonly string[];
-  readonly result: Pick<TrialResult, "status" | "why" | "violations" | "outside">;
-  /** One line about what happened. May be empty. */
-  readonly summary: string;
-  /** True if the scenario's `expect:` asks for this verdict, so that it does not fail the case. */
-  readonly isExpected: boolean;
   /** The command that reproduces the trial. */
   readonly command: string;
 }
 
-/** Returns the reasons why a case failed, or an empty list if it did not. */
-function messagesOf({ failures, result, isExpected }: Case): readonly string[] {
-  if (failures.length > 0 || isExpected) return failures;
-  if (result.status === "inconclusive") return [`inconclusive: ${result.why ?? ""}`];
-  return result.violations.map(({ check, observed }) => `${check}: ${observed}`);
-}
+type CaseResult = Pick<Case, "status" | "headline" | "failures">;
 
-/** Adds a failed case if the command fails for a reason that none of its trials has. */
-export function withExitCode(
-  cases: readonly Case[],
-  code: ExitCode,
-  reasons: readonly string[],
-): readonly Case[] {
-  if (code === ExitCode.HELD || cases.some((one) => messagesOf(one).length > 0)) return cases;
-  const failures = reasons.length > 0 ? reasons : [`the command exited with ${code}`];
-  const status = code === ExitCode.VIOLATED ? "violated" : "inconclusive";
-  const whole: Case = {
-    name: "the command as a whole",
-    file: cases[0]?.file ?? "",
-    wallMs: 0,
-    failures,
-    result: { status, why: null, violations: [], outside: [] },
-    summary: failures.join("; "),
-    isExpected: false,
-    command: "",
+/** Words the decision on one trial. `happened` is one line about the trial, and may be empty. */
+export function resultOfCase(
+  decision: Decision,
+  trial: Pick<TrialResult, "why" | "violations" | "outside">,
+  happened: string,
+): CaseResult {
+  const bugs = knownBugsOf(trial);
+  const label = labelOf(decision.status, {
+    isSuspected: areSuspected(bugs),
+    isOfZooKeeper: areOfZooKeeper(bugs),
+  });
+  const reasons =
+    decision.exitCode === 1
+      ? [
+          ...decision.failed.map(({ reason }) => reason),
+          ...trial.violations.map(({ check, observed }) => `${check}: ${observed}`),
+        ]
+      : [
+          ...(trial.why === null ? [] : [trial.why]),
+          ...decision.untested.map(({ reason, remedy }) => `${reason}. ${remedy}`),
+        ].map((reason) => `inconclusive: ${reason}`);
+  return {
+    status: decision.status,
+    headline: `${label}  ${happened}`.trimEnd(),
+    failures: decision.exitCode === 0 ? [] : reasons.length > 0 ? reasons : [happened],
   };
-  return [...cases, whole];
 }
 
-function statusLine({ result, summary }: Case): string {
-  const isSuspected = areSuspected(knownBugsOf(result));
-  const isOfZooKeeper = areOfZooKeeper(knownBugsOf(result));
-  return `${statusLabel({ status: result.status, isSuspected, isOfZooKeeper })}  ${summary}`.trimEnd();
+export function labelOf(
+  status: Decision["status"],
+  bugs: Omit<LabeledStatus, "status"> = {},
+): string {
+  return statusLabel(
+    status === "failed" ? { status: "passed", hasFailed: true } : { ...bugs, status },
+  );
+}
+
+/** Adds a case for the whole command, if it does not pass and none of its trials has its status. */
+export function withWholeCase(
+  cases: readonly Case[],
+  decision: Decision,
+  happened: string,
+): readonly Case[] {
+  const isShown = cases.some(
+    ({ status, failures }) => status === decision.status && failures.length > 0,
+  );
+  if (decision.exitCode === 0 || isShown) return cases;
+  const result = resultOfCase(decision, { why: null, violations: [], outside: [] }, happened);
+  const file = cases[0]?.file ?? "";
+  return [...cases, { name: "the command as a whole", file, wallMs: 0, ...result, command: "" }];
 }
 
 /** Writes the JUnit file if `junit` names one, and prints annotations when running in a GitHub workflow. */
@@ -121,10 +126,10 @@ export function reportFailures(
     const place = `file=${property(relativePath(workspace, resolve(io.cwd, one.file)))},title=${property(one.name)}`;
     say([`${COMMAND}::${level} ${place}::${data([...messages, one.command].join("\n"))}`]);
   };
-  const failed = cases.filter((one) => messagesOf(one).length > 0);
-  for (const one of failed.slice(0, ANNOTATIONS)) annotate("error", one, messagesOf(one));
-  const bugs = cases.filter((one) => one.result.status === "known-bug" && !failed.includes(one));
-  for (const one of bugs.slice(0, ANNOTATIONS)) annotate("warning", one, [statusLine(one)]);
+  const failed = cases.filter((one) => one.failures.length > 0);
+  for (const one of failed.slice(0, ANNOTATIONS)) annotate("error", one, one.failures);
+  const bugs = cases.filter((one) => one.status === "known-bug" && !failed.includes(one));
+  for (const one of bugs.slice(0, ANNOTATIONS)) annotate("warning", one, [one.headline]);
   const more = failed.length - ANNOTATIONS;
   if (more > 0) say([`${COMMAND}::notice title=kafka-trial::${plural(more, "more trial")} failed`]);
 }
@@ -142,21 +147,19 @@ function property(text: string): string {
 }
 
 export function junitXml(cases: readonly Case[]): string {
-  const failed = cases.filter((one) => messagesOf(one).length > 0).length;
+  const failed = cases.filter((one) => one.failures.length > 0).length;
   const time = cases.reduce((sum, { wallMs }) => sum + wallMs, 0) / 1000;
   const totals = `tests="${cases.length}" failures="${failed}" time="${time.toFixed(3)}"`;
   const lines = cases.flatMap((one) => {
-    const { name, file, wallMs } = one;
+    const { name, file, wallMs, status, failures: messages } = one;
     const open = `    <testcase classname="kafka-trial" name="${xml(name)}" file="${xml(file)}" time="${(wallMs / 1000).toFixed(3)}"`;
-    const messages = messagesOf(one);
-    const { status } = one.result;
     const text = xml([...messages, one.command].join("\n"));
     const failure = `<failure message="${xml(messages[0] ?? "")}" type="${status}">${text}</failure>`;
     return [
       `${open}>`,
       `      <properties><property name="status" value="${status}"/></properties>`,
       ...(messages.length === 0 ? [] : [`      ${failure}`]),
-      `      <system-out>${xml(`${statusLine(one)}\n${one.command}`)}</system-out>`,
+      `      <system-out>${xml(`${one.headline}\n${one.command}`)}</system-out>`,
       "    </testcase>",
     ];
   });

@@ -24,24 +24,14 @@ export async function mergeCommandLine(
 ): Promise<ExitCode> {
   const path = new Store(io.cwd).newJournal(new Date());
   if (path === null) throw new UsageError("store/campaigns cannot be written");
-  const { missing } = mergeJournals(
+  const merged = mergeJournals(
     journals.flatMap((name) => expanded(name, io.cwd)),
     io.cwd,
     path,
     gateOf(io),
   );
   const resume = relativePath(io.cwd, path);
-  const code = await campaignCommandLine(
-    [],
-    { ...options, resume, runs: false, missingShards: missing },
-    io,
-  );
-  if (missing.length > 0) {
-    io.err(
-      `missing shards: ${missing.join(", ")}. To run their trials: trial campaign --resume ${resume}\n`,
-    );
-  }
-  return code;
+  return campaignCommandLine([], { ...options, resume, runs: false, merged }, io);
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import { availableParallelism } from "node:os";
-import { formatCoverage, formatExemptions } from "../../analysis/summary/format-coverage.ts";
+import { formatCoverage } from "../../analysis/summary/format-coverage.ts";
 import { Campaign } from "../../campaign/campaign.ts";
 import { REPORT } from "../../campaign/files/output-kinds.ts";
 import { Store } from "../../campaign/files/store.ts";
@@ -21,8 +21,8 @@ import { modelRunner } from "../../campaign/workers/work.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
-import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
-import { campaignJson } from "../../ui/report/files/json.ts";
+import { campaignOutcome, decided } from "../../ui/report/campaign-outcome.ts";
+import { campaignJson, decisionJson } from "../../ui/report/files/json.ts";
 import { sweepTables } from "../../ui/report/sweep-table.ts";
 import { distinctFailures, leadingFile } from "../../ui/report/terminal/campaign-findings.ts";
 import { commandLines, overrideArguments } from "../../ui/report/terminal/commands.ts";
@@ -41,7 +41,8 @@ import { readWith } from "../request/with-option.ts";
 import { type CampaignCommandOptions, conduct, exitCodeOf } from "./campaign-command.ts";
 import { type CampaignPlan, planCampaign } from "./campaign-plan.ts";
 import { CampaignRequirements } from "./campaign-requirements.ts";
-import { readFailOn, reportFailures, withExitCode } from "./ci-output.ts";
+import { readFailOn, reportFailures, withWholeCase } from "./ci-output.ts";
+import { idleScenarios, untestedSeeds } from "./untested-seeds.ts";
 
 export async function sweepCommandLine(
   names: readonly string[],
@@ -52,7 +53,7 @@ export async function sweepCommandLine(
   const combinations = readWith(values);
   const bail = readCount("--bail", options.bail, 1);
   const workers = readWorkers(options.workers) ?? availableParallelism();
-  readFailOn(options.failOn);
+  readFailOn(options.failOn, options.allowKnownBugs);
   if (names.length === 0) {
     throw new UsageError("--with: expected a scenario, as in trial campaign leader-crash --with");
   }
@@ -69,7 +70,7 @@ export async function sweepCommandLine(
   const title = `${scenarios} ${given.join(" ")}, ${describeSeeds(range)}`;
   const summary = new CampaignSummary(alternatives);
   const sums = new SweepSums(alternatives);
-  const requirements = new CampaignRequirements(options.failOn ?? [], alternatives, variant);
+  const requirements = new CampaignRequirements(options, alternatives, variant);
   const scenarioOf = (name: string) => alternatives.find((one) => one.name === name)?.scenario;
   const onTrial = (trial: TrialSummary) => {
     const { failureFile: text, seed, scenario: name } = trial;
@@ -80,7 +81,7 @@ export async function sweepCommandLine(
     sums.add(trial);
     requirements.add(trial);
   };
-  const schedule = new SweepSchedule(alternatives, range, variant);
+  const schedule = new SweepSchedule(alternatives, range, variant, options);
   const runner = namedRunner(await modelRunner(workers, io.extensions), alternatives);
   const campaign = new Campaign({
     scenarios: alternatives,
@@ -88,7 +89,7 @@ export async function sweepCommandLine(
     runner,
     budgetMs,
     bail,
-    failsDemand: (trial) => requirements.unmetBy(trial).length > 0,
+    failsDemand: (trial) => requirements.failedBy(trial).length > 0,
     onTrial,
     now: io.now,
   });
@@ -97,39 +98,45 @@ export async function sweepCommandLine(
   const tables = sweepTables(alternatives, sums, variant, ({ source, overrides }) =>
     scenarioOfSeed({ source, overrides, variant }, String(range.from), io),
   );
-  const failures = requirements.broken();
+  const decision = requirements.decide(summary, [
+    ...untestedSeeds(summary),
+    ...idleScenarios(summary),
+  ]);
+  const code = exitCodeOf(summary, decision);
   const outcome = campaignOutcome(summary);
-  const warnings = [...outcome.warnings.map(({ warning }) => warning), ...requirements.warnings()];
+  const warnings = outcome.warnings.map(({ warning }) => warning);
   const verbose = options.verbose === true;
   const coverage = summary.coverage.coverage();
-  const checked = verbose ? formatCoverage(coverage) : formatExemptions(coverage, summary.status);
   const setup = [
     ...settingLines(plan.notes, verbose),
     field("Campaign", title),
-    ...(checked === "" ? [] : [field("Checked", checked)]),
+    ...(verbose ? [field("Checked", formatCoverage(coverage))] : []),
   ];
   const failed = distinctFailures(summary, verbose);
   store.offer(leadingFile(failed));
   warnAboutStore(store, io);
   const screen = { outcome, tables, failed, warnings, setup, verbose };
-  say(sweepLines({ ...screen, failures: requirements.summed() }, colors));
-  const cases = withExitCode(requirements.cases, exitCodeOf(summary, requirements), failures);
+  say(sweepLines({ ...screen, decision }, colors));
+  const cases = withWholeCase(requirements.cases, decision, outcome.headline);
   reportFailures(cases, options.junit, say, io);
   let report: string | null = null;
   if (page !== undefined) {
     const { writeSweepReport } = await import("../run/report-option.ts");
-    report = writeSweepReport(page, { title: describeSeeds(range), warnings, tables }, io);
+    const { status, headline } = outcome;
+    const failure = code === 0 ? null : decided({ status, headline, rows: [] }, summary);
+    report = writeSweepReport(page, { title: describeSeeds(range), warnings, failure, tables }, io);
     if (report !== null) say(commandLines([["Report", report]]));
   }
   if (options.json === true) {
     const json = {
       ...campaignJson(summary, TOOL),
-      demandsNotMet: failures,
+      ...decisionJson(decision, io.outputs.exitCode(code)),
+      demandsNotMet: requirements.broken(),
       with: withJson(alternatives, sums),
     };
     io.out(jsonLine(report === null ? json : { ...json, report }));
   }
-  return exitCodeOf(summary, requirements);
+  return code;
 }
 
 /** Validates every combination before anything runs. Throws ScenarioError. */

@@ -20,7 +20,7 @@ const SCREENS = [
   "cli/validate/explore-quorum-screen.ts",
   "cli/validate/explore-real.ts",
   "cli/validate/explore-screen.ts",
-  "analysis/summary/failed-summary.ts",
+  "analysis/summary/decided-summary.ts",
   "analysis/summary/finding-rows.ts",
   "analysis/summary/row.ts",
   "analysis/summary/summary.ts",

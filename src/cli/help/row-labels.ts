@@ -11,6 +11,9 @@ const OF_TRIALS: Labels = {
   "server log": "An error that a real broker or controller logged, with the entries before it.",
   logged: "The first unexpected exception in the logs of a failed trial on real Kafka.",
   result: "What happened to the records in a trial that missed a requirement.",
+  fails: "The records that a known bug lost. That fails a command, unless you allow known bugs.",
+  untested: "What your input requires, but the trials did not test. The result cannot be a pass.",
+  "to test it": "The change to your input that would let an untested requirement be tested.",
   held: "The guarantees that were checked to the end of the trial, and never failed.",
   "not held": "The guarantees that failed, even if your settings or a known bug explain that.",
   "no effect":
@@ -25,7 +28,8 @@ const OF_TRIALS: Labels = {
   also: "Further findings of the same check.",
   "also failed": "The other checks that failed, often as a consequence of the first.",
   reason: "Why a trial could not be completed or checked.",
-  warning: "A fact that limits what the result shows, such as a fault that never fired.",
+  warning:
+    "A fact about the cost of a trial, or about this machine. It does not qualify the result.",
   note: "A remark that cannot change the result, such as a setting that Kafka ignores too, or an expected clause that did not occur.",
   cause: "The waiver or known bug that explains the first line, if that is not about records.",
   evidence: "The event in this trial that made the waiver apply.",

@@ -10,6 +10,7 @@ import { prepare } from "../../campaign/trial-request.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { expectedOfEach } from "../../trial/failure/requirements.ts";
+import type { Question } from "../../trial/gate/question.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
 import { type CampaignTrial, findTrial, worstFirst } from "../../ui/report/files/campaign-trial.ts";
 import { trialCommands } from "../../ui/report/terminal/commands.ts";
@@ -26,6 +27,7 @@ export interface LinkedCampaign {
   readonly scenarios: readonly CampaignScenario[];
   readonly variant: string | null;
   readonly kafka: RealKafka | null;
+  readonly question: Question;
 }
 
 /** Returns the URL of each report, relative to `page`. Real Kafka is too slow to get any. */
@@ -40,7 +42,10 @@ export function writeLinkedReports(
   for (const trial of campaign.kafka === null ? notableTrials(campaign) : []) {
     const { file, scenario, seed } = trial;
     if (file === null && folder === page) continue;
-    const html = file === null ? seedReport(trial, campaign, io) : failureReport(file, io);
+    const html =
+      file === null
+        ? seedReport(trial, campaign, io)
+        : failureReport(file, io, campaign.question.allowKnownBugs);
     if (html === null) continue;
     const name = `${encodeURIComponent(scenario)}-${folderName(seed, campaign.variant)}.html`;
     const path = file === null ? joinPath(folder, name) : joinPath(dirname(file), "report.html");
@@ -81,7 +86,7 @@ function notableTrials({ summary, trials }: LinkedCampaign): CampaignTrial[] {
 /** Returns null if the seed no longer gives the campaign's trial, as may happen after `--resume`. */
 function seedReport(
   trial: CampaignTrial,
-  { scenarios, variant }: LinkedCampaign,
+  { scenarios, variant, question }: LinkedCampaign,
   { extensions }: Io,
 ): string | null {
   const { seed, fingerprint } = trial;
@@ -90,7 +95,7 @@ function seedReport(
   if (!scenario?.source.text || fingerprint === null) return null;
   const { source, overrides = [], notes = [] } = scenario;
   const commands = trialCommands(
-    { scenario: source.argument, seed, variant, overrides, fingerprint },
+    { scenario: source.argument, seed, variant, overrides, fingerprint, ...question },
     null,
   );
   try {
@@ -100,7 +105,7 @@ function seedReport(
       ...others,
       scenario: { ...resolved, expected: expectedOfEach(resolved.expected) },
     };
-    return repeatedReport({ options, overrides, commands }, fingerprint);
+    return repeatedReport({ options, overrides, commands, ...question }, fingerprint);
   } catch (error) {
     if (error instanceof UsageError || error instanceof ScenarioError) return null;
     throw error;

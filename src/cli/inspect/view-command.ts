@@ -3,7 +3,7 @@
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
 import { repetitionOf } from "../../analysis/replay/recorded-property.ts";
-import { withFailures } from "../../analysis/summary/failed-summary.ts";
+import { withDecision } from "../../analysis/summary/decided-summary.ts";
 import { type Summary, summarize } from "../../analysis/summary/summary.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { CodeWithheld } from "../../campaign/code/code-gate.ts";
@@ -17,7 +17,9 @@ import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { findingsOf, type TrialFinding } from "../../trial/failure/findings.ts";
-import { type Demands, unmetDemands } from "../../trial/failure/requirements.ts";
+import type { Demands } from "../../trial/failure/requirements.ts";
+import type { Decision } from "../../trial/gate/decide.ts";
+import { decideTrial, demandsOn } from "../../trial/gate/question.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { variantName } from "../../trial/variant/names.ts";
@@ -65,6 +67,9 @@ export interface Viewed {
   readonly file?: FailureFile;
   /** The values of `--fail-on`, if the command has that flag. */
   readonly failOn?: Demands["failOn"];
+  readonly allowKnownBugs?: boolean | undefined;
+  /** The decision, if the command has made one. */
+  readonly decision?: Decision;
   /** The finding to open on, if it is not the headline's. */
   readonly finding?: TrialFinding;
 }
@@ -113,7 +118,8 @@ export async function viewCommandLine(
   io.outputs.write(name, text, kind);
   const bytes = Buffer.byteLength(text);
   if (options.json === true) {
-    const { status, verdict, fingerprint, seed } = trial;
+    const { verdict, fingerprint, seed } = trial;
+    const status = recording.summary.hasFailed ? "failed" : trial.status;
     printWarnings(warningsIn(recording), io);
     io.out(`${JSON.stringify({ file: name, bytes, status, verdict, fingerprint, seed })}\n`);
   } else {
@@ -121,7 +127,9 @@ export async function viewCommandLine(
       [
         headlineLine(recording.summary, paint(false)),
         ...rowLines(
-          recording.summary.rows.filter(({ role }) => role === "property" || role === "warning"),
+          recording.summary.rows.filter(
+            ({ role }) => role === "property" || role === "warning" || role === "requirement",
+          ),
         ),
         `  ${trial.scenario.name}, seed ${trial.seed}`,
         `  ${plural(trial.events, "event")}, fingerprint ${trial.fingerprint}`,
@@ -197,11 +205,11 @@ function findOther(
 }
 
 /** Returns a failure file's report, or null if it needs withheld code, or real Kafka, which is too slow. */
-export function failureReport(path: string, io: Io): string | null {
+export function failureReport(path: string, io: Io, allowKnownBugs?: boolean): string | null {
   try {
     const viewed = fromFailure(path, io, { ignores: ["real"] });
     if (realKafkaOf(viewed.file) !== null) return null;
-    const recording = record(viewed);
+    const recording = record({ ...viewed, allowKnownBugs });
     return reportHtml({ title: reportTitle(recording), recording });
   } catch (error) {
     if (!(error instanceof CodeWithheld)) throw error;
@@ -265,15 +273,13 @@ function openingFinding(viewed: Viewed, result: TrialResult): TrialFinding | und
 
 /** Returns the trial's summary, headed by whatever else it fails. */
 export function summaryOf(viewed: Viewed, result: Recording["trial"]): Summary {
-  const { file, options } = viewed;
-  const summary = summarize(result, false, { ...demandsOf(viewed), property: file?.property });
+  const { file, options, allowKnownBugs } = viewed;
+  const question = { ...demandsOf(viewed), allowKnownBugs, isShipped: options.scenario.isShipped };
+  const required = { ...demandsOn(question, result), property: file?.property };
+  const summary = summarize(result, false, required);
   if (file?.property !== undefined)
     return withPropertyFailure(summary, file.property, repetitionOf(file, options, result));
-  const unmet = result.verdict === "held" ? unmetDemands(demandsOf(viewed), result) : [];
-  return withFailures(
-    summary,
-    unmet.map(({ observed }) => observed),
-  );
+  return withDecision(summary, viewed.decision ?? decideTrial(question, result));
 }
 
 /**

@@ -1,4 +1,5 @@
 /** `trial replay` and `trial view` for the failure file of a test that operated a `SimulatedCluster`. */
+
 import type { Summary } from "../../analysis/summary/summary.ts";
 import { type Call, type CallFile, callLines } from "../../api/fast-check/call-file.ts";
 import {
@@ -7,6 +8,7 @@ import {
   unmetByVariantOf,
 } from "../../api/fast-check/simulated-cluster.ts";
 import { REPORT } from "../../campaign/files/output-kinds.ts";
+import { decide } from "../../trial/gate/decide.ts";
 import { callReportHtml } from "../../ui/report/files/call-report.ts";
 import { headlineLine, rowLines } from "../../ui/report/terminal/summary-lines.ts";
 import { paint } from "../../ui/report/terminal/text.ts";
@@ -33,7 +35,17 @@ export function replayCallFile(
 ): Omit<ReplayReport, "file" | "wallMs"> {
   rejectOptions(
     options,
-    ["json", "verbose", "variations", "budget", "workers", "junit", "code"],
+    [
+      "json",
+      "verbose",
+      "variations",
+      "budget",
+      "workers",
+      "junit",
+      "code",
+      "runCode",
+      "allowKnownBugs",
+    ],
     path,
   );
   const { summary, calls, fingerprint } = replay(file, path);
@@ -41,13 +53,14 @@ export function replayCallFile(
   output.say([headlineLine(summary, output.colors), "", ...rowLines(summary.rows), "", ...lines]);
   const sameFingerprint = fingerprint === file.fingerprint;
   const { status, headline } = summary;
+  const { exitCode } = decide({ status, requirements: [] });
   const property = { message: file.message };
   const replayed = { sameFingerprint, recordedFingerprint: file.fingerprint };
   return {
-    exitCode: status === "violated" ? ExitCode.VIOLATED : ExitCode.UNKNOWN,
+    exitCode,
     status,
     summary: [headline],
-    result: { status, fingerprint, property, calls, replay: replayed },
+    result: { status, exitCode, fingerprint, property, calls, replay: replayed },
   };
 }
 
@@ -57,7 +70,7 @@ export function viewCallFile(
   options: { readonly out?: string; readonly json?: boolean },
   io: Io,
 ): ExitCode {
-  rejectOptions(options, ["json", "out", "code"], path);
+  rejectOptions(options, ["json", "out", "code", "runCode"], path);
   const { summary, calls, fingerprint } = replay(file, path);
   const name = options.out ?? `commands-${fingerprint.slice(0, 8)}.html`;
   const html = callReportHtml(summary, calls);

@@ -8,7 +8,7 @@ import { CodeWithheld } from "../../campaign/code/code-gate.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
-import { runJson } from "../../ui/report/files/json.ts";
+import { runJson, trialDecisionJson } from "../../ui/report/files/json.ts";
 import {
   newestCommands,
   type ReplayChanges,
@@ -118,7 +118,8 @@ async function replayFailure(
   const { result, wallMs } = executed;
   const replay = { ...request, trial, result, exposure };
   const verdict = await judgeReplay(replay, limits, output);
-  const { exitCode, summary, failures, variations } = verdict;
+  const { decision, summary, variations } = verdict;
+  const exitCode = variations?.isInterrupted ? ExitCode.INTERRUPTED : decision.exitCode;
   const differences = changes.map(formatChange);
   if (request.formerScenario === null && (isGiven(options.set) || isGiven(options.config)))
     differences.push("no setting differs from the recording");
@@ -127,25 +128,22 @@ async function replayFailure(
     ...items("Changed", differences),
   ];
   const commands = [...replayCommands(path, options), ...newestCommands(result, path, options)];
-  printResult({ ...executed, summary }, trial, commands, output, { failures, below });
+  printResult({ ...executed, summary }, trial, commands, output, { below });
   const added = {};
   for (const part of parts) Object.assign(added, await part.report(result));
   output.say(variationLines(variations));
-  const { status, headline } = summary;
-  const isUnproven = status === "violated" || status === "inconclusive";
-  const isOverruled = isUnproven && (file.property !== undefined || status !== result.status);
   const json = {
     ...runJson(result, { tool: TOOL, wallMs, file: path }),
-    ...(isOverruled && { status, verdict: status === "violated" ? status : "unknown", headline }),
+    ...trialDecisionJson(decision, summary.headline, output.io.outputs.exitCode(exitCode)),
     ...(file.property && { property: file.property }),
     ...added,
-    failures,
+    failures: decision.failed.map(({ reason }) => reason),
     replay: { ...recordingJson(file, result), ...(changes.length > 0 && { changes }) },
     ...(variations && { variations }),
   };
   return {
     exitCode,
-    status,
+    status: decision.status,
     summary: [...briefLines(replay, verdict), ...differences],
     result: json,
   };
@@ -154,11 +152,14 @@ async function replayFailure(
 /** The part of the screen that a list of replays shows. */
 function briefLines(
   { file, result, hasFailed }: Replay,
-  { exitCode, summary, failures, variations }: ReplayVerdict,
+  { decision, summary, variations }: ReplayVerdict,
 ): string[] {
-  const isVaried = variations !== null && exitCode !== ExitCode.UNKNOWN;
+  const isVaried = variations !== null && decision.status !== "inconclusive";
   return [
-    isVaried ? describeVariations(variations) : (failures[0] ?? summary.headline),
+    isVaried ? describeVariations(variations) : (decision.failed[0]?.reason ?? summary.headline),
+    ...(decision.status === "inconclusive"
+      ? decision.untested.slice(0, 1).map(({ remedy }) => remedy)
+      : []),
     ...(hasFailed ? [] : ["this file records no failure"]),
     ...summary.rows.flatMap(({ role, lines }) => (role === "property" ? lines : [])),
     ...result.warnings.filter((warning) => !file.warnings?.includes(warning)),

@@ -1,14 +1,14 @@
 /** The result of one file's replay, as folders, tests and JUnit files report it. */
-import type { Status } from "../../trial/status.ts";
+import type { Decision } from "../../trial/gate/decide.ts";
 import { type ReplayChanges, replayCommand } from "../../ui/report/terminal/commands.ts";
-import { reportFailures } from "../campaign/ci-output.ts";
+import { labelOf, reportFailures } from "../campaign/ci-output.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Output } from "../output.ts";
 
 export interface ReplayReport {
   readonly file: string;
   readonly exitCode: ExitCode;
-  readonly status: Status;
+  readonly status: Decision["status"];
   /** The reason for the exit code, followed by what has changed and what limits the result. */
   readonly summary: readonly string[];
   /** What `--json` prints for this file. */
@@ -27,9 +27,8 @@ export function reportToCi(
     file,
     wallMs,
     failures: exitCode === ExitCode.HELD ? [] : summary,
-    result: { status, why: null, violations: [], outside: [] },
-    summary: summary.join("\n"),
-    isExpected: false,
+    status,
+    headline: `${labelOf(status)}  ${summary.join("\n")}`,
     command: replayCommand(file, flags),
   }));
   reportFailures(cases, flags.junit, say, io);

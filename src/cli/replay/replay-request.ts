@@ -8,6 +8,7 @@ import { propertyPathOf } from "../../campaign/files/property-file.ts";
 import { type OpenedFailure, readFailureFile } from "../../campaign/files/read-failure.ts";
 import { memoryError } from "../../campaign/memory.ts";
 import type { Conditions } from "../../campaign/twins/twin-job.ts";
+import { rejectUntestable } from "../../campaign/untestable.ts";
 import { variantDigest } from "../../campaign/variants/variant-files.ts";
 import { withKind } from "../../checks/waivers/outside.ts";
 import { LOSS } from "../../explore/partition/harms/record-harms.ts";
@@ -17,7 +18,7 @@ import { conditionsIn, hasDemands } from "../../trial/failure/requirements.ts";
 import { NEVER_DIFFERED } from "../../trial/variant/report.ts";
 import type { ReplayChanges } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import { readFailOn, refuseUnmeasured } from "../campaign/ci-output.ts";
+import { readFailOn } from "../campaign/ci-output.ts";
 import type { Io } from "../io.ts";
 import { readVariant } from "../options.ts";
 import { readSettingsOptions } from "../request/settings-option.ts";
@@ -52,7 +53,7 @@ export function readReplayVariant(variant: string | undefined, cwd: string): str
 
 /** Throws UsageError or ScenarioError. */
 export function readReplayRequest(path: string, flags: ReplayChanges, io: Io): ReplayRequest {
-  const { kafka, zookeeper, patch } = flags;
+  const { kafka, zookeeper, patch, allowKnownBugs } = flags;
   const given = readReplayVariant(flags.variant, io.cwd);
   const isReplaced = flags.variant !== undefined;
   const gate = gateOf(io);
@@ -88,7 +89,8 @@ export function readReplayRequest(path: string, flags: ReplayChanges, io: Io): R
     now: variant ?? undefined,
   };
   const added = conditionsIn(flags.failOn);
-  refuseUnmeasured(added, [file.scenario]);
+  // The recorded faults may miss, so only the conditions are tested here.
+  rejectUntestable(added, [{ scenario: { ...file.scenario, faults: [], admin: [] }, drawn: [] }]);
   const demands =
     added.length === 0 ? {} : { failOn: conditionsIn([...(stored.failOn ?? []), ...added]) };
   return {
@@ -96,8 +98,8 @@ export function readReplayRequest(path: string, flags: ReplayChanges, io: Io): R
     formerScenario: changes.length === 0 ? null : patched.scenario,
     changes: variant === stored.variant ? changes : [replaced, ...changes],
     notes,
-    conditions: { ...conditions, ...demands },
-    addedConditions: readFailOn(added),
+    conditions: { ...conditions, ...demands, allowKnownBugs, isShipped: stored.isShipped },
+    addedConditions: readFailOn(added, allowKnownBugs),
     hasFailed,
     isRepair: hasFailed && (isEdited || needsNoVariant),
     admitsCopy: () =>

@@ -8,14 +8,12 @@ import { rateOf } from "../../campaign/results/odds.ts";
 import type { TwinResult } from "../../campaign/twins/twin-job.ts";
 import { anchorsOf, stepsOf, variationsOf } from "../../campaign/twins/variations.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
-import { hasDemands } from "../../trial/failure/requirements.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { commandLines, replayCommand } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
 import { plural } from "../../util/numbers.ts";
 import { orElse } from "../../util/or-else.ts";
-import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { readCount } from "../options.ts";
 import { warnAboutStore } from "../output.ts";
@@ -42,8 +40,13 @@ export interface Variations {
   /** These could not be judged, or none of their faults happened. */
   readonly inconclusive: number;
   /** The first one that fails, which ends the search. `file` is null if it could not be stored. */
-  readonly failed: { readonly headline: string; readonly file: string | null } | null;
-  readonly exitCode: ExitCode;
+  readonly failed: {
+    readonly headline: string;
+    readonly file: string | null;
+    /** True if it only shows the recorded known bug again, with no harm that fails a command. */
+    readonly isAllowed: boolean;
+  } | null;
+  readonly isInterrupted: boolean;
 }
 
 const DEFAULT_VARIATIONS = 20;
@@ -91,27 +94,21 @@ export async function runVariations(
           }
         }
       });
-      if (failure !== undefined) return { ...tally, ...stored(failure, replay, io) };
-      const isOpen = tally.passed === 0 || (file.verdict === "unknown" && tally.inconclusive > 0);
-      const exitCode = isOpen ? ExitCode.UNKNOWN : ExitCode.HELD;
-      return {
-        ...tally,
-        failed: null,
-        exitCode: runner.isInterrupted ? ExitCode.INTERRUPTED : exitCode,
-      };
+      const failed = failure === undefined ? null : stored(failure, replay, io);
+      return { ...tally, failed, isInterrupted: failed === null && runner.isInterrupted };
     },
   );
 }
 
 function stored(
-  { headline, file: varied }: NonNullable<TwinResult["failure"]>,
+  { headline, file: varied, isAllowed }: NonNullable<TwinResult["failure"]>,
   {
     file: { overrides, drawn, failOn, expected, isShipped },
-    conditions: { property, checks = [] },
+    conditions: { property },
   }: ReplayRequest,
   io: Io,
-): Pick<Variations, "failed" | "exitCode"> {
-  const { scenario, fingerprint, variant, verdict } = varied;
+): Variations["failed"] {
+  const { scenario, fingerprint, variant } = varied;
   const text = formatFailureFile({
     ...varied,
     overrides,
@@ -129,10 +126,7 @@ function stored(
   if (property && predicate) gateOf(io).open(property.path, predicate);
   const file = store.writeFailure(`${scenario.name}-varied`, fingerprint, variant, text, predicate);
   warnAboutStore(store, io);
-  // A known bug by itself fails no command.
-  const isRequired = varied.property || checks.length > 0 || hasDemands({ failOn, expected });
-  const exitCode = verdict === "violated" || isRequired ? ExitCode.VIOLATED : ExitCode.HELD;
-  return { failed: { headline, file }, exitCode };
+  return { headline, file, isAllowed };
 }
 
 export function describeVariations({ planned, passed, inconclusive, failed }: Variations): string {

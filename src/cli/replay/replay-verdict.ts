@@ -10,18 +10,20 @@ import {
   whyHiddenBySettings,
   whyStillAllowed,
 } from "../../analysis/replay/recorded-situation.ts";
+import { withDecision } from "../../analysis/summary/decided-summary.ts";
 import { type Summary, summarize } from "../../analysis/summary/summary.ts";
 import { assertChecksHeld } from "../../api/assert-checks.ts";
 import { assertedChecks, recheckProperty } from "../../campaign/twins/property-recheck.ts";
-import { failureUnder, unmetConditions } from "../../campaign/twins/twin-job.ts";
+import { failedConditions, failureUnder } from "../../campaign/twins/twin-job.ts";
 import { locateVariant } from "../../campaign/variants/variant-files.ts";
-import { isVacuous } from "../../trial/failure/requirements.ts";
-import type { TrialResult } from "../../trial/result.ts";
+import { failed, type Requirement } from "../../scenario/requirement.ts";
+import { type Decision, decide } from "../../trial/gate/decide.ts";
+import { requirementsOf } from "../../trial/gate/question.ts";
+import type { TrialResult, Verdict } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
 import type { Variant } from "../../trial/variant/variant.ts";
 import { firstLineOf } from "../../util/first-line.ts";
-import { ExitCode } from "../exit-code.ts";
 import type { Output } from "../output.ts";
 import type { ReplayRequest } from "./replay-request.ts";
 import {
@@ -41,57 +43,67 @@ export interface Replay extends ReplayRequest {
 type Control = Pick<Replay, "trial" | "result" | "exposure"> & { readonly times: RecordTimes };
 
 export interface ReplayVerdict {
-  readonly exitCode: ExitCode;
+  readonly decision: Decision;
+  /** It shows the decision. */
   readonly summary: Summary;
-  /** The unmet requirements, and the variation that failed. */
-  readonly failures: readonly string[];
   readonly variations: Variations | null;
 }
+
+const FIX = { kind: "check", name: "the fix" } as const;
 
 export async function judgeReplay(
   replay: Replay,
   limits: VariationLimits,
   { io, verbose }: Output,
 ): Promise<ReplayVerdict> {
-  const { result, conditions, hasFailed } = replay;
+  const { file, result, conditions, hasFailed } = replay;
+  const failures = failedConditions(conditions, result);
+  const untested = requirementsOf(conditions, result).filter(({ state }) => state === "untested");
+  const verdictOn = (
+    summary: Summary,
+    variations: Variations | null = null,
+    more: readonly Requirement[] = [],
+  ): ReplayVerdict => {
+    const requirements = [...failures, ...more, ...untested];
+    const decision = decide({ status: summary.status, requirements });
+    return { decision, summary: withDecision(summary, decision), variations };
+  };
   const summary = summaryOf(replay, verbose);
-  const failures = unmetConditions(conditions, result);
-  const unvaried = { summary, failures, variations: null };
-  if (failures.length > 0 || summary.status === "violated")
-    return { ...unvaried, exitCode: ExitCode.VIOLATED };
-  if (summary.status === "inconclusive") return { ...unvaried, exitCode: ExitCode.UNKNOWN };
-  if (isVacuous(replay.addedConditions, result.outcome))
-    return {
-      ...unvaried,
-      summary: inDoubt(summary, "every send failed"),
-      exitCode: ExitCode.UNKNOWN,
-    };
-  // A known bug by itself fails no command.
-  const passed = { ...unvaried, exitCode: ExitCode.HELD };
-  if (failureUnder(conditions, result) !== null) return passed;
-  if (!hasFailed && replay.addedConditions.length === 0) return passed;
+  const unvaried = verdictOn(summary);
+  if (unvaried.decision.exitCode !== 0 || failureUnder(conditions, result) !== null)
+    return unvaried;
+  if (!hasFailed && replay.addedConditions.length === 0) return unvaried;
   const control = controlOf(replay);
-  if (!hasFailed && !mayFailAsRecorded(replay, control)) return passed;
+  if (!hasFailed && !mayFailAsRecorded(replay, control)) return unvaried;
   const variations = await runVariations(replay, control?.times ?? null, limits, io);
-  const exitCode = variations?.exitCode ?? ExitCode.HELD;
-  const varied = { ...unvaried, variations, exitCode };
+  if (variations?.failed?.isAllowed)
+    return verdictOn(
+      { ...summary, status: "known-bug", headline: describeVariations(variations) },
+      variations,
+    );
   if (variations?.failed) {
     const own = { ...summary, headline: `with the recorded timing: ${summary.headline}` };
-    return { ...varied, summary: own, failures: [describeVariations(variations)] };
+    return verdictOn(own, variations, [failed(FIX, describeVariations(variations))]);
   }
-  if (exitCode === ExitCode.INTERRUPTED) return varied;
-  const doubt =
-    whyUntested(replay, control) ??
-    (exitCode === ExitCode.UNKNOWN ? "too few variations were conclusive" : null);
-  if (doubt === null) return varied;
-  return { ...varied, summary: inDoubt(summary, doubt), exitCode: ExitCode.UNKNOWN };
+  const doubt = variations?.isInterrupted
+    ? "it was interrupted"
+    : (whyUntested(replay, control) ?? whyTooFew(variations, file.verdict));
+  return verdictOn(doubt === null ? summary : inDoubt(summary, doubt), variations);
+}
+
+/** The variations are a sample, so one that proves nothing is left out, unless that was the recorded failure. */
+function whyTooFew(variations: Variations | null, recorded: Verdict): string | null {
+  if (variations === null) return null;
+  const { passed, inconclusive } = variations;
+  const isOpen = passed === 0 || (recorded === "unknown" && inconclusive > 0);
+  return isOpen ? "too few variations were conclusive" : null;
 }
 
 /** `--fail-on` can make a failure of a recording that had none. Only changed settings can be undone here. */
 function mayFailAsRecorded({ file, result, conditions }: Replay, control: Control | null): boolean {
   if (control?.result.fingerprint !== file.fingerprint)
     return result.fingerprint !== file.fingerprint;
-  return unmetConditions(conditions, control.result).length > 0;
+  return failedConditions(conditions, control.result).length > 0;
 }
 
 function inDoubt({ headline, rows }: Summary, doubt: string): Summary {
@@ -191,6 +203,6 @@ function whyBugAvoided(replay: Replay): string | null {
   );
   if (faulty === undefined) return null;
   const { status } = summaryOf({ ...replay, trial: unchanged, result: control }, false);
-  if (status !== "violated" && unmetConditions(conditions, control).length === 0) return null;
+  if (status !== "violated" && failedConditions(conditions, control).length === 0) return null;
   return `your ${faulty.decision} never decided differently from Kafka here, and still fails without the other changes`;
 }

@@ -15,7 +15,7 @@ import {
   type ShrinkResult,
 } from "../../analysis/shrink/shrink.ts";
 import { findTarget } from "../../analysis/shrink/target.ts";
-import { withFailures } from "../../analysis/summary/failed-summary.ts";
+import { withDecision } from "../../analysis/summary/decided-summary.ts";
 import {
   BRIEF_STORY_EVENTS,
   type Summary,
@@ -32,6 +32,8 @@ import { CannotRunKafka } from "../../cluster/errors.ts";
 import type { NarratedEvent } from "../../trial/events.ts";
 import type { Requirements } from "../../trial/failure/findings.ts";
 import { unmetDemands } from "../../trial/failure/requirements.ts";
+import { decide } from "../../trial/gate/decide.ts";
+import { failedDemand } from "../../trial/gate/question.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
@@ -318,8 +320,9 @@ function shrunkSummary(
     row.role === "story" ? storyRow(whole, BRIEF_STORY_EVENTS, told) : row,
   );
   if (property) return withPropertyFailure({ ...own, rows }, property, "live");
-  const failures = unmetDemands(required, whole).map(({ observed }) => observed);
-  return withFailures({ ...own, rows }, failures);
+  // Shrinking changes the question on purpose, so only the demand that it kept counts.
+  const requirements = unmetDemands(required, whole).map(failedDemand);
+  return withDecision({ ...own, rows }, decide({ status: whole.status, requirements }));
 }
 
 /** The command that runs a shrunk trial from its scenario file. */

@@ -59,7 +59,7 @@ export function readFailureArgument(
   if (!argument.endsWith(".json")) return null;
   rejectScenarioFlags(options);
   const file = readFailureFile(argument, io.cwd, gateOf(io), use);
-  printWarnings(file.untested?.map(({ reason }) => reason) ?? file.warnings ?? [], io);
+  printUntested(file.untested?.map(({ reason }) => reason) ?? file.warnings ?? [], io);
   return file;
 }
 
@@ -143,6 +143,11 @@ export function trialFileName({ scenario, seed, variant }: TrialOptions): string
   return `${scenario.scenario.name}-${folderName(seed, variantName(variant))}`;
 }
 
+/** For a command that decides no result. */
+export function printUntested(reasons: readonly string[], io: Io): void {
+  for (const reason of reasons) io.err(`untested: ${reason}\n`);
+}
+
 export function printWarnings(warnings: readonly string[], io: Io): void {
   for (const warning of warnings) io.err(`warning: ${warning}\n`);
 }
@@ -152,7 +157,11 @@ export function runAndWarn(trial: TrialOptions, io: Io): TrialResult {
   const result = runTrial(trial);
   // These commands decide no result, so nothing else would name the untested requirements.
   const untested = result.requirements.filter((requirement) => requirement.state === "untested");
-  printWarnings([...untested.map(({ reason }) => reason), ...result.warnings], io);
+  printUntested(
+    untested.map(({ reason }) => reason),
+    io,
+  );
+  printWarnings(result.warnings, io);
   return result;
 }
 

@@ -18,7 +18,6 @@ import { pictureOf } from "../../ui/report/terminal/replica-table.ts";
 import { type RunScreen, runLines } from "../../ui/report/terminal/run-screen.ts";
 import { setupLines } from "../../ui/report/terminal/setup-lines.ts";
 import { type Paint, plural } from "../../ui/report/terminal/text.ts";
-import { ExitCode } from "../exit-code.ts";
 import type { Output } from "../output.ts";
 import { fixable } from "../request/real-option.ts";
 import { TrialProgress } from "./trial-progress.ts";
@@ -85,7 +84,7 @@ export function printResult(
   options: TrialOptions,
   commands: Commands,
   { say, colors, verbose }: Output,
-  { failures = [], above = [], below = [] }: Pick<RunScreen, "failures" | "above" | "below"> = {},
+  { above = [], below = [] }: Pick<RunScreen, "above" | "below"> = {},
 ): void {
   const details = verbose
     ? { tool: TOOL, wallMs, nemesis, replicas: replicasAtViolation(result, options) }
@@ -99,7 +98,6 @@ export function printResult(
     resolved: options.scenario,
     details,
     summary,
-    failures,
     commands,
     above: difference == null ? above : [...above, ...differenceLines(difference, colors), ""],
     below: difference === null ? [verified, ...below] : below,
@@ -124,9 +122,4 @@ export function differenceLines({ event, first, second }: Difference, colors: Pa
     field("First run", first),
     field("Second run", second),
   ];
-}
-
-export function exitCodeOf({ verdict }: TrialResult): ExitCode {
-  if (verdict === "violated") return ExitCode.VIOLATED;
-  return verdict === "unknown" ? ExitCode.UNKNOWN : ExitCode.HELD;
 }

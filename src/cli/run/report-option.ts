@@ -6,13 +6,14 @@ import { joinPath } from "../../campaign/files/paths.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import type { Decision } from "../../trial/gate/decide.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { campaignReport } from "../../ui/report/files/campaign-report.ts";
 import { reportHtml } from "../../ui/report/files/html-report.ts";
 import type { SweepReport } from "../../ui/report/sweep-table.ts";
 import type { Commands } from "../../ui/report/terminal/commands.ts";
-import { overrideArguments } from "../../ui/report/terminal/commands.ts";
+import { overrideArguments, questionArguments } from "../../ui/report/terminal/commands.ts";
 import { type LinkedCampaign, writeLinkedReports } from "../inspect/linked-reports.ts";
 import { trialReport } from "../inspect/view-command.ts";
 import type { Io } from "../io.ts";
@@ -27,6 +28,7 @@ export interface ReportedTrial {
   readonly file: string | null;
   readonly result: TrialResult;
   readonly failOn?: readonly string[] | undefined;
+  readonly decision: Decision;
 }
 
 /** Writes a trial's report and returns the path to print. */
@@ -35,11 +37,11 @@ export function writeTrialReport(
   trial: ReportedTrial,
   io: Io,
 ): string | null {
-  const { options, overrides, commands, file, result, failOn } = trial;
+  const { options, overrides, commands, file, result, failOn, decision } = trial;
   const beside =
     file === null ? `${trialFileName(options)}.html` : joinPath(dirname(file), "report.html");
   const path = where === true ? beside : where;
-  return save(path, trialReport({ options, overrides, commands, failOn }, result), io);
+  return save(path, trialReport({ options, overrides, commands, failOn, decision }, result), io);
 }
 
 /**
@@ -63,6 +65,7 @@ export function writeCampaignReport(
     scenarios.map(({ name, source, overrides = [] }) => {
       const flags = overrideArguments([...overrides, ...realOverrides(kafka)]);
       if (variant !== null) flags.push("--variant", shellWord(variant));
+      flags.push(...questionArguments(campaign.question));
       return [name, [shellWord(source.argument), ...flags].join(" ")];
     }),
   );

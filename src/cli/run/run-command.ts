@@ -2,7 +2,7 @@
 
 import { resolve } from "node:path";
 import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
-import { headlineOf } from "../../analysis/summary/headline.ts";
+import { withDecision } from "../../analysis/summary/decided-summary.ts";
 import { summarize } from "../../analysis/summary/summary.ts";
 import { historyParts } from "../../campaign/files/history-file.ts";
 import { HISTORY, REPORT } from "../../campaign/files/output-kinds.ts";
@@ -12,11 +12,14 @@ import { Store } from "../../campaign/files/store.ts";
 import { findScenario, type ScenarioSource } from "../../campaign/library.ts";
 import { isSeedRange } from "../../campaign/planning/seeds.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
+import { rejectUntestable } from "../../campaign/untestable.ts";
 import { TOOL } from "../../campaign/version.ts";
-import type { FailOn } from "../../trial/failure/conditions.ts";
-import { hasDemands, isVacuous, unmetDemands } from "../../trial/failure/requirements.ts";
+import { untested } from "../../scenario/requirement.ts";
+import type { Demands } from "../../trial/failure/requirements.ts";
+import type { Decision } from "../../trial/gate/decide.ts";
+import { decideTrial, demandsOn } from "../../trial/gate/question.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { runJson } from "../../ui/report/files/json.ts";
+import { runJson, trialDecisionJson } from "../../ui/report/files/json.ts";
 import {
   commandLines,
   newestCommands,
@@ -27,13 +30,7 @@ import {
 import { type Paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import {
-  type Case,
-  readFailOn,
-  refuseUnmeasured,
-  reportFailures,
-  withExitCode,
-} from "../campaign/ci-output.ts";
+import { readFailOn, reportFailures, resultOfCase } from "../campaign/ci-output.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
@@ -48,7 +45,7 @@ import {
 } from "../request/named-trial.ts";
 import { forScenarios, readRequest } from "../request/request-options.ts";
 import { guardScenario } from "../stored-code.ts";
-import { type Executed, execute, exitCodeOf, printResult } from "./execute.ts";
+import { type Executed, execute, printResult } from "./execute.ts";
 
 export interface RunOptions extends NamingOptions {
   /** The fingerprint that this command had when it was printed. */
@@ -60,6 +57,7 @@ export interface RunOptions extends NamingOptions {
   readonly out?: string;
   readonly history?: string;
   readonly failOn?: readonly string[];
+  readonly allowKnownBugs?: boolean;
   readonly junit?: string;
   /** Path of the HTML report, or true to write it next to the failure file or in this folder. */
   readonly report?: string | true;
@@ -78,10 +76,14 @@ export interface RunPart {
   accepted(source: ScenarioSource): void;
 }
 
+const NOT_REPEATED = untested(
+  { kind: "check", name: "--verify" },
+  { reason: "two runs of the trial differed", remedy: "Find what the trial takes from its host" },
+);
+
 /** A validated command line. */
 interface ParsedRun extends NamedTrial {
   readonly log: "short" | "full" | null;
-  readonly failOn: readonly FailOn[];
   /** The expected fingerprint, or null. */
   readonly fingerprint: string | null;
 }
@@ -115,17 +117,17 @@ async function parse(argument: string, options: RunOptions, io: Io): Promise<Par
   const { seed } = readSeed(options.seed);
   if (isSeedRange(seed))
     throw new UsageError(`--seed ${seed}: expected one seed. ${campaignHint(argument, seed)}`);
-  const failOn = readFailOn(options.failOn);
+  readFailOn(options.failOn, options.allowKnownBugs);
   const fingerprint = readFingerprint(options.fingerprint);
   for (const part of parts) part.accepted(source);
   const logs = options.logs === undefined ? null : resolve(io.cwd, options.logs);
   const request = { ...forScenarios(flags, [source], options, io), source };
   const named = await trialOfRequest(request, seed, io, logs);
-  refuseUnmeasured(options.failOn, [named.trial.scenario.scenario]);
+  rejectUntestable(options.failOn, [named.trial.scenario]);
   if (options.history !== undefined && named.trial.scenario.scenario.zookeeperClients !== undefined)
     throw new UsageError("--history: cannot record the requests of zookeeperClients");
   if (options.report === true) io.outputs.check(`${trialFileName(named.trial)}.html`, REPORT);
-  return { ...named, log, failOn, fingerprint };
+  return { ...named, log, fingerprint };
 }
 
 /** Points to the command that runs a range of seeds. */
@@ -144,61 +146,53 @@ async function print(
   const { io, say, colors } = output;
   const { trial, fingerprint: wanted } = parsed;
   const { result, wallMs, difference } = executed;
-  const name = { ...parsed.name, fingerprint: result.fingerprint, failOn: options.failOn };
+  const { failOn, allowKnownBugs } = options;
+  const { expected, isShipped } = trial.scenario;
+  const question = { failOn, allowKnownBugs, expected, isShipped };
+  const decision = decideTrial(question, result, difference == null ? [] : [NOT_REPEATED]);
+  const demands = demandsOn(question, result);
+  const name = { ...parsed.name, fingerprint: result.fingerprint, failOn, allowKnownBugs };
   const sameTrial = wanted === null ? null : wanted === result.fingerprint;
-  const file = writeFailureFile(result, parsed, options, io);
+  const file = writeFailureFile(result, parsed, { ...demands, decision }, options.out, io);
   const commands = trialCommands(name, file, worstOf(result), newestCommands(result, file)).filter(
     // Shrinking preserves a finding, and not the reason why a trial is inconclusive.
     ([label]) => label !== "Shrink" || result.verdict !== "unknown" || result.outcome.lost > 0,
   );
-  const { expected = {}, unenforced } = trial.scenario;
-  const demands = { failOn: options.failOn, expected, unenforced };
-  const summary = summarize(result, output.verbose, demands);
-  const failures = unmetDemands(demands, result).map(({ observed }) => observed);
+  const summary = withDecision(summarize(result, output.verbose, demands), decision);
   const above = sameTrial === false ? differentTrialLines(wanted, result.fingerprint, colors) : [];
-  printResult({ ...executed, summary }, trial, commands, output, { failures, above });
+  printResult({ ...executed, summary }, trial, commands, output, { above });
   if (options.history !== undefined)
     io.outputs.tryWrite(options.history, historyParts(options.history, result.history), HISTORY);
   const testCase = {
     name: `${result.scenario.name} seed ${name.seed}`,
     file: parsed.request.source.file,
     wallMs,
-    failures,
-    result,
-    summary: headlineOf(result),
-    isExpected: expected.verdict === result.verdict,
+    ...resultOfCase(decision, result, summary.headline),
     command: runCommand(name),
   };
-  const code = exitCodeOfRun(executed, testCase, parsed);
-  reportFailures(withExitCode([testCase], code, []), options.junit, say, io);
+  reportFailures([testCase], options.junit, say, io);
   let report: string | null = null;
   if (options.report !== undefined) {
     const { writeTrialReport } = await import("./report-option.ts");
     const reported = { options: trial, overrides: name.overrides, commands, file, result };
-    report = writeTrialReport(options.report, { ...reported, failOn: options.failOn }, io);
+    report = writeTrialReport(
+      options.report,
+      { ...reported, failOn: demands.failOn, decision },
+      io,
+    );
     if (report !== null) say(commandLines([["Report", report]]));
   }
+  const code = difference == null ? decision.exitCode : ExitCode.NOT_DETERMINISTIC;
   if (options.json === true) {
     const json = {
       ...runJson(result, { tool: TOOL, wallMs, file, difference }),
-      failures,
+      ...trialDecisionJson(decision, summary.headline, io.outputs.exitCode(code)),
+      failures: decision.failed.map(({ reason }) => reason),
       sameTrial,
     };
     io.out(jsonLine(report === null ? json : { ...json, report }));
   }
   return code;
-}
-
-function exitCodeOfRun(
-  { result, difference }: Executed,
-  testCase: Case,
-  parsed: ParsedRun,
-): ExitCode {
-  if (difference != null) return ExitCode.NOT_DETERMINISTIC;
-  if (testCase.failures.length > 0) return ExitCode.VIOLATED;
-  if (result.verdict === "held" && isVacuous(parsed.failOn, result.outcome))
-    return ExitCode.UNKNOWN;
-  return testCase.isExpected ? ExitCode.HELD : exitCodeOf(result);
 }
 
 function differentTrialLines(wanted: string | null, found: string, colors: Paint): string[] {
@@ -214,15 +208,16 @@ function differentTrialLines(wanted: string | null, found: string, colors: Paint
 /** Writes the file for `--out`, and stores the failure file of a trial that failed in any way. */
 function writeFailureFile(
   result: TrialResult,
-  { request: { given, source }, trial }: ParsedRun,
-  { out, failOn }: RunOptions,
+  { request: { given, source } }: ParsedRun,
+  { failOn, expected, decision }: Demands & { readonly decision: Decision },
+  out: string | undefined,
   io: Io,
 ): string | null {
-  const recorded = failureFile(result, TOOL, given, process.cwd(), failOn, trial.scenario.expected);
+  const recorded = failureFile(result, TOOL, given, process.cwd(), failOn, expected);
   const text = formatFailureFile({ ...recorded, ...originOf(source) });
   const isSaved =
     out !== undefined && io.outputs.attempt(() => saveFailure(resolve(io.cwd, out), { text }, out));
-  if (result.verdict === "held" && !hasDemands(recorded)) return isSaved ? out : null;
+  if (result.verdict === "held" && decision.failed.length === 0) return isSaved ? out : null;
   const { scenario, seed, variant } = result;
   const store = new Store(io.cwd);
   const file = store.writeFailure(scenario.name, seed, variant, text);

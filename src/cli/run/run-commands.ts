@@ -2,6 +2,7 @@
  * Registers the commands that run trials. All except `run` are imported on demand, so that `run`
  * starts quickly.
  */
+
 import { resolve } from "node:path";
 import { Option } from "commander";
 import { FAILURE_FILE, HISTORY } from "../../campaign/files/output-kinds.ts";
@@ -13,6 +14,7 @@ import type { CampaignCommandOptions } from "../campaign/campaign-command.ts";
 import type { MergeOptions } from "../campaign/merge-command.ts";
 import type { OddsOptions } from "../campaign/odds-command.ts";
 import type { WorkerCommandOptions } from "../campaign/worker-command.ts";
+import { allowKnownBugsOption } from "../known-bugs-option.ts";
 import { junitOption, OutputOption, reportOption } from "../output-flags.ts";
 import {
   CONFIG_HELP,
@@ -60,6 +62,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
       ),
     )
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
+    .addOption(allowKnownBugsOption())
     .addOption(junitOption("write the result as JUnit XML"))
     .option("--watch", "rerun whenever the scenario file changes")
     .action(
@@ -118,6 +121,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .option("--json", JSON_HELP)
     .addOption(reportOption("write HTML reports for the campaign and its notable trials"))
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
+    .addOption(allowKnownBugsOption())
     .addOption(junitOption("write the results as JUnit XML"))
     .action(async (scenarios: string[], options: CampaignCommandOptions) => {
       if ((options.with?.length ?? 0) > 0) {
@@ -213,6 +217,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
+    .addOption(allowKnownBugsOption())
     .option("--variant <name>", "replace the recorded variant with a file, a planted bug or none")
     .option("--variations <count>", "other timings to try if the failure seems fixed (default: 20)")
     .option("--budget <duration>", "time limit for a file's variations (default: 10m)")

@@ -1,7 +1,7 @@
 /** Reports the answers of `trial explore` to CI, as `run` reports a trial. */
 import type { UntestedRequirement } from "../../scenario/requirement.ts";
 import type { Status, Verdict } from "../../trial/status.ts";
-import { type Case, reportFailures } from "../campaign/ci-output.ts";
+import { type Case, labelOf, reportFailures } from "../campaign/ci-output.ts";
 import type { Io } from "../io.ts";
 import { printerOf } from "../output.ts";
 
@@ -25,9 +25,8 @@ export function reportSearches(
   const cases = searches.map(({ verdict, headline, untested = [], ...search }) => ({
     ...search,
     failures: verdict === "held" ? [] : [headline, ...untested.map(({ remedy }) => remedy)],
-    result: { status: STATUS_OF_VERDICT[verdict], why: null, violations: [], outside: [] },
-    summary: headline,
-    isExpected: false,
+    status: STATUS_OF_VERDICT[verdict],
+    headline: `${labelOf(STATUS_OF_VERDICT[verdict], { isSearch: true })}  ${headline}`,
   }));
   reportFailures(cases, junit, printerOf(io, json === true), io);
 }

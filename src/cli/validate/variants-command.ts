@@ -32,7 +32,7 @@ import { readBudget, readCount, readSearch, readShippedVariant, readWorkers } fr
 import { printerOf } from "../output.ts";
 import { progressLog } from "../progress-line.ts";
 import { stopOrQuit } from "../quit.ts";
-import { printWarnings } from "../request/named-trial.ts";
+import { printUntested } from "../request/named-trial.ts";
 
 export interface VariantsCommandOptions {
   readonly id: readonly string[];
@@ -64,7 +64,7 @@ export async function variantsCommandLine(
   // Report an invalid file before anything runs.
   const { scenario } = prepare({ source, extensions: io.extensions }).trialFor("1");
   rejectIgnoredInput([scenario]);
-  printWarnings(
+  printUntested(
     untestedSettings(scenario.notes ?? []).map(({ reason }) => reason),
     io,
   );

@@ -2,109 +2,17 @@
 
 import type { PublicFinding } from "../../checks/finding.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
-import type { Expected, Scenario } from "../../scenario/scenario.ts";
-import { plural } from "../../util/numbers.ts";
+import type { Expected } from "../../scenario/scenario.ts";
 import type { HarmName } from "../outcome/harm-names.ts";
-import type { Outcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
 import { STATUS_LABELS } from "../status.ts";
-import {
-  brokenBy,
-  FAIL_ON_FORMS,
-  type FailOn,
-  type FailOnInput,
-  harmOf,
-  parseFailOn,
-} from "./conditions.ts";
-
-/** True if conditions hold only because every send failed, or because there was no load to measure. */
-export function isVacuous(
-  failOn: readonly FailOn[],
-  {
-    acknowledged,
-    refused,
-    indeterminate,
-    load,
-  }: Pick<Outcome, "acknowledged" | "refused" | "indeterminate"> & { readonly load?: object },
-): boolean {
-  if (load === undefined && failOn.some(({ of }) => of === "latency")) return true;
-  return acknowledged === 0 && refused + indeterminate > 0 && failOn.some(harmOf);
-}
-
-/**
- * Says why a scenario cannot measure what a condition is about, or returns null if it can.
- * A condition on health or latency is then refused. Earlier releases accepted the others, so those get a
- * warning.
- */
-export function whyUnmeasured(
-  condition: string,
-  scenario: Scenario,
-): { readonly reason: string; readonly isRefused: boolean } | null {
-  const failOn = parseFailOn(condition);
-  if (failOn === null || failOn.of === "known-bug") return null;
-  const { cluster, producers, consumers, streams, transfers, apps, zookeeperClients } = scenario;
-  const refused = (reason: string) => ({ reason, isRefused: true });
-  const warned = (reason: string) => ({ reason, isRefused: false });
-  const absent = (clients: string) => warned(`the scenario has no ${clients}`);
-  const hasSenders = producers.some(({ count }) => count > 0) || apps.length > 0;
-  const hasWriters = hasSenders || transfers !== undefined;
-  const hasReaders =
-    consumers.some(({ count }) => count > 0) || streams || transfers || apps.length > 0;
-  switch (failOn.of) {
-    case "health":
-      return cluster.brokers > 0 || failOn.measure === "no-quorum"
-        ? null
-        : refused("the scenario has no brokers");
-    case "latency":
-      return producers.some(({ count }) => count > 0)
-        ? null
-        : refused("the scenario has no producer");
-    case "failed-send":
-      if (hasSenders) return null;
-      if (transfers) return warned("failed transactions are not counted as failed sends");
-      return zookeeperClients
-        ? warned("failed writes to ZooKeeper are not counted as failed sends")
-        : absent("producer");
-    case "loss":
-    case "unavailable":
-      return hasWriters || zookeeperClients ? null : absent("client that writes");
-    case "duplicate":
-    case "reorder":
-      return hasWriters ? null : absent("producer");
-    case "skip":
-    case "reprocessed":
-    case "lag":
-      return hasReaders ? null : absent("consumer");
-  }
-}
-
-/** Warns of each condition that the scenario cannot measure. */
-export function untestedConditions(
-  failOn: readonly string[] | undefined,
-  scenario: Scenario,
-): string[] {
-  return conditionsIn(failOn).flatMap((condition) => {
-    const why = whyUnmeasured(condition, scenario);
-    return why === null ? [] : `--fail-on ${condition} tests nothing, because ${why.reason}`;
-  });
-}
-
-/** Any harm can need a backlog, so every condition gets a warning if the user's `maxOpen` skipped records. */
-export function lighterLoadWarnings(failOn: readonly string[] | undefined, unsent = 0): string[] {
-  const conditions = conditionsIn(failOn);
-  if (unsent === 0 || conditions.length === 0) return [];
-  return [
-    `--fail-on ${conditions.join(",")} was not tested with the whole load, because maxOpen skipped ${plural(unsent, "record")}`,
-  ];
-}
+import { brokenBy, FAIL_ON_FORMS, type FailOnInput, harmOf, parseFailOn } from "./conditions.ts";
 
 /** What the command line and the scenario require of a trial. */
 export interface Demands {
   /** The values of `--fail-on`. */
   readonly failOn?: readonly string[] | undefined;
   readonly expected?: Expected | undefined;
-  /** The expectations that only cause a warning. */
-  readonly unenforced?: Expected | undefined;
 }
 
 /** A demand that a trial does not meet. `findingsOf` adds its time and subject. */
@@ -191,15 +99,6 @@ function unexpected({ status, verdict, outside }: Expected, seen: Seen): Unmet[]
   if (outside?.length === 0 && seen.outside.length > 0)
     add("outside", `expected no waived findings, got ${clauses}`, seen.outside);
   return unmet;
-}
-
-/** Describes the expectations that a trial does not meet, but that do not fail it. */
-export function unenforcedWarnings({ unenforced = {} }: Demands, seen: Seen): string[] {
-  return unexpected(unenforced, seen).map(({ observed }) => notEnforced(observed));
-}
-
-export function notEnforced(unmet: string): string {
-  return `${unmet}. expect.outside is not enforced with this choice of release or mode`;
 }
 
 /** What a campaign expects of each trial. An expected waiver only has to occur in one of them. */

@@ -70,31 +70,20 @@ function withoutRecords(outcome: Outcome, parts: readonly HarmedRecords[]): Outc
     });
     return { ...counts, ...Object.fromEntries(figures) };
   };
-  const { topics, readers } = outcome;
-  return {
-    ...less(outcome, parts),
-    ...(topics && {
-      topics: topics.map((row) =>
-        less(
-          row,
-          parts.filter(({ first }) => first.topic === row.topic),
-        ),
-      ),
-    }),
-    ...(readers && {
-      readers: readers.map((row) =>
-        less(
-          row,
-          parts.filter(({ first }) => first.client === row.client),
-        ),
-      ),
-    }),
-  };
+  const scopes = outcome.scopes?.map((scope) => {
+    const own = parts.filter(({ first }) =>
+      scope.kind === "topic"
+        ? first.topic === scope.name
+        : scope.related.includes(first.topic ?? ""),
+    );
+    return { ...scope, figures: less(scope.figures, own) };
+  });
+  return { ...less(outcome, parts), ...(scopes && { scopes }) };
 }
 
 /**
- * A bug that stalled a partition excuses the outages there. One that stalled the cluster, a coordinator or a client
- * excuses all of them. The other figures of time cannot be divided by cause.
+ * A bug that stalled a partition excuses the outages there. One that stalled the cluster, a coordinator or a
+ * client excuses all of them. The other figures of time cannot be divided by cause.
  */
 function withoutStalls(outcome: Outcome, findings: readonly OutsideFinding[]): Outcome {
   const stalls = findings.filter(
@@ -106,13 +95,30 @@ function withoutStalls(outcome: Outcome, findings: readonly OutsideFinding[]): O
       ({ topic, partition }) =>
         topic !== undefined && !topic.startsWith("__") && place !== `${topic}-${partition}`,
     );
-  const { load: _load, health: _health, actualHealth: _actual, ...rest } = outcome;
   const outages = outcome.outages.filter(isOfOthers);
+  const withoutTimes = <
+    Figures extends Pick<Outcome, "load" | "health" | "lag" | "longestOutage">,
+  >({
+    load: _load,
+    health: _health,
+    ...figures
+  }: Figures) => ({
+    ...figures,
+    lag: figures.lag && isOfOthers(figures.lag) ? figures.lag : null,
+    longestOutage: Math.min(
+      figures.longestOutage,
+      Math.max(0, ...outages.map(({ from, to }) => to - from)),
+    ),
+  });
+  const { actualHealth: _actual, ...rest } = withoutTimes(outcome);
   return {
     ...rest,
     outages,
-    longestOutage: Math.max(0, ...outages.map(({ from, to }) => to - from)),
     stuck: (outcome.stuck ?? []).filter(isOfOthers),
-    lag: outcome.lag && isOfOthers(outcome.lag) ? outcome.lag : null,
+    ...(!isOfOthers({ partition: "" }) && { memberOutages: [] }),
+    scopes: (outcome.scopes ?? []).map((scope) => ({
+      ...scope,
+      figures: withoutTimes(scope.figures),
+    })),
   };
 }

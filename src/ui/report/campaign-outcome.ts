@@ -1,6 +1,7 @@
 /** A campaign's result as a headline and rows, most severe first, for the terminal, the page and JSON. */
 
-import { formatCoverage, formatExemptions } from "../../analysis/summary/format-coverage.ts";
+import { withDecision } from "../../analysis/summary/decided-summary.ts";
+import { formatCoverage } from "../../analysis/summary/format-coverage.ts";
 import {
   damagePhrases,
   formatAvailability,
@@ -10,7 +11,7 @@ import {
   joined,
   shortened,
 } from "../../analysis/summary/format-outcome.ts";
-import { formatNames, type Summary, type SummaryRow } from "../../analysis/summary/summary.ts";
+import type { Summary, SummaryRow } from "../../analysis/summary/summary.ts";
 import { BREAKDOWN_KINDS, type Breakdown } from "../../campaign/results/breakdowns.ts";
 import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import type { CampaignSummary, LossTotal, Occurrences } from "../../campaign/results/summary.ts";
@@ -51,8 +52,7 @@ export function campaignOutcome(summary: CampaignSummary, verbose = false): Camp
     ...(areSuspected([...summary.knownBugs.values()]) && { isSuspected: true }),
     ...(areOfZooKeeper([...summary.knownBugs.values()]) && { isOfZooKeeper: true }),
     ...(summary.isTour && { isTour: true }),
-    ...(summary.missingShards.length > 0 && { isIncomplete: true }),
-    headline: joined([missingPhrase(summary), statusPhrase(summary), ...harmPhrases(summary)]),
+    headline: joined([statusPhrase(summary), ...harmPhrases(summary)]),
     rows: rowsOf(summary, verbose).filter(({ lines }) => lines.some((line) => line !== "")),
     losses,
     breakdowns: byFrequency(summary.breakdowns).sort(
@@ -64,12 +64,16 @@ export function campaignOutcome(summary: CampaignSummary, verbose = false): Camp
   };
 }
 
+/** Makes a summary of the campaign show its decision, once there is one. */
+export function decided<Shown extends Summary>(shown: Shown, { decision }: CampaignSummary): Shown {
+  return decision === null ? shown : { ...shown, ...withDecision(shown, decision) };
+}
+
 /** The part of the headline that no row of harms repeats. */
 export function headlineBesideRows(summary: CampaignSummary): string {
   const sum = summary.outcomes.summary();
   const intact = sum.lost === 0 && sum.acknowledged > 0 && summary.statuses.inconclusive === 0;
   return joined([
-    missingPhrase(summary),
     statusPhrase(summary),
     summary.followed ? formatFollowed(summary.followed) : intact ? "no records were lost" : "",
     ...breakdownPhrases(summary),
@@ -87,13 +91,6 @@ export function formatTrials(trials: number, stored: number): string {
 function byFrequency<Entry extends Occurrences>(entries: ReadonlyMap<string, Entry>): Entry[] {
   const sorted = [...entries].sort(([a, x], [b, y]) => y.trials - x.trials || (a < b ? -1 : 1));
   return sorted.map(([, entry]) => entry);
-}
-
-function missingPhrase({ missingShards: missing }: CampaignSummary): string {
-  if (missing.length === 0) return "";
-  const names = formatNames(missing, 3);
-  const subject = missing.length === 1 ? `shard ${names} is` : `shards ${names} are`;
-  return `${subject} missing or unfinished`;
 }
 
 function statusPhrase(summary: CampaignSummary): string {
@@ -234,7 +231,6 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
     ),
   ];
   const counted = coverage.trials === 0 ? "not recorded" : formatCoverage(coverage.coverage());
-  const checked = verbose ? counted : formatExemptions(coverage.coverage(), summary.status);
   const health = formatHealth(sum, verbose);
   const hasRecords = sum.acknowledged > 0;
   const uncounted = summary.trials - sum.trials;
@@ -254,7 +250,7 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
     { label: "Available", lines: hasRecords || summary.znodes ? [availabilityPhrase(sum)] : [] },
     { label: "Health", lines: [health && `at worst in one trial: ${health}`] },
     { label: "Latency", lines: latencyLines(sum, verbose) },
-    { label: "Checked", lines: summary.trials === 0 ? [] : [checked] },
+    { label: "Checked", lines: verbose && summary.trials > 0 ? [counted] : [] },
     ...variantRows(summary.comparison?.summary(), verbose),
   ];
 }

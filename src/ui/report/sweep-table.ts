@@ -2,7 +2,7 @@
 
 import type { ToolVersion } from "../../analysis/replay/failure-file.ts";
 import { joined } from "../../analysis/summary/format-outcome.ts";
-import type { SummaryRow } from "../../analysis/summary/summary.ts";
+import type { Summary, SummaryRow } from "../../analysis/summary/summary.ts";
 import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import type { Alternative, AlternativeSum, SweepSums } from "../../campaign/sweep.ts";
 import { formatFault } from "../../faults/written.ts";
@@ -24,6 +24,8 @@ export interface SweepReport {
   /** Range of seeds. */
   readonly title: string;
   readonly warnings: readonly string[];
+  /** The decision on the whole campaign, if it is not a pass. It takes the place of each table's status. */
+  readonly failure: Summary | null;
   readonly tables: readonly SweepTable[];
 }
 

@@ -7,9 +7,10 @@ import type {
   FailureNeeds,
 } from "../../../campaign/results/summary.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
-import type { StatusCounts } from "../../../trial/status.ts";
+import type { Decision } from "../../../trial/gate/decide.ts";
+import { type StatusCounts, worstStatus } from "../../../trial/status.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
-import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
+import { type CampaignOutcome, campaignOutcome, decided } from "../campaign-outcome.ts";
 import type { CampaignTrial, ListedTrial } from "./campaign-trial.ts";
 
 export interface CampaignReport {
@@ -28,6 +29,7 @@ export interface CampaignReport {
     readonly longestOutage: number;
     readonly trials: number;
     readonly statuses: StatusCounts;
+    readonly status: Decision["status"];
   }[];
   readonly trials: readonly ListedTrial[];
   /** By scenario, the arguments of `trial run` apart from the seed. */
@@ -84,11 +86,11 @@ export function campaignReport(input: CampaignReportInput): CampaignReport {
       virtualMs: summary.virtualMicros / 1000,
       wallMs: summary.end?.wallMs ?? 0,
     },
-    outcome: campaignOutcome(summary),
+    outcome: decided(campaignOutcome(summary), summary),
     scenarios: [...summary.scenarios.values()].map(
-      ({ name, trials: count, statuses, outcomes }) => {
+      ({ name, trials: count, statuses, outcomes, decided: status = worstStatus(statuses) }) => {
         const { lost, longestOutage } = outcomes.summary();
-        return { name, lost, longestOutage, trials: count, statuses };
+        return { name, lost, longestOutage, trials: count, statuses, status };
       },
     ),
     trials: trials.map((trial) => {

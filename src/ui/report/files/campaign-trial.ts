@@ -1,12 +1,15 @@
 /** What a campaign's report knows about each trial. */
 import type { TrialSummary } from "../../../campaign/workers/task.ts";
 import type { Micros } from "../../../sim/index.ts";
+import type { Decision } from "../../../trial/gate/decide.ts";
 import { STATUSES, type Status } from "../../../trial/status.ts";
 
 export interface ListedTrial {
   readonly scenario: string;
   readonly seed: string;
+  /** A trial that failed only a requirement is `violated` here, which gives its color and its rank. */
   readonly status: Status;
+  readonly hasFailed?: true;
   readonly checks: readonly string[];
   readonly events: number;
   readonly lost: number;
@@ -26,10 +29,18 @@ export interface CampaignTrial extends ListedTrial {
 }
 
 /** Summarizes a trial that finished `at` milliseconds after the campaign started. */
-export function campaignTrial(trial: TrialSummary, file: string | null, at: number): CampaignTrial {
-  const { scenario, seed, status, violations, events, outcome, rerun } = trial;
+export function campaignTrial(
+  trial: TrialSummary,
+  decision: Decision,
+  file: string | null,
+  at: number,
+): CampaignTrial {
+  const { scenario, seed, violations, events, outcome, rerun } = trial;
   return {
-    ...{ scenario, seed, status, events },
+    ...{ scenario, seed, events },
+    ...(decision.status === "failed"
+      ? { status: "violated", hasFailed: true }
+      : { status: decision.status }),
     checks: [...new Set(violations.map(({ check }) => check))],
     lost: outcome?.lost ?? 0,
     outage: outcome?.longestOutage ?? 0,
@@ -37,6 +48,10 @@ export function campaignTrial(trial: TrialSummary, file: string | null, at: numb
     file: file ?? (rerun?.isExtra ? rerun.file : null),
     fingerprint: trial.error === null ? trial.fingerprint : null,
   };
+}
+
+export function statusWord({ status, hasFailed }: ListedTrial): string {
+  return hasFailed ? "failed" : status;
 }
 
 export function worstFirst(a: ListedTrial, b: ListedTrial): number {

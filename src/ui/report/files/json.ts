@@ -6,12 +6,13 @@ import { headlineOf } from "../../../analysis/summary/headline.ts";
 import type { CampaignSummary } from "../../../campaign/results/summary.ts";
 import { realKafkaOf } from "../../../cluster/backend.ts";
 import { planToJson } from "../../../faults/schema.ts";
+import type { Decision } from "../../../trial/gate/decide.ts";
 import { changeCoverageOf, otherTrialOf } from "../../../trial/judge/change-coverage.ts";
 import { possibleBugsOf } from "../../../trial/judge/possible-bugs.ts";
 import { knownBugsOf } from "../../../trial/judge/status-rules.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { worstStatus } from "../../../trial/status.ts";
-import { campaignOutcome } from "../campaign-outcome.ts";
+import { campaignOutcome, decided } from "../campaign-outcome.ts";
 
 export interface RunExtras {
   readonly tool: ToolVersion;
@@ -20,6 +21,28 @@ export interface RunExtras {
   readonly file: string | null;
   /** Undefined if the trial was not verified, and null if both runs were identical. */
   readonly difference?: Difference | null | undefined;
+}
+
+/** The fields that state the answer to the user's question. They replace those of the trial or the campaign. */
+export function decisionJson(
+  { status, failed, untested }: Decision,
+  exitCode: number,
+): { readonly [key: string]: unknown } {
+  return { status, exitCode, failed, untested };
+}
+
+/** Like `decisionJson`, for one trial, whose verdict must not contradict the decision. */
+export function trialDecisionJson(
+  decision: Decision,
+  headline: string,
+  exitCode: number,
+): { readonly [key: string]: unknown } {
+  const verdicts: { readonly [status: string]: string } = {
+    inconclusive: "unknown",
+    violated: "violated",
+  };
+  const verdict = verdicts[decision.status];
+  return { ...decisionJson(decision, exitCode), headline, ...(verdict && { verdict }) };
 }
 
 export function runJson(
@@ -34,12 +57,14 @@ export function runJson(
     variant: result.variant,
     ...(result.variantReport && { variantReport: result.variantReport }),
     status: result.status,
+    trialStatus: result.status,
     headline: headlineOf(result),
     verdict: result.verdict,
     why: result.why,
     knownBugs: knownBugsOf(result),
     ...(possibleBugs.length > 0 && { possibleBugs }),
     warnings: result.warnings,
+    requirements: result.requirements,
     coverage: result.coverage,
     story: result.story,
     outcome: result.outcome,
@@ -86,9 +111,10 @@ export function campaignJson(
   const wallMs = summary.end?.wallMs ?? 0;
   const goals: { [name: string]: number } = {};
   for (const { name, trials } of summary.goalsReached()) goals[name] = trials;
-  const { headline, losses, knownBugs, warnings } = campaignOutcome(summary);
+  const { headline, losses, knownBugs, warnings } = decided(campaignOutcome(summary), summary);
   return {
     status: summary.status,
+    trialStatus: summary.status,
     headline,
     ...(summary.missingShards.length > 0 && { missingShards: summary.missingShards }),
     statuses: summary.statuses,
@@ -118,9 +144,9 @@ export function campaignJson(
       .map((entry) => ({ ...entry, checks: [...entry.checks].sort() })),
     expectedButNotSeen: summary.expectedButNotSeen(),
     outcome: summary.outcomes.summary(),
-    scenarios: [...summary.scenarios.values()].map(({ outcomes, ...counts }) => ({
+    scenarios: [...summary.scenarios.values()].map(({ outcomes, decided: status, ...counts }) => ({
       ...counts,
-      status: worstStatus(counts.statuses),
+      status: status ?? worstStatus(counts.statuses),
       outcome: outcomes.summary(),
       clauses: Object.fromEntries(counts.clauses),
     })),

@@ -2,7 +2,7 @@
 
 import { warningRow } from "../../../analysis/summary/row.ts";
 import { briefly } from "../../../trial/phrases.ts";
-import { STATUSES, type StatusCounts, worstStatus } from "../../../trial/status.ts";
+import { STATUSES, type StatusCounts } from "../../../trial/status.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import { grouped, plural } from "./format.ts";
 import { Badge, ThemeButton } from "./header.tsx";
@@ -24,7 +24,8 @@ export function CampaignPage({ report }: { readonly report: CampaignReport }) {
           status={outcome.status}
           isSuspected={outcome.isSuspected}
           isTour={outcome.isTour}
-          isIncomplete={outcome.isIncomplete}
+          isOfZooKeeper={outcome.isOfZooKeeper}
+          hasFailed={outcome.hasFailed}
         />
         <span class="name">campaign</span>
         <span class="seed">{title}</span>
@@ -147,10 +148,10 @@ function Scenarios({ report }: Part) {
       <table class="stacked">
         <Head names={["scenario", "status", "trials", "lost", "longest outage", ""]} />
         <tbody>
-          {report.scenarios.map(({ name, trials, statuses, lost, longestOutage }) => (
+          {report.scenarios.map(({ name, trials, status, statuses, lost, longestOutage }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
-              <td data-label="status">{trials === 0 ? "not run" : worstStatus(statuses)}</td>
+              <td data-label="status">{trials === 0 ? "not run" : status}</td>
               <td data-label="trials">{grouped(trials)}</td>
               <td data-label="lost" class={lost > 0 ? "bad" : ""}>
                 {grouped(lost)}

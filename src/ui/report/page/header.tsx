@@ -28,7 +28,7 @@ interface BadgeProps extends LabeledStatus {
 }
 
 export function Badge({ outage = 0, ...labeled }: BadgeProps) {
-  if (labeled.status === "passed" && outage > 0) {
+  if (labeled.status === "passed" && !labeled.hasFailed && outage > 0) {
     return <strong class="badge outage">NO LOSS, {briefly(outage)} OUTAGE</strong>;
   }
   return <strong class={`badge ${colorStatus(labeled)}`}>{statusLabel(labeled)}</strong>;

@@ -9,7 +9,7 @@ import { warningRow } from "../../../analysis/summary/row.ts";
 import { Command } from "./verdict.tsx";
 
 export function SweepPage({ report }: { readonly report: SweepReport }) {
-  const { tool, title, warnings, tables } = report;
+  const { tool, title, warnings, failure, tables } = report;
   return (
     <>
       <header class="top">
@@ -21,8 +21,16 @@ export function SweepPage({ report }: { readonly report: SweepReport }) {
         <ThemeButton />
       </header>
       <main class="sweep">
+        {failure && (
+          <>
+            <h1>
+              <Badge {...failure} /> {capitalized(failure.headline)}
+            </h1>
+            <SummaryRows rows={failure.rows} />
+          </>
+        )}
         {tables.map((table) => (
-          <Sweep key={table.scenario} table={table} warnings={warnings} />
+          <Sweep key={table.scenario} table={table} warnings={warnings} failure={failure} />
         ))}
       </main>
     </>
@@ -32,7 +40,8 @@ export function SweepPage({ report }: { readonly report: SweepReport }) {
 function Sweep({
   table,
   warnings,
-}: { readonly table: SweepTable } & Pick<SweepReport, "warnings">) {
+  failure,
+}: { readonly table: SweepTable } & Pick<SweepReport, "warnings" | "failure">) {
   const { status, headline, effects, experiment, keys, columns, rows } = table;
   const summary = [warningRow(warnings), { label: "Effect", lines: effects }, ...experiment];
   const named = columns.map(({ values, latency, command }) => {
@@ -42,7 +51,7 @@ function Sweep({
   return (
     <>
       <h1>
-        <Badge status={status} /> {capitalized(headline)}
+        {failure === null && <Badge status={status} />} {capitalized(headline)}
       </h1>
       <SummaryRows rows={summary.filter(({ lines }) => lines.length > 0)} />
       <section class="panel">

@@ -1,11 +1,12 @@
 /** Leads from a campaign's page to its trials: to a report if one was written, or else to a command. */
+
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
-import { findTrial, type ListedTrial, worstFirst } from "../files/campaign-trial.ts";
+import { findTrial, type ListedTrial, statusWord, worstFirst } from "../files/campaign-trial.ts";
 import { grouped, plural } from "./format.ts";
 import { Command } from "./verdict.tsx";
 
@@ -33,9 +34,11 @@ export function TrialList({ report }: { readonly report: CampaignReport }): JSX.
   const [limit, setLimit] = useState(TRIALS_SHOWN);
   const sorted = useMemo(() => report.trials.toSorted(worstFirst), [report]);
   const terms = filter.split(" ").filter((term) => term !== "");
-  const matching = sorted.filter(({ scenario, seed, status }) =>
+  const matching = sorted.filter((trial) =>
     terms.every(
-      (term) => term === seed || (!/^\d+$/.test(term) && `${scenario} ${status}`.includes(term)),
+      (term) =>
+        term === trial.seed ||
+        (!/^\d+$/.test(term) && `${trial.scenario} ${statusWord(trial)}`.includes(term)),
     ),
   );
   return (
@@ -76,9 +79,10 @@ export function TrialList({ report }: { readonly report: CampaignReport }): JSX.
   );
 }
 
-function describe({ status, lost, outage }: ListedTrial): string {
+function describe(trial: ListedTrial): string {
+  const { lost, outage } = trial;
   const loss = lost > 0 ? `, ${plural(lost, "record")} lost` : "";
-  return `${status}${loss}${outage > 0 ? `, ${briefly(outage)} outage` : ""}`;
+  return `${statusWord(trial)}${loss}${outage > 0 ? `, ${briefly(outage)} outage` : ""}`;
 }
 
 function commandOf(

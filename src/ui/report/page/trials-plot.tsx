@@ -1,7 +1,9 @@
 /** Plots a campaign's trials: when each ended, and how many events it took. */
+
 import { scaleLinear } from "d3-scale";
 import { STATUSES } from "../../../trial/status.ts";
 import type { ListedTrial } from "../files/campaign-trial.ts";
+import { statusWord } from "../files/campaign-trial.ts";
 import { grouped } from "./format.ts";
 import { useWidth } from "./use-width.ts";
 
@@ -58,11 +60,12 @@ export function TrialsPlot({ trials, wallMs }: TrialsPlotProps) {
         <text x={(MARGIN.left + right) / 2} y={HEIGHT - 8} text-anchor="middle">
           time since the campaign started
         </text>
-        {worstLast.map(({ at, events, status, scenario, seed, link }) => {
+        {worstLast.map((trial) => {
+          const { at, events, status, scenario, seed, link } = trial;
           const [cx, cy] = [x(at / 1000), y(events)];
           const key = `${scenario} ${seed} ${at}`;
           const title = (
-            <title>{`${scenario} seed ${seed}: ${status}, ${grouped(events)} events`}</title>
+            <title>{`${scenario} seed ${seed}: ${statusWord(trial)}, ${grouped(events)} events`}</title>
           );
           const mark =
             status === "violated" || status === "inconclusive" ? (
@@ -87,7 +90,7 @@ export function TrialsPlot({ trials, wallMs }: TrialsPlotProps) {
         {STATUSES.filter((status) => trials.some((one) => one.status === status)).map((status) => (
           <li key={status}>
             <i class={`sign status ${status}`} />
-            {status}
+            {status === "violated" && trials.some(({ hasFailed }) => hasFailed) ? "failed" : status}
           </li>
         ))}
       </ul>

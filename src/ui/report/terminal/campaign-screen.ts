@@ -1,11 +1,10 @@
 /** The final screen of a campaign: the status, then failures, known bugs and losses, then totals. */
 
 import { shapeOf } from "../../../analysis/summary/alike.ts";
-import { withFailures } from "../../../analysis/summary/failed-summary.ts";
 import { formatSkipped } from "../../../analysis/summary/format-coverage.ts";
 import { changeLines } from "../../../analysis/summary/format-real.ts";
 import { inBriefForm, warningRow } from "../../../analysis/summary/row.ts";
-import { formatNames, type SummaryRow } from "../../../analysis/summary/summary.ts";
+import type { Summary, SummaryRow } from "../../../analysis/summary/summary.ts";
 import { tableRow } from "../../../analysis/summary/table.ts";
 import type { CampaignSummary, Occurrences } from "../../../campaign/results/summary.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
@@ -16,7 +15,12 @@ import { briefly } from "../../../trial/phrases.ts";
 import { STATUSES, type Status, worstStatus } from "../../../trial/status.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
-import { type CampaignOutcome, campaignOutcome, headlineBesideRows } from "../campaign-outcome.ts";
+import {
+  type CampaignOutcome,
+  campaignOutcome,
+  decided,
+  headlineBesideRows,
+} from "../campaign-outcome.ts";
 import {
   type DistinctFailure,
   distinctFailures,
@@ -58,12 +62,10 @@ export interface CampaignScreen {
   readonly title: string;
   /** Notes from reading the settings files. */
   readonly notes: readonly SettingNote[];
-  /** The expectations that trials did not meet, but that are not enforced. */
-  readonly unenforced?: readonly string[];
   /** Null if there is none, or if the user has no use for its path. */
   readonly journal: string | null;
-  /** The requirements that trials did not meet. Without a violation, the status is then FAILED. */
-  readonly failures?: readonly string[];
+  /** The flags of the question, which a command that repeats a trial needs. */
+  readonly question?: Pick<TrialName, "failOn" | "allowKnownBugs">;
   /** These repeat trials that did not meet a requirement. */
   readonly failedCommands?: Commands;
   readonly verbose: boolean;
@@ -80,10 +82,9 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
   const limit = (list: keyof typeof BRIEF): number => (verbose ? Infinity : BRIEF[list]);
   const outcome = campaignOutcome(summary, verbose);
   const failures = distinctFailures(summary, verbose);
-  const unmet = screen.failures ?? [];
-  const isInRow = unmet.length > 0 && outcome.status !== "violated" && !verbose && !summary.isTour;
+  const isInRow = summary.decision?.status === "failed" && !verbose && !summary.isTour;
   const headline = isInRow ? headlineBesideRows(summary) : outcome.headline;
-  const opening = withFailures({ ...outcome, headline, rows: [] }, unmet);
+  const opening = decided<Summary>({ ...outcome, headline, rows: [] }, summary);
   const harms = harmRows(summary, outcome, verbose);
   const change = summary.trials > 0 ? summary.change?.coverage() : null;
   const elsewhere = [
@@ -102,8 +103,12 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
     ...outcome.rows.filter(({ label }) => label === "Outage"),
     ...(summary.scenarios.size <= limit("scenarios") ? scenarioRows(summary) : []),
     warningRow(warningsOf(screen, outcome)),
+    { label: "Note", lines: verbose ? budgetNotes(summary) : [] },
     { label: "Campaign", lines: [screen.title], brief: [] },
-    ...(opening.hasFailed ? totals.map(withoutRequirements) : totals).map((row) =>
+    ...(opening.hasFailed || opening.status !== outcome.status
+      ? totals.map(withoutRequirements)
+      : totals
+    ).map((row) =>
       // The first line has the number of trials with the worst status.
       row.role === "statuses" && failures.length === 0 ? { ...row, brief: [] } : row,
     ),
@@ -126,14 +131,11 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
 }
 
 /** The labels of the totals that repeat the first line or the harms, or matter little beside them. */
-function rowsWithoutNews(
-  { summary, failures = [] }: CampaignScreen,
-  harms: readonly SummaryRow[],
-): string[] {
+function rowsWithoutNews({ summary }: CampaignScreen, harms: readonly SummaryRow[]): string[] {
   const { trials, longestOutage } = summary.outcomes.summary();
   const hasHarm = harms.some(({ label, lines }) => label !== "Waived" && lines.length > 0);
   // A condition may be about the cluster's health.
-  const isHealthMinor = hasHarm || (longestOutage > 0 && failures.length === 0);
+  const isHealthMinor = hasHarm || (longestOutage > 0 && !summary.decision?.failed.length);
   return [
     "Available",
     ...(hasHarm && !summary.isTour && trials === summary.trials ? ["Records"] : []),
@@ -155,7 +157,14 @@ function nameOf(
   const { variant, argumentOf, historical = [], summary } = screen;
   const { overrides } = historical.find(({ name }) => name === scenario) ?? screen;
   const fingerprint = summary.fingerprintOf({ scenario, seed });
-  return { scenario: argumentOf(scenario), seed, variant, overrides, fingerprint };
+  return {
+    scenario: argumentOf(scenario),
+    seed,
+    variant,
+    overrides,
+    fingerprint,
+    ...screen.question,
+  };
 }
 
 /** Tells a new user why a campaign over all shipped scenarios loses records. */
@@ -189,47 +198,41 @@ const FIRST_STEPS: Commands = [
 function scenarioRows({ scenarios }: CampaignSummary): SummaryRow[] {
   if (scenarios.size < 2) return [];
   const duration = (time: number): string => (time === 0 ? "-" : briefly(time));
-  const cells = [...scenarios.values()].map(({ name, trials, statuses, outcomes }) => {
-    const { lost, longestOutage, latency } = outcomes.summary();
-    return [
-      name,
-      trials === 0 ? "not run" : worstStatus(statuses),
-      grouped(trials),
-      lost === 0 ? "-" : grouped(lost),
-      duration(longestOutage),
-      duration(latency.p99),
-    ];
-  });
+  const cells = [...scenarios.values()].map(
+    ({ name, trials, statuses, outcomes, decided: status }) => {
+      const { lost, longestOutage, latency } = outcomes.summary();
+      return [
+        name,
+        trials === 0 ? "not run" : (status ?? worstStatus(statuses)),
+        grouped(trials),
+        lost === 0 ? "-" : grouped(lost),
+        duration(longestOutage),
+        duration(latency.p99),
+      ];
+    },
+  );
   const figures = ["Trials", "Lost", "Outage", "p99"].map((name) => [name, "right"] as const);
   return [tableRow({ columns: [["Scenario", "left"], ["Status", "left"], ...figures], cells })];
 }
 
 /** Without `--verbose`, one warning stands for those that say the same. */
-function warningsOf(
-  { summary, unenforced = [], verbose }: CampaignScreen,
-  outcome: CampaignOutcome,
-): string[] {
-  const { end, scenarios } = summary;
-  const idle = [...scenarios.values()].filter(({ trials }) => trials === 0).length;
+function warningsOf({ verbose }: CampaignScreen, { warnings }: CampaignOutcome): string[] {
+  const alike = groupBy(warnings, ({ warning }) => (verbose ? warning : shapeOf(warning)));
+  return [...alike.values()].map(([first, ...others]) => {
+    const text = `${first.warning} (${formatOccurrences(first)})`;
+    return others.length === 0 ? text : `${text}, and ${grouped(others.length)} more like it`;
+  });
+}
+
+/** A campaign is complete when its budget ends, whatever that has cut off. */
+function budgetNotes({ end, scenarios, trials }: CampaignSummary): string[] {
+  const idle = [...scenarios.values()].filter((scenario) => scenario.trials === 0).length;
   const unfinished = (end?.unfinished ?? []).map(
     ({ scenario, seed }) => `${scenario} seed ${seed}`,
   );
-  const ofTrials = outcome.warnings.map((one) => ({
-    about: one.warning,
-    text: `${one.warning} (${formatOccurrences(one)})`,
-  }));
-  const ofScenarios = unenforced.map((text) => ({ about: text.replace(/^.*?: /, ""), text }));
-  const alike = groupBy([...ofScenarios, ...ofTrials], ({ about, text }) =>
-    verbose ? text : shapeOf(about),
-  );
   return [
-    end?.reason === "interrupted" ? "the campaign was interrupted" : [],
-    end?.reason === "bail" ? "the campaign was stopped by --bail" : [],
-    idle > 0 && summary.trials > 0 ? `${plural(idle, "scenario")} did not run` : [],
-    unfinished.length > 0 ? `not finished: ${formatNames(unfinished, verbose ? Infinity : 2)}` : [],
-    [...alike.values()].map(([{ text }, ...others]) =>
-      others.length === 0 ? text : `${text}, and ${grouped(others.length)} more like it`,
-    ),
+    idle > 0 && trials > 0 ? `${plural(idle, "scenario")} did not run` : [],
+    unfinished.length > 0 ? `not finished: ${unfinished.join(", ")}` : [],
   ].flat();
 }
 

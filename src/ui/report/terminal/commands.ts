@@ -24,6 +24,7 @@ export interface TrialName {
   readonly fingerprint?: string | undefined;
   /** The conditions of `--fail-on`, without which `run` would have another exit code. */
   readonly failOn?: readonly string[] | undefined;
+  readonly allowKnownBugs?: boolean | undefined;
 }
 
 export function runCommand(trial: TrialName): string {
@@ -39,10 +40,17 @@ export function commandFor(command: string, trial: TrialName): string {
   ];
   words.push(...overrideArguments(trial.overrides));
   if (trial.variant !== null) words.push("--variant", shellWord(trial.variant));
-  if (command === "run")
-    for (const condition of trial.failOn ?? []) words.push("--fail-on", shellWord(condition));
+  if (command === "run") words.push(...questionArguments(trial));
   if (trial.fingerprint) words.push("--fingerprint", trial.fingerprint);
   return words.join(" ");
+}
+
+export function questionArguments({
+  failOn = [],
+  allowKnownBugs,
+}: Pick<TrialName, "failOn" | "allowKnownBugs">): string[] {
+  const conditions = failOn.flatMap((condition) => ["--fail-on", shellWord(condition)]);
+  return allowKnownBugs ? [...conditions, "--allow-known-bugs"] : conditions;
 }
 
 /** `explain`, `shrink` and `view` take these only from a failure file. */
@@ -116,7 +124,9 @@ export function trialCommands(
   return [
     ...(explain ? [explain] : file === null ? [] : [shrinkCommand(file)]),
     ...onNewerReleases,
-    ...(file === null ? [] : [["Replay", replayCommand(file)] as const]),
+    ...(file === null
+      ? []
+      : [["Replay", replayCommand(file, { allowKnownBugs: name.allowKnownBugs })] as const]),
     ["Reproduce", runCommand(name)],
     ...(isReal && !name.needsReal ? [["Model", runCommand(inModel(trial)), "spare"] as const] : []),
     ...further.map(([label, command]) => {
@@ -184,6 +194,7 @@ export interface ReplayChanges {
   readonly zookeeper?: string | undefined;
   readonly patch?: string | undefined;
   readonly failOn?: readonly string[] | undefined;
+  readonly allowKnownBugs?: boolean | undefined;
   /** False with `--no-code`, which a pasted command must keep. */
   readonly code?: boolean | undefined;
   /** True with `--run-code`, which it must keep too. */
@@ -196,6 +207,7 @@ function replayArguments(changes: ReplayChanges): string[] {
   const words = Object.entries(flags).flatMap(([flag, values]) =>
     [values ?? []].flat().map((value) => `--${flag} ${shellWord(value)}`),
   );
+  if (changes.allowKnownBugs === true) words.push("--allow-known-bugs");
   if (changes.runCode === true) return [...words, "--run-code"];
   return changes.code === false ? [...words, "--no-code"] : words;
 }

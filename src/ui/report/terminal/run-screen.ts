@@ -1,13 +1,13 @@
 /** The result screen of one trial. It aims for 25 lines, and `--verbose` appends the details. */
 
-import { withFailures } from "../../../analysis/summary/failed-summary.ts";
 import { inBriefForm } from "../../../analysis/summary/row.ts";
 import { type Summary, storyRow, summarize } from "../../../analysis/summary/summary.ts";
 import { isUnder } from "../../../checks/waivers/table.ts";
 import type { TrialResult } from "../../../trial/result.ts";
+import { NPX_FLAGS } from "../../../util/trial-command.ts";
 import { type Commands, commandLines, screenCommands } from "./commands.ts";
 import { type Details, detailLines } from "./detail-lines.ts";
-import { field } from "./fields.ts";
+import { field, items } from "./fields.ts";
 import { type Layout, layouts, SCREEN_LINES } from "./screen-layouts.ts";
 import { settingLines } from "./setting-lines.ts";
 import { clusterLines, type Setup, scenarioLine } from "./setup-lines.ts";
@@ -21,8 +21,6 @@ export interface RunScreen {
   readonly details: Details | null;
   /** Replaces the result's own summary. */
   readonly summary?: Summary | undefined;
-  /** The requirements that the trial did not meet. Without a violation, its status is then FAILED. */
-  readonly failures?: readonly string[];
   readonly commands?: Commands;
   /** What the command itself adds above the result, and below its rows. */
   readonly above?: readonly string[];
@@ -31,10 +29,7 @@ export interface RunScreen {
 
 export function runLines(screen: RunScreen, colors: Paint): string[] {
   const verbose = screen.details !== null;
-  const summary = withFailures(
-    screen.summary ?? summarize(screen.result, verbose),
-    screen.failures ?? [],
-  );
+  const summary = screen.summary ?? summarize(screen.result, verbose);
   let lines: string[] = [];
   for (const layout of verbose ? [{ events: Infinity, isBrief: false }] : layouts()) {
     lines = linesIn(layout, screen, summary, colors);
@@ -43,10 +38,13 @@ export function runLines(screen: RunScreen, colors: Paint): string[] {
   return lines;
 }
 
-/** A command stays on one line so that it can be pasted, but the terminal wraps it. */
+/**
+ * A command stays on one line so that it can be pasted, but the terminal wraps it. The flags of npx are not
+ * counted, because they must not cost the result a row.
+ */
 function heightOf(lines: readonly string[]): number {
   return lines
-    .flatMap((line) => line.split("\n"))
+    .flatMap((line) => line.replace(NPX_FLAGS, "").split("\n"))
     .reduce(
       (sum, line) => sum + (line.startsWith(" ") ? Math.ceil(line.length / screenWidth()) : 1),
       0,
@@ -70,8 +68,8 @@ function linesIn(layout: Layout, screen: RunScreen, summary: Summary, colors: Pa
     "",
     ...rowLines(rows),
     ...settingLines(resolved.notes ?? [], verbose),
-    // An expectation that is not enforced has a warning in the summary.
-    ...(resolved.unenforced === undefined ? unmetExpectationLines(result) : []),
+    ...(verbose ? items("Note", result.notes ?? []) : []),
+    ...unmetExpectationLines(result),
     ...(isNamed && variant === null ? [] : [scenarioLine(setup, verbose)]),
     ...clusterLines({ ...setup, services: result.services ?? [] }, verbose, layout.isBrief),
     ...(verbose || shown.length === 0 ? [field("Fingerprint", fingerprint)] : []),

@@ -1,10 +1,11 @@
 /** Formats a comparison of settings (`--with`): the conclusion, then one column per combination. */
 
 import { shapeOf } from "../../../analysis/summary/alike.ts";
-import { withFailures } from "../../../analysis/summary/failed-summary.ts";
+import { withDecision } from "../../../analysis/summary/decided-summary.ts";
 import { warningRow } from "../../../analysis/summary/row.ts";
 import type { Summary, SummaryRow } from "../../../analysis/summary/summary.ts";
 import { type Table, tableLines, tableRow, widthOf } from "../../../analysis/summary/table.ts";
+import type { Decision } from "../../../trial/gate/decide.ts";
 import { distinctBy } from "../../../util/group-by.ts";
 import type { SweepRow, SweepTable } from "../sweep-table.ts";
 import { type DistinctFailure, failureRows } from "./campaign-findings.ts";
@@ -15,8 +16,7 @@ import { type Paint, plural, screenWidth } from "./text.ts";
 export interface SweepScreen {
   readonly outcome: Pick<Summary, "status" | "headline">;
   readonly tables: readonly SweepTable[];
-  /** The requirements that trials did not meet. Without a violation, the status is then FAILED. */
-  readonly failures: readonly string[];
+  readonly decision: Decision;
   /** The violated and inconclusive trials under any setting. */
   readonly failed: readonly DistinctFailure[];
   readonly warnings: readonly string[];
@@ -26,12 +26,12 @@ export interface SweepScreen {
 }
 
 export function sweepLines(screen: SweepScreen, colors: Paint): string[] {
-  const { outcome, tables, failures, failed, warnings, verbose } = screen;
+  const { outcome, tables, decision, failed, warnings, verbose } = screen;
   // The only table's headline stands for the campaign, unless a trial outside the table was worse.
   const lead = tables.find(
     ({ status, seeds }) => tables.length === 1 && seeds > 0 && status === outcome.status,
   );
-  const opening = withFailures({ ...(lead ?? outcome), rows: [] }, failures);
+  const opening = withDecision({ ...(lead ?? outcome), rows: [] }, decision);
   const rows = [
     ...opening.rows,
     ...failureRows(failed, verbose),

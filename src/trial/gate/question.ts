@@ -1,0 +1,111 @@
+/** Lists everything that the user's question requires of one trial, and what became of it. */
+import { isUnder } from "../../checks/waivers/table.ts";
+import {
+  type Aspect,
+  bearingOn,
+  type FailedRequirement,
+  failed,
+  GUARANTEED,
+  met,
+  type Requirement,
+} from "../../scenario/requirement.ts";
+import { conditionsIn, type Demands, type Unmet, unmetDemands } from "../failure/requirements.ts";
+import type { TrialResult } from "../result.ts";
+import { aspectsOf, untestedConditions } from "./conditions.ts";
+import { type Decision, decide } from "./decide.ts";
+import { lossToBugs, withoutBugHarm } from "./known-bugs.ts";
+
+/** What the command line and the scenario ask, beyond the scenario's own faults and settings. */
+export interface Question extends Demands {
+  /** `--allow-known-bugs`, which excuses their harm under conditions too. */
+  readonly allowKnownBugs?: boolean | undefined;
+  /** True if the scenario is one of ours. */
+  readonly isShipped?: boolean | undefined;
+}
+
+type Result = Omit<TrialResult, "history">;
+
+/** Returns the conditions that hold only because `--allow-known-bugs` excuses the harm that broke them. */
+export function excusedConditions({ failOn, allowKnownBugs }: Question, result: Result): string[] {
+  if (allowKnownBugs !== true) return [];
+  const excused = withoutBugHarm(result);
+  return unmetDemands({ failOn }, result)
+    .flatMap(({ condition }) => condition ?? [])
+    .filter((condition) => unmetDemands({ failOn: [condition] }, excused).length === 0);
+}
+
+/** Returns the demands that can fail this trial. */
+export function demandsOn(question: Question, result: Result): Demands {
+  const excused = excusedConditions(question, result);
+  const failOn = conditionsIn(question.failOn).filter((condition) => !excused.includes(condition));
+  return { failOn, expected: question.expected };
+}
+
+export function failedDemand({ check, observed }: Unmet): FailedRequirement {
+  return failed({ kind: "condition", name: check }, observed);
+}
+
+/** What the question is about. An untested setting counts only if it bears on one of these. */
+export function aspectsOfQuestion({ failOn = [] }: Question): Aspect[] {
+  return [...GUARANTEED, ...aspectsOf(failOn)];
+}
+
+/**
+ * The requirements that only the whole result shows, whatever they bear on. A campaign tests the demands later,
+ * on its summary of the trial, so they are not among these.
+ */
+export function requirementsBesideDemands(question: Question, result: Result): Requirement[] {
+  return [
+    ...forbiddenLossToBugs(question, result),
+    ...result.requirements,
+    ...untestedConditions(question.failOn ?? [], result),
+  ];
+}
+
+export function requirementsOf(question: Question, result: Result): Requirement[] {
+  const unmet = unmetDemands(demandsOn(question, result), result).map(failedDemand);
+  const others = bearingOn(
+    aspectsOfQuestion(question),
+    requirementsBesideDemands(question, result),
+  ).filter(({ name }) => !unmet.some((demand) => demand.name === name));
+  const listed = [...unmet, ...others];
+  const held = conditionsIn(question.failOn)
+    .map((condition) => met({ kind: "condition", name: `--fail-on ${condition}` }))
+    .filter(({ name }) => !listed.some((other) => other.name === name));
+  return [...listed, ...held];
+}
+
+/** `others` are the requirements that the command has tested itself. */
+export function decideTrial(
+  question: Question,
+  result: Result,
+  others: readonly Requirement[] = [],
+): Decision {
+  return decide({
+    status: result.status,
+    requirements: [...others, ...requirementsOf(question, result)],
+    isExpected: question.expected?.verdict === result.verdict,
+  });
+}
+
+export function forbiddenLossToBugs(question: Question, result: Result): FailedRequirement[] {
+  return allowsBugs(question, result) ? [] : lossToBugs(result, expectedBugs(question, result));
+}
+
+/** A shipped search is there to find new bugs, and a variant is judged only by the harm that it caused. */
+function allowsBugs({ allowKnownBugs, isShipped, expected }: Question, result: Result): boolean {
+  const isSearch = result.drawn.length > 0 || result.scenario.nemesis !== undefined;
+  return (
+    allowKnownBugs === true ||
+    expected?.status === "known-bug" ||
+    result.variant !== null ||
+    (isShipped === true && isSearch)
+  );
+}
+
+function expectedBugs({ expected }: Question, { outside, scenario }: Result): string[] {
+  const codes = [...(expected?.outside ?? []), ...scenario.expect.outside];
+  return outside
+    .filter((finding) => codes.some((code) => isUnder(finding, code)))
+    .flatMap(({ bug }) => bug?.name ?? []);
+}
