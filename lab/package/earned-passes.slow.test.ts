@@ -63,7 +63,7 @@ const BREAKS = {
     admin: [{ at: "9s", elect: "preferred" }],
   }),
   "no reader": ({ consumers: _, ...scenario }) => scenario,
-  "no writer": (scenario) => ({ ...scenario, producers: [{ count: 0 }] }),
+  "no writer": ({ producers: _, ...scenario }) => scenario,
   "a producer that is dead during the fault": withFault({ kill: "p1", at: "500ms" }),
   "a setting whose effect is missing": (scenario) => ({
     ...scenario,
@@ -161,7 +161,7 @@ const LOSSY = {
   topics: [{ name: "orders", partitions: 1, replicas: [[1, 2, 3]] }],
   producers: [{ rate: 20, config: { acks: 1 } }],
   faults: [
-    { isolate: "b1", peers: "b2, b3", at: "1s", for: "2s" },
+    { partition: "b1", peers: "b2, b3", at: "1s", for: "2s" },
     { kill: "b1", at: "1.5s", for: "2s" },
   ],
 };

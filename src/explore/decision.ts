@@ -10,6 +10,7 @@ interface Part {
   readonly untested: readonly UntestedRequirement[];
 }
 
+/** The decision on the question of a search. */
 export interface SearchDecision extends Pick<Decision, "status" | "exitCode" | "untested"> {
   /** `held` for the exit code 0, `violated` for 1, and `unknown` for 2. */
   readonly verdict: Verdict;

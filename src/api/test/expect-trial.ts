@@ -101,9 +101,9 @@ export class TrialExpectationError extends Error {
   }
 }
 
-/** Each method runs the trials, and throws a TrialExpectationError if its expectation fails or was not tested. */
+/** Each method runs the trials, and throws a TrialExpectationError if it fails or is left untested. */
 export interface TrialExpectation {
-  /** No seed is violated or inconclusive, or loses records to a known bug. Expected losses pass. Returns all results. */
+  /** No seed is violated or inconclusive, or loses records to a known bug. Returns all results. */
   toHold(): TrialResult[];
   /** Every seed has the status `passed`: nothing was lost, duplicated or waived. Returns all results. */
   toPass(): TrialResult[];

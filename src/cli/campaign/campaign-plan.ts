@@ -211,13 +211,19 @@ export function planCampaign(
     ...headerOf(plan),
     ...(stored.length === 0 ? {} : { notes: stored }),
     ...(isTour && { isTour }),
-    ...(options.allowKnownBugs === true && { allowKnownBugs: true as const }),
     ...crashesIn(loaded),
     ...(hasGrid && { isGrid: true }),
     ...code,
-    ...(options.firstDifference === true && { firstDifference: true }),
+    ...switchesOf(options),
   };
   return { ...plan, resumed: null, header };
+}
+
+function switchesOf({ firstDifference, allowKnownBugs }: PlanOptions): Partial<JournalHeader> {
+  return {
+    ...(firstDifference === true && { firstDifference }),
+    ...(allowKnownBugs === true && { allowKnownBugs }),
+  };
 }
 
 export type FlagReader = (

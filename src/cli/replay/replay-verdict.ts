@@ -91,7 +91,7 @@ export async function judgeReplay(
   return verdictOn(doubt === null ? summary : inDoubt(summary, doubt), variations);
 }
 
-/** The variations are a sample, so one that proves nothing is left out, unless that was the recorded failure. */
+/** Variations are a sample. One that proves nothing is left out, unless the recording proved nothing too. */
 function whyTooFew(variations: Variations | null, recorded: Verdict): string | null {
   if (variations === null) return null;
   const { passed, inconclusive } = variations;

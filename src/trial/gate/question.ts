@@ -51,8 +51,8 @@ export function aspectsOfQuestion({ failOn = [] }: Question): Aspect[] {
 }
 
 /**
- * The requirements that only the whole result shows, whatever they bear on. A campaign tests the demands later,
- * on its summary of the trial, so they are not among these.
+ * The requirements that only the whole result shows, whatever they bear on. A campaign tests the demands
+ * later, on its summary of the trial, so they are not among these.
  */
 export function requirementsBesideDemands(question: Question, result: Result): Requirement[] {
   return [

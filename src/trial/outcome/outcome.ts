@@ -182,7 +182,9 @@ export interface ReaderOutcome {
 
 /** The figures of one topic or consumer group, with the meaning that they have in `Outcome`. */
 export interface ScopeOutcome {
+  /** Whether it is about a topic or a consumer group. */
   readonly kind: "topic" | "group";
+  /** The name of that topic or group. */
   readonly name: string;
   /** The topics that a group reads, or the groups and consumers that read a topic. */
   readonly related: readonly string[];
