@@ -139,7 +139,6 @@ describe("a consumer with a rack", () => {
       producers: [{ rate: 4, start: "500ms" }],
     });
     expect([result.verdict, sources(result)]).toEqual(["held", [broker]]);
-    expect(result.warnings).toHaveLength(Number(rack === "z"));
   });
 
   it("returns to the leader while its follower is down", () => {
@@ -172,15 +171,20 @@ describe("a consumer with a rack", () => {
   });
 });
 
-it.each([
-  { cluster: { config: { "replica.selector.class": "com.example.Nearest" } } },
-  { consumers: [{ config: { "client.rack": 1 } }] },
-])("warns that %j has no effect", (fields) => {
-  expect(run({ ...fields, duration: "1s" })).toMatchObject({
-    verdict: "held",
-    warnings: [expect.any(String)],
-  });
+it("leaves a replica selector of the user's own untested", () => {
+  const config = { "replica.selector.class": "com.example.Nearest" };
+  expect(run({ cluster: { config }, duration: "1s" }).requirements).toMatchObject([
+    { kind: "setting", state: "untested" },
+  ]);
 });
+
+it.each([{ consumers: [{ config: { "client.rack": 1 } }] }, { consumers: [{ config: { "client.rack": "z" } }] }])(
+  "only notes that %j has no effect, because it has none on Kafka either",
+  (fields) => {
+    expect(resolved(fields).notes).toMatchObject([{ warning: expect.stringContaining("client.rack") }]);
+    expect(run({ ...fields, duration: "1s" }).requirements).toEqual([]);
+  },
+);
 
 it.each([
   { cluster: { config: { "replication.quota.window.num": "many" } } },

@@ -5,7 +5,8 @@ import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { parseFailOn } from "./failure/conditions.ts";
 import { exceededLatency } from "./failure/latency.ts";
-import { isVacuous, unmetDemands, whyUnmeasured } from "./failure/requirements.ts";
+import { unmetDemands } from "./failure/requirements.ts";
+import { untestedConditions } from "./gate/conditions.ts";
 import { runTrial } from "./trial.ts";
 
 const CLUSTER = `cluster: { zookeeper: 1, brokers: 2 }
@@ -67,13 +68,12 @@ describe("during an outage of one partition", () => {
     ]);
   });
 
-  it("maxOpen still skips records, and a condition on the load gets a warning", () => {
+  it("maxOpen still skips records, and a condition on latency is untested", () => {
     const limited = run(`${OUTAGE}producers: [{ rate: 50, keys: 0, maxOpen: 20 }]`);
     expect(limited.outcome.unsent).toBeGreaterThan(400);
-    expect(rowOf(limited, "Warning", ["loss,p99>1m"])).toMatch(
-      /^--fail-on loss,p99>1m was not tested with the whole load/,
-    );
-    expect(rowOf(limited, "Warning", [])).toBeUndefined();
+    expect(untestedConditions(["loss,p99>1m"], limited)).toMatchObject([
+      { name: "--fail-on p99>1m", remedy: "Remove maxOpen" },
+    ]);
   });
 
   it("a failed send is slower than any limit", () => {
@@ -113,7 +113,7 @@ producers: [{ rate: { pick: [200, 201] }, maxOpen: ${maxOpen} }]`;
     const result = runTrial({ scenario, seed: "1" });
     expect(result.outcome.unsent).toBeGreaterThan(0);
     expect(rowOf(result, "Load").includes("never sent")).toBe(isShown);
-    expect(rowOf(result, "Warning", ["p99>1m"]) !== undefined).toBe(isShown);
+    expect(untestedConditions(["p99>1m"], result).length > 0).toBe(isShown);
   },
 );
 
@@ -128,8 +128,7 @@ capacity: { p1: { out: 100KB/s } }`);
 it("a condition on latency needs a limit and a load", () => {
   expect(["p99", "p99>", "p99>500", "p95>1s"].map(parseFailOn)).toEqual([null, null, null, null]);
   const idle = run("duration: 1s\nconsumers: [{}]");
-  expect(whyUnmeasured("p99>1s", idle.scenario)).toMatchObject({ isRefused: true });
-  expect(isVacuous([parseFailOn("p99>1s")], idle.outcome)).toBe(true);
+  expect(untestedConditions(["p99>1s"], idle)).toHaveLength(1);
 });
 
 it.each([

@@ -277,11 +277,11 @@ test.each(["duplicate", "failed-send", "outage", "lag"])(
 test.each([
   ["run", "--seed", "1", "--fail-on", "skip"],
   ["campaign", "--seeds", "1..1", "--workers", "0", "--fail-on", "loss,lag>5"],
-])("%s warns of a condition on consumers if there are none", async (command, ...flags) => {
+])("%s rejects a condition on consumers if there are none", async (command, ...flags) => {
   for (const consumers of [[], [{}]]) {
     folder.write("unread.yaml", JSON.stringify({ ...ONE_BROKER, consumers }));
-    const { screen } = await trial(command, "unread.yaml", ...flags);
-    expect(screen.includes("tests nothing"), screen).toBe(consumers.length === 0);
+    const { code, err } = await folder.trial(command, "unread.yaml", ...flags);
+    expect(code === 64 && err.includes("has no consumer"), err).toBe(consumers.length === 0);
   }
 });
 
@@ -290,13 +290,15 @@ describe("a property's code that needs its test", () => {
 
   test("a predicate is followed through the harm that it read, until the copy is completed", async () => {
     const file = refute({ fault: POWER_LOSS, predicate: ({ outcome }) => outcome.lost < limit });
-    const explain = () => trial("explain", file, "--why", "--workers", "0", "--budget", "1ms");
+    const explain = (...flags) =>
+      trial("explain", file, "--why", "--workers", "0", "--budget", "1ms", ...flags);
     const { why, screen } = await explain();
     expect(why.harm.kind).toBe("loss");
     expect(screen).toMatch(/limit is not defined.*may not always refute/);
     const copy = file.replace(".json", ".property.mjs");
     folder.write(copy, `${read(copy)}const limit = 1;`);
-    expect((await explain()).why.harm.kind).toBe("predicate");
+    expect((await explain()).why.harm.kind).toBe("loss");
+    expect((await explain("--run-code")).why.harm.kind).toBe("predicate");
   });
 
   test("no other finding stands in for an invariant", async () => {

@@ -22,10 +22,11 @@ export function saveFailure(
   { text, predicate, isForeign = false }: SavedFailure,
   shown = path,
 ): void {
-  const parts = typeof text === "string" ? [text] : text;
-  if (!isForeign && typeof predicate === "string") recordAsOwn(predicate);
+  for (const whole of isForeign ? [] : [text, predicate])
+    if (typeof whole === "string") recordAsOwn(whole);
+  const written = isForeign || typeof text === "string" ? text : recordingAsOwn(text);
   // The copy comes first, so that a killed process leaves no failure file without it.
   if (predicate === null) removeOutput(propertyPathOf(path));
   else if (predicate !== undefined) writeOutput(propertyPathOf(path), predicate, OWN_FILE);
-  writeOutput(path, isForeign ? parts : recordingAsOwn(parts), FAILURE_FILE, shown);
+  writeOutput(path, written, FAILURE_FILE, shown);
 }

@@ -59,7 +59,7 @@ describe("a failing property", () => {
     }
     expect((await folder.trial("explain", file, "--at", "3s")).code).toBe(0);
     folder.write("edited.yaml", `${yaml}  - { latency: b1, by: 0ms, at: 1ms }\n`);
-    expect((await folder.trial("run", "edited.yaml", "--seed", "1")).out).toMatch(
+    expect((await folder.trial("run", "edited.yaml", "--seed", "1", "--verbose")).out).toMatch(
       /had\s+no\s+effect/,
     );
 

@@ -49,6 +49,7 @@ export function missingClients(failOn: FailOn, scenario: Scenario): Lack | null 
     ((failOn.of === "loss" || failOn.of === "unavailable") && zookeeperClients !== undefined);
   const hasReader =
     hasPrograms ||
+    transfers !== undefined ||
     consumers.some((one) => (one.group === scope && scope !== undefined) || uses(one.topics));
   if (isOfReaders(failOn) && !hasReader) return absent("consumer", "consumers");
   return hasWriter ? null : absent("producer", "producers");

@@ -279,7 +279,7 @@ test("a campaign is the sum of its trials, on its screen and page, and after a m
       "--json",
     );
     expect(err).toMatch(/^(?!PASSED|EXPECTED)[A-Z ]+ shard 2\/2 is missing/);
-    expect([code, JSON.parse(out).missingShards]).toEqual([0, ["2/2"]]);
+    expect([code, JSON.parse(out).missingShards]).toEqual([2, ["2/2"]]);
   });
   await fc.assert(property, runs(3));
 }, 3_600_000);

@@ -133,7 +133,6 @@ test("failures come first, then known bugs, losses, totals and commands", () => 
       jepsen-2013  expected       2    80    2.5s  2.0ms
       swarm        violated       4     7    2.5s  2.0ms
 
-      Warning      not finished: swarm seed 11
       Campaign     seeds 1..
       Trials       2 violated, 1 inconclusive, 1 with a known bug, 2 with expected
                    damage, 5 passed (1 internal error)
@@ -187,7 +186,6 @@ test("a large campaign fits on one screen, and its losses still add up", () => {
                    136 in 4 trials: unclean leader election is enabled (cause-2)
                    also 748 because unclean leader election is enabled
       Outage       at worst 2.5s
-      Warning      1 scenario did not run
       Campaign     seeds 1..
       Trials       30 with expected damage, 30 passed
 
@@ -217,12 +215,8 @@ test("warnings are counted by trial, most frequent first, and name the lowest se
     summary.add(fakeTrial("a", { seed }, { warnings, outcome: fakeOutcome() }), null);
   add("10", "kill never fired", "kill never fired", "x");
   add("9", "kill never fired", "y", "z");
-  summary.end = { reason: "interrupted", unfinished: [{ scenario: "a", seed: "11" }], wallMs: 1 };
   expect(/ {2}Warning.*(?=\n {2}Campaign)/s.exec(screen(summary))?.[0]).toMatchInlineSnapshot(`
-    "  Warning      the campaign was interrupted
-                   1 scenario did not run
-                   not finished: a seed 11
-                   kill never fired (2 trials, such as a seed 9)
+    "  Warning      kill never fired (2 trials, such as a seed 9)
                    x (1 trial, such as a seed 10)
                    y (1 trial, such as a seed 9)
                    z (1 trial, such as a seed 9)"
