@@ -33,7 +33,7 @@ export class ApplicationsParticipant implements Participant {
   readonly #twins: Twins;
   #comparison: ReturnType<typeof compareWithTwin> = {
     findings: [],
-    notes: [],
+    limits: [],
     skipped: "no twin ran",
   };
   /** It is read before the world closes. */
@@ -89,7 +89,7 @@ export class ApplicationsParticipant implements Participant {
     const { applications } = this;
     const { scenario, injector } = this.#parts;
     const { crash } = this.#twins;
-    const { requirements, notes } = applications.remarks;
+    const { requirements, limits, notes } = applications.remarks;
     if (scenario.compare) applications.coverage.set(STATE_DIFFERS, this.#comparison.skipped);
     this.#setup ??= {
       ...(scenario.services.length > 0 && { services: applications.engines }),
@@ -97,7 +97,8 @@ export class ApplicationsParticipant implements Participant {
     };
     return {
       requirements: [...requirements, ...(this.#comparison.requirements ?? [])],
-      notes: [...notes, ...this.#comparison.notes],
+      limits: [...limits, ...this.#comparison.limits],
+      notes,
       coverage: applications.coverage,
       doubt: applications.whyUnfaithful,
       doubtUntilReview: applications.needsComparison ? NO_EFFECTS : null,

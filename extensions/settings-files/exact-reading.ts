@@ -33,6 +33,13 @@ function isOfOtherLibrary({ file, context, values }: FileContents): boolean {
   return named !== "librdkafka" || "bootstrap_servers" in values || "brokers" in values;
 }
 
+/** Returns the simulated setting that equals `name` apart from case and separators, if there is one. */
+export function simulatedName(name: string, place: Placed["place"]): string | undefined {
+  const units =
+    place === "broker" ? Object.keys(ALIASES.broker).filter((one) => one.startsWith("log.")) : [];
+  return [...FOLLOWED[place], ...units].find((one) => squashed(one) === squashed(settingOf(name)));
+}
+
 /** Returns why Kafka ignores a name that differs from a simulated one only in case or separators, or null. */
 export function ignoredSpelling(entry: Placed, contents: FileContents): string | null {
   const { name, place, isVerbatim } = entry;
@@ -40,16 +47,16 @@ export function ignoredSpelling(entry: Placed, contents: FileContents): string |
   if (meaning === null || !("alias" in meaning) || !isReadByKafka(entry, contents)) return null;
   // A container's image turns a variable into a name.
   const given = isVerbatim && isVariable(name) ? settingOf(name) : name;
-  const units =
-    place === "broker" ? Object.keys(ALIASES.broker).filter((one) => one.startsWith("log.")) : [];
   const isOfServer = place === "broker" || place === "topic";
-  const proper =
-    [...FOLLOWED[place], ...units].find((one) => squashed(one) === squashed(settingOf(name))) ??
-    (isOfServer ? meaning.alias.key : given);
+  const proper = simulatedName(name, place) ?? (isOfServer ? meaning.alias.key : given);
   // Other client libraries have names of their own, such as `maxInFlightRequests`.
   if (given === proper || (!isOfServer && !isVerbatim && name in ALIASES[place])) return null;
   const meant = given === name ? proper : variableOf(proper, name);
-  const trial = contents.isDeployed
+  return formatMisspelling(name, meant, contents.isDeployed);
+}
+
+export function formatMisspelling(name: string, meant: string, isDeployed = false): string {
+  const trial = isDeployed
     ? "and so does this trial"
     : "because a name's case and separators must match";
   return `Kafka ignores ${name}, ${trial}. Did you mean ${meant}?`;

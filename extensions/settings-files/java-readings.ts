@@ -126,11 +126,12 @@ export function isOfKafka({ name, place }: Placed): boolean {
   return meaningOf(name, place) !== null;
 }
 
-/** Returns the warnings about the file of a command-line client. */
-export function clientFileWarnings(entries: readonly Entry[], file: string): string[] {
-  return entries.flatMap((entry) => {
+/** Returns the first line of a command-line client's file that Kafka would read differently, or null. */
+export function clientFileMistake(entries: readonly Entry[], file: string): string | null {
+  for (const entry of entries) {
     const isKnown = PLACES.some((place) => isOfKafka({ ...entry, place }));
     const difference = isKnown ? javaDifference(entry) : null;
-    return difference === null ? [] : `warning: ${file}:${entry.line}: ${difference}\n`;
-  });
+    if (difference !== null) return `${file}:${entry.line}: ${difference}`;
+  }
+  return null;
 }

@@ -190,11 +190,11 @@ describe("the comparison with a twin", () => {
   });
 
   test("lists times and random IDs, and allows a repeated record", () => {
-    const { status, warnings } = compare(
+    const { status, limits = [] } = compare(
       "await send({ id, at: Date.now(), random: crypto.randomUUID() })",
     );
     expect(status).toBe("passed");
-    expect(warnings.join("\n")).toMatch(
+    expect(limits.join("\n")).toMatch(
       /done got repeats.*\nTaken for harmless: .*value.random.*\n.*value.at/,
     );
   });
@@ -245,7 +245,7 @@ describe("the comparison with a twin", () => {
     ["passed", ON_TIMER],
   ])("is %s if the number of its writes varies in %s", (status, work) => {
     const result = compare(`${work}; await send(id)`);
-    expect(result.status, result.why + result.warnings).toBe(status);
+    expect(result.status, result.why + result.limits).toBe(status);
   });
 
   test.each([
@@ -349,20 +349,20 @@ describe("the comparison with a twin", () => {
     const work = `await (globalThis.pool ??= ${pool}).query("insert into numbered (id) values ('" + id + "')")
       .catch(() => {}); await send(id)`;
     const services = [{ [kind]: "latest", engine, database: "shop", init: [schema] }];
-    const { status, why, warnings } = compare(work, { services, duration: "5s" });
+    const { status, why, limits = [] } = compare(work, { services, duration: "5s" });
     expect(status, why).toBe("passed");
-    expect(warnings.join()).toContain("vary without faults: numbered.n");
+    expect(limits.join()).toContain("vary without faults: numbered.n");
   });
 
   test("names the credentials and the random headers that differ, without their values", () => {
-    const { status, warnings } =
+    const { status, limits = [] } =
       compare(`const headers = { trace: String(Math.random()), authorization: String(Math.random()), kind: "sale" };
       await fetch("http://bank/pay", { method: "POST", body: id, headers: { ...headers, "PayPal-Request-Id": id } });
       await producer.send({ topic: "done", messages: [{ value: id, headers }] })`);
     expect(status).toBe("passed");
     const both = (name) => `POST http://bank/pay.headers.${name}, topic done.headers.${name}`;
-    expect(warnings).toContain(`Not compared, although they differ: ${both("authorization")}`);
-    expect(warnings).toContain(
+    expect(limits).toContain(`Not compared, although they differ: ${both("authorization")}`);
+    expect(limits).toContain(
       `Not compared, because they also vary without faults: ${both("trace")}`,
     );
   });
@@ -371,9 +371,11 @@ describe("the comparison with a twin", () => {
     const work = `const pay = (attempt) => fetch("http://bank/pay", { method: "POST", body: id, headers: { attempt } });
       if (!(await pay("first")).ok) await pay("second");
       await commit()`;
-    const { status, warnings } = run(work, "shop.call-post-http-bank-pay.error", { compare: {} });
+    const { status, limits = [] } = run(work, "shop.call-post-http-bank-pay.error", {
+      compare: {},
+    });
     expect(status).toBe("passed");
-    expect(warnings.join()).toContain("although they differ: POST http://bank/pay.headers.attempt");
+    expect(limits.join()).toContain("although they differ: POST http://bank/pay.headers.attempt");
   });
 
   test.each([
@@ -405,9 +407,9 @@ describe("the comparison with a twin", () => {
       if (!ok) await producer.send({ topic: "${name}", messages: [{ value: id }] });
       await commit()`;
     const fields = { compare: { strict }, topics: [{ name: "orders" }, { name }] };
-    const { violations, warnings } = run(work, "shop.call-post-http-bank-pay.error", fields);
+    const { violations, limits = [] } = run(work, "shop.call-post-http-bank-pay.error", fields);
     expect(violations[0]?.description).toEqual(description);
-    expect(warnings.join()).not.toContain("headers");
+    expect(limits.join()).not.toContain("headers");
   });
 
   const IS_REPEAT = `const seen = db.collection("seen");
@@ -438,7 +440,7 @@ describe("the comparison with a twin", () => {
     const result = compare(IS_REPEAT + work);
     expect(result.status, result.why).toBe(status);
     if (status === "violated") return;
-    expect(result.warnings.join()).toContain("Taken for bookkeeping");
+    expect(String(result.limits)).toContain("Taken for bookkeeping");
     expect(compare(IS_REPEAT + work, { compare: { strict: true } }).status).toBe("violated");
   });
 
@@ -475,11 +477,11 @@ describe("the comparison with a twin", () => {
   test.each(["{ amount: Math.random() }", ...soakOnly("{}")])(
     "offers no declaration for a call that each input makes with %s",
     (body) => {
-      const { violations, warnings } = compare(
+      const { violations, limits = [] } = compare(
         `await fetch("http://bank/pay", { method: "POST", body: JSON.stringify(${body}) }); await send(id)`,
       );
       expect(violations[0].observed).toContain("POST http://bank/pay has");
-      expect([violations[0].description, ...warnings].join()).not.toContain("bookkeeping");
+      expect([violations[0].description, ...limits].join()).not.toContain("bookkeeping");
     },
   );
 
@@ -580,9 +582,9 @@ describe.each(REDIS_ENGINES)("%s Redis", (engine) => {
   });
 
   test("names the keys that have expired by the end", () => {
-    const { warnings } = compare(`await redis.multi().incr("rate").expire("rate", 2).exec();
+    const { limits = [] } = compare(`await redis.multi().incr("rate").expire("rate", 2).exec();
       await redis.set("session", id, "PX", 500); await redis.set("word", "EX"); await redis.del("word")`);
-    expect(warnings).toContain(
+    expect(limits).toContain(
       "Not covered: streams and keys that expire: Redis rate, Redis session",
     );
   });
@@ -592,7 +594,7 @@ describe.each(REDIS_ENGINES)("%s Redis", (engine) => {
       { redis: 7, engine },
       { mongodb: 7, engine: "embedded" },
     ];
-    const { status, warnings } = compare(
+    const { status, limits = [] } = compare(
       `${workOf(1)}; ${workOf(1, "id")};
       await redis.incr("rate"); await redis.expire("rate", 5);
       await redis.set("copy", await redis.get("rate"), "EX", 9000); ${GAP}`,
@@ -600,14 +602,17 @@ describe.each(REDIS_ENGINES)("%s Redis", (engine) => {
       { services, compare: { redis: true, ignore: ["Redis cache:*"] } },
     );
     expect(status).toBe("passed");
-    expect(warnings.join()).toMatch(/expire: Redis copy.*names them: Redis cache:\*/);
+    expect(limits.join()).toMatch(/expire: Redis copy.*names them: Redis cache:\*/);
   });
 
   test("what a restart of Redis loses is not blamed on the service", () => {
     const faults = [{ kill: "redis1", at: "1s", for: "100ms" }];
-    const { status, warnings } = compare(workOf(1), "1", { faults });
+    const { status, limits = [], requirements } = compare(workOf(1), "1", { faults });
     expect(status).toBe("passed");
-    expect(warnings.join()).toContain("redis1 was restarted");
+    expect(requirements).toContainEqual(
+      expect.objectContaining({ name: "compare.redis", state: "untested", isOnceEnough: true }),
+    );
+    expect(limits.join()).toContain("redis1 was restarted");
   });
 });
 
@@ -627,7 +632,7 @@ describe.each([[[{ kill: "shop1", at: "1s", for: "2s" }]], ...soakOnly([[]])])(
       ]);
       expect(result.status, result.why).toBe(status);
       if (status === "passed")
-        expect(result.warnings.join()).not.toMatch(/Not covered: the comparison|uncommitted/);
+        expect(String(result.limits)).not.toMatch(/Not covered: the comparison|uncommitted/);
     });
   },
 );
@@ -644,7 +649,7 @@ test("applications start after those that they depend on", () => {
     `const name = process.env.HOSTNAME; console.log(name);
     setTimeout(() => { console.log("up"); if (name === "api1") require("http").createServer().listen(80); }, 9000);`,
   );
-  const { printed, warnings } = runScenario({
+  const { printed, limits = [] } = runScenario({
     cluster: SMALL_CLUSTER,
     apps: [
       { module, name: "last", dependsOn: { api: "completed" }, ready: "50s" },
@@ -654,7 +659,7 @@ test("applications start after those that they depend on", () => {
     ],
   });
   expect(printed.join(" ")).toMatch(/^migrate1 up api1 up client1 up last1/);
-  expect(warnings.join()).toMatch(/typo was not ready.*api was not completed/);
+  expect(limits.join()).toMatch(/typo was not ready.*api was not completed/);
 });
 
 test("one missed handover among many crashes is too many", () => {
@@ -704,11 +709,11 @@ describe("what a result reports", () => {
     (code) => {
       const module = join(folder.path, `quits${code}.cjs`);
       writeFileSync(module, `console.error("ERROR no database"); process.exit(${code})`);
-      const { why, warnings } = run("", "1", {
+      const { why, limits = [] } = run("", "1", {
         apps: [{ module, name: "shop" }],
         effects: undefined,
       });
-      expect([why, ...warnings].join("\n")).toMatch(
+      expect([why, ...limits].join("\n")).toMatch(
         new RegExp(`shop1 exited with code ${code}.*no database`),
       );
     },

@@ -43,7 +43,9 @@ it("replays a variant's failure, and says if its code has changed or is gone", a
     replay: { sameFingerprint: true, sameVariant: true },
   });
   copies(1);
-  expect((await folder.trial("replay", failureFile)).err).toMatch(/mine.ts has changed/);
+  expect((await folder.trial("replay", failureFile)).out).toMatch(
+    /Changed\s+\S*mine.ts\s+has\s+changed/,
+  );
   rmSync(join(folder.path, "mine.ts"));
   expect((await folder.trial("replay", failureFile)).err).toMatch(/cannot find its variant/);
 });

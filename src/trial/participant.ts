@@ -56,6 +56,8 @@ export type UnreadInput = Required<Pick<Unrecovered, "client" | "place" | "offse
 export interface Contribution {
   /** What its part of the input required, and what became of that. */
   readonly requirements?: readonly Requirement[];
+  /** What a pass does not cover, or what it tolerates. */
+  readonly limits?: readonly string[];
   readonly notes?: readonly string[];
   /** What it did, in time order, for the story. */
   readonly events?: readonly TimelineEvent[];

@@ -107,6 +107,8 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly overlap?: OverlapResult;
   /** The reason for an `unknown` verdict, otherwise null. */
   readonly why: string | null;
+  /** What a pass does not cover in your services, or tolerates in them. Absent if there is nothing. */
+  readonly limits?: readonly string[];
   /** Remarks that cannot change the result, which `--verbose` shows. Absent if there are none. */
   readonly notes?: readonly string[];
   /** The findings that no waiver covers. */

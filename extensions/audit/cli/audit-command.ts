@@ -230,7 +230,7 @@ async function readInputs(
   io: Io,
   context: Context,
 ): Promise<{ files: readonly string[]; readings: Readings }> {
-  const live = await readLiveCluster(options, io.cwd, io.err);
+  const live = await readLiveCluster(options, io.cwd);
   const files = live === undefined ? paths : [...paths, live.file];
   if (files.length === 0) throw new UsageError("expected files, a folder or --bootstrap-server");
   const { snapshot } = options;

@@ -6,7 +6,7 @@ import { UsageError } from "../../../src/util/usage-error.ts";
 import { readServers } from "../../serve/client/client.ts";
 import { takeSnapshot } from "../../serve/describe/take-snapshot.ts";
 import type { NamedText } from "../../settings-files/contents.ts";
-import { clientFileWarnings } from "../../settings-files/java-readings.ts";
+import { clientFileMistake } from "../../settings-files/java-readings.ts";
 import { snapshotText } from "../../settings-files/snapshot/snapshot.ts";
 import { readProperties } from "../../settings-files/text/properties.ts";
 
@@ -20,7 +20,6 @@ export interface LiveOptions {
 export async function readLiveCluster(
   options: LiveOptions,
   cwd: string,
-  warn: (text: string) => void,
 ): Promise<NamedText | undefined> {
   const { bootstrapServer, commandConfig: file, snapshot } = options;
   if (bootstrapServer === undefined) {
@@ -37,7 +36,8 @@ export async function readLiveCluster(
       "--bootstrap-server: expected HOST:PORT, or several with commas between them",
     );
   const text = file === undefined ? "" : readText(resolve(cwd, file), file, "properties file");
-  for (const warning of clientFileWarnings(readProperties(text), file ?? "")) warn(warning);
+  const mistake = clientFileMistake(readProperties(text), file ?? "");
+  if (mistake !== null) throw new UsageError(mistake);
   // Only a live audit pays for loading the library that reads key stores.
   const { readCommandConfig } = await import("../../serve/client/security/command-config.ts");
   const config = readCommandConfig(text, file ?? "", cwd, process.env["KAFKA_OPTS"]);

@@ -1,11 +1,13 @@
 /** Takes over `trial replay` if it has `--confirm` or `--attempts`. */
+
 import { resolve } from "node:path";
 import { isFolder } from "../../../src/campaign/files/paths.ts";
 import type { ExitCode } from "../../../src/cli/exit-code.ts";
+import { rejectOtherFlags } from "../../../src/cli/ignored-flags.ts";
 import type { Io } from "../../../src/cli/io.ts";
 import { readLog } from "../../../src/cli/options.ts";
 import { outputOf } from "../../../src/cli/output.ts";
-import { isGiven, type ReplayOptions } from "../../../src/cli/replay/replay-command.ts";
+import type { ReplayOptions } from "../../../src/cli/replay/replay-command.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { confirmFailure } from "./confirm-failure.ts";
 
@@ -13,17 +15,6 @@ export interface ConfirmOptions extends ReplayOptions {
   readonly confirm?: boolean;
   readonly attempts?: string;
 }
-
-const NOT_WITH_CONFIRM = [
-  "patch",
-  "kafka",
-  "zookeeper",
-  "log",
-  "set",
-  "config",
-  "variant",
-  "junit",
-] as const;
 
 /** Throws UsageError. */
 export function confirmCommandLine(
@@ -37,8 +28,7 @@ export function confirmCommandLine(
   }
   readLog(options.log);
   if (options.confirm !== true) throw new UsageError("--attempts: needs --confirm");
-  const flag = NOT_WITH_CONFIRM.find((name) => isGiven(options[name]));
-  if (flag !== undefined) throw new UsageError(`--${flag}: does not apply to --confirm`);
-  if (isGiven(options.failOn)) throw new UsageError("--fail-on: does not apply to --confirm");
+  const used = ["confirm", "attempts", "json", "code", "runCode"];
+  rejectOtherFlags(options, used, "does not apply to --confirm");
   return confirmFailure(path, options, outputOf(options, io));
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import {
   serverErrorLines,
-  unexpectedErrorWarnings,
+  unexpectedErrorLines,
 } from "../../../src/analysis/summary/format-real.ts";
 import { World } from "../../../src/sim/index.ts";
 import { Evidence } from "./evidence.ts";
@@ -44,7 +44,7 @@ test("a warning is shown only if it has an unexpected exception", () => {
   expect(serverErrors.map((one) => serverErrorLines(one).slice(1, 3))).toEqual([
     ["WARN Partition Failed", "java.lang.NullPointerException"],
   ]);
-  expect(unexpectedErrorWarnings(serverErrors)).toHaveLength(1);
+  expect(unexpectedErrorLines(serverErrors)).toHaveLength(1);
 });
 
 test("a metadata fault is unexpected whatever its exception, and a campaign warns of it", () => {
@@ -56,7 +56,7 @@ test("a metadata fault is unexpected whatever its exception, and a campaign warn
     `\t${FRAME}`,
   ];
   for (const line of lines) evidence.logged("b1", line);
-  expect(unexpectedErrorWarnings(evidence.collect().serverErrors)).toEqual([
+  expect(unexpectedErrorLines(evidence.collect().serverErrors)).toEqual([
     expect.stringMatching(/^Kafka logged [\w.]+InconsistentTopicIdException at\skafka.cluster/),
   ]);
 });

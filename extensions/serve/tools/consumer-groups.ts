@@ -47,7 +47,7 @@ export const consumerGroups = tool<GroupOptions>(
         "--state [states]",
         "with --describe: show the state; with --list: filter by these states",
       )
-      .option("--type [types]", "with --list: ignored, because all groups are classic")
+      .option("--type [types]", "with --list: only classic is supported")
       .option("--verbose", "show more columns")
       .option("--timeout <ms>", "ignored", integer)
       .option("--dry-run", "only show what --reset-offsets would do")
@@ -69,6 +69,8 @@ export const consumerGroups = tool<GroupOptions>(
       );
       return 0;
     }
+    if (typeof options.type === "string" && options.type.toLowerCase() !== "classic")
+      throw new ToolError("Option [type] supports only classic");
     const action = oneAction({ ...options }, ACTIONS);
     if (action !== "list" && options.group.length === 0 && !options.allGroups) {
       throw new ToolError("Option [group] or [all-groups] is needed");

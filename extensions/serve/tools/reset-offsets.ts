@@ -21,6 +21,7 @@ export interface GroupOptions extends Connecting {
   readonly members?: true;
   readonly offsets?: true;
   readonly state?: string | true;
+  readonly type?: string | true;
   readonly verbose?: true;
   readonly execute?: true;
   readonly dryRun?: true;

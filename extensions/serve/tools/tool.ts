@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
-import { clientFileWarnings } from "../../settings-files/java-readings.ts";
+import { clientFileMistake } from "../../settings-files/java-readings.ts";
 import { readProperties as readEntries } from "../../settings-files/text/properties.ts";
 import { KafkaClient } from "../client/client.ts";
 
@@ -144,13 +144,11 @@ export async function withClient<T>(
 }
 
 /** Reads a properties file, or returns an empty map if none is given. Throws ToolError. */
-export function readProperties(
-  file: string | undefined,
-  { cwd, err }: Terminal,
-): Map<string, string> {
+export function readProperties(file: string | undefined, { cwd }: Terminal): Map<string, string> {
   if (file === undefined) return new Map();
   const entries = readEntries(readText(file, cwd));
-  for (const warning of clientFileWarnings(entries, file)) err(warning);
+  const mistake = clientFileMistake(entries, file);
+  if (mistake !== null) throw new ToolError(mistake);
   return new Map(entries.map(({ name, value }) => [name, value]));
 }
 

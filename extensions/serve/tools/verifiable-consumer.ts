@@ -23,6 +23,7 @@ interface Options extends Connecting {
   readonly verbose?: true;
   readonly enableAutocommit?: true;
   readonly resetPolicy: string;
+  readonly assignmentStrategy?: string;
   readonly "consumer.config"?: string;
 }
 
@@ -44,11 +45,14 @@ export const verifiableConsumer = tool<Options>(
       .option("--verbose", "also print each record")
       .option("--enable-autocommit", "commit periodically instead of after each poll")
       .option("--reset-policy <where>", "earliest, latest or none", "earliest")
-      .option("--assignment-strategy <class>", "ignored; the range assignor is always used")
+      .option("--assignment-strategy <class>", "only the range assignor is supported")
       .option("--consumer.config <file>", "a file of client properties"),
   async (options, terminal) => {
     const { topic, groupId, maxMessages, resetPolicy, enableAutocommit } = options;
     if (topic === undefined) throw new ToolError("argument --topic is required");
+    const { assignmentStrategy = "RangeAssignor" } = options;
+    if (!/(^|\.)RangeAssignor$/.test(assignmentStrategy))
+      throw new ToolError("argument --assignment-strategy: only RangeAssignor is supported");
     if (groupId === undefined) throw new ToolError("argument --group-id is required");
     if (resetPolicy !== "earliest" && resetPolicy !== "latest" && resetPolicy !== "none") {
       throw new ToolError(

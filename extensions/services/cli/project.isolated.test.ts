@@ -127,11 +127,15 @@ test("the advice of one run leads to a verdict, and what cannot run is named", a
       .replace("apps:\n", `$&${broken}`)
       .replace("30s", "10s"),
   );
-  const { status, warnings } = JSON.parse(
+  const { status, trialStatus, untested, limits } = JSON.parse(
     (await folder.trial("run", ".", "--seed", "1", "--json")).out,
   );
-  expect(status).toBe("passed");
-  expect(warnings).toEqual(
+  expect([status, trialStatus]).toEqual(["inconclusive", "passed"]);
+  expect(untested.map(({ name }) => name).sort()).toEqual([
+    "application broken",
+    "application menu",
+  ]);
+  expect(limits).toEqual(
     expect.arrayContaining([
       expect.stringMatching(/^Not covered: Debezium/),
       expect.stringMatching(/^Not covered: menu, because .*without end/),
@@ -202,7 +206,7 @@ const PRODUCERS = `producers: [{ topics: [orders], value: '{"id":"{{id}}"}' }]\n
 
 test.each([
   [
-    "while it starts is a warning",
+    "while it starts is a limit",
     1000,
     "passed",
     /needed a restart before it was ready.*table exists/,
@@ -213,8 +217,8 @@ test.each([
     const fs = require("node:fs");
     if (!fs.existsSync("failed"))
       setTimeout(() => { fs.writeFileSync("failed", ""); throw new Error("table exists"); }, ${delay});`;
-  const { status, why, warnings } = await runPrograms({ billing }, `${PRODUCERS}faults: []`);
-  expect([status, `${why} ${warnings}`]).toEqual([expected, expect.stringMatching(message)]);
+  const { status, why, limits } = await runPrograms({ billing }, `${PRODUCERS}faults: []`);
+  expect([status, `${why} ${limits}`]).toEqual([expected, expect.stringMatching(message)]);
 });
 
 test("generated records do not hide a server whose sends fail", async () => {
@@ -233,9 +237,9 @@ test("a producer that writes nothing is named, and faults after its exit do not 
   );
 
   const faults = "faults: [{ kill: shop1, at: 4s, for: 1m }]";
-  const { headline, warnings, screen } = await runPrograms(programs, PRODUCERS + faults);
+  const { headline, limits, screen } = await runPrograms(programs, PRODUCERS + faults);
   expect(headline).toContain("no fault hit");
-  expect(warnings).toContainEqual(expect.stringMatching(/^Not covered: .* of shop/));
+  expect(limits).toContainEqual(expect.stringMatching(/^Not covered: .* of shop/));
   expect(screen).toMatch(/kill shop1 for 1m, healed at/);
 });
 
@@ -258,7 +262,7 @@ producer.connect().then(() => consumer.subscribe({ topic: "offers", fromBeginnin
     /records in topic offers, each followed to topic orders/,
   );
   const skipped = await run(SKIP);
-  expect(skipped.warnings.join()).not.toContain("more than once");
+  expect(String(skipped.limits)).not.toContain("more than once");
   expect(skipped.violations[0].observed).toMatch(/topic offers .* never reached/);
   const skipping = BILLING.replace("console.log", `${SKIP} || console.log`);
   expect((await run(false, skipping)).violations[0].observed).toMatch(
@@ -278,12 +282,12 @@ test("a built service that no input reaches, or whose program is unknown, is nam
     "services: { billing: { build: . }, web: { build: web, command: node pages.js }, proxy: { build: proxy } }",
   );
   project.write("trial.yaml", `${BRIEF}faults: []`);
-  const { status, why, warnings } = JSON.parse(
+  const { status, why, limits } = JSON.parse(
     (await project.trial("run", ".", "--seed", "1", "--json")).out,
   );
   project.remove();
   expect(status, why).toBe("passed");
-  expect(warnings.join()).toMatch(
+  expect(limits.join()).toMatch(
     /Not covered: proxy, which Compose builds.*Not covered: web, because no input/,
   );
 });
@@ -316,11 +320,12 @@ test("a backend may listen on 9099, and a producer that waits for input is left 
     'console.log("billed " + message.value)',
     'fetch("http://localhost:9099/").then((one) => one.text()).then(() => producer.send({ topic: "bills", messages: [message] }))',
   );
-  const { headline, warnings } = await runPrograms({
+  const { followed, untested, limits } = await runPrograms({
     backend,
     billing: `${billing}\nconst producer = kafka.producer(); producer.connect();`,
     prompt: "setInterval(() => {}, 1000);",
   });
-  expect(headline).toMatch(/each followed to topic bills/);
-  expect(warnings).toContain("Not covered: prompt, because it never sent or read a record");
+  expect(JSON.stringify(followed)).toContain("topic bills");
+  expect(untested).toMatchObject([{ reason: "prompt is in apps, but was left out of the trial" }]);
+  expect(limits).toContain("Not covered: prompt, because it never sent or read a record");
 });

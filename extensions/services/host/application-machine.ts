@@ -83,7 +83,7 @@ export class ApplicationMachines {
   readonly secrets: Secrets;
   readonly addresses = new Addresses();
   /** Explains what a machine lacked, such as a file or a connection to a port that is open. */
-  readonly notes = new Set<string>();
+  readonly limits = new Set<string>();
 
   constructor(cluster: Cluster, runtime: ApplicationRuntime, options: MachineOptions) {
     const { seed, kafka, giveUp, isBrief, faults, seesRealHost } = options;
@@ -126,7 +126,7 @@ export class ApplicationMachines {
       asserted: (observed) => asserted(secrets.mask(observed)),
       inconclusive: (why) => this.#giveUp(secrets.mask(why), name),
       lacked: (feature) => account?.activity.lacked.add(feature),
-      noted: (text) => this.notes.add(text),
+      noted: (text) => this.limits.add(text),
       connect: (host, port, handler) => {
         const broker = this.#brokerAt(host, port);
         const self = this.#cluster.world.node(context.node);
@@ -183,7 +183,7 @@ export class ApplicationMachines {
   #isHidden(node: SimNode, host: string, port: number): boolean {
     const address = this.addresses.loopbackOf(node, port);
     if (address === undefined || isLoopback(host)) return false;
-    this.notes.add(
+    this.limits.add(
       `${node.name} listens only on ${address}:${port}, so it refused connections to its host name. Listen on 0.0.0.0 to accept them`,
     );
     return true;

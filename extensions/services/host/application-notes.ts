@@ -10,57 +10,116 @@ import type { Neighbors } from "./neighbors/neighbors.ts";
 import type { Obstacle } from "./obstacle.ts";
 import type { RecordSchemas } from "./schemas/record-schemas.ts";
 
+export const ONLY_READERS =
+  "Not covered: what the applications do with each record, because effects has readers but no flows";
+
 export interface Remarks {
   readonly requirements: readonly Requirement[];
+  /** What a pass does not cover, or what it tolerates. */
+  readonly limits: readonly string[];
   readonly notes: readonly string[];
 }
 
-/** `notes` are those that were taken while the applications ran. */
+/** Collects the remarks that are made while the applications run. */
+export class TakenRemarks implements Remarks {
+  readonly requirements: Requirement[] = [];
+  readonly limits: string[] = [];
+  readonly notes: string[] = [];
+}
+
+/** `taken` are the remarks that were made while the applications ran. */
 export function remarksOn(
   { scenario, schemas }: { readonly scenario: Scenario; readonly schemas: RecordSchemas },
   activities: readonly ApplicationActivity[],
   neighbors: Neighbors | null,
-  notes: readonly string[],
+  taken: Remarks,
 ): Remarks {
+  const { apps, notCovered = [], leftOut = [] } = scenario;
   return {
     requirements: [
-      ...activities.flatMap(unfedConsumer),
+      ...leftOut.map(leftOutApplication),
+      ...activities.flatMap((activity) => unfedConsumer(activity, scenario)),
       ...schemas.untested.values(),
-      ...(neighbors?.services.requirements ?? []),
+      ...(neighbors?.requirements ?? []),
+      ...taken.requirements,
+    ],
+    limits: [
+      ...notCovered.map((part) => `Not covered: ${part}`),
+      ...activities.flatMap(({ name, lacked }) =>
+        lacked.size === 0
+          ? []
+          : `${name} asked for what is not simulated: ${[...lacked].join(", ")}`,
+      ),
+      ...taken.limits,
+      ...activities.flatMap(({ name, kafka }) => kafka.passedOver(name) ?? []),
+      ...(neighbors?.services.limits ?? []),
     ],
     notes: [
-      ...setupNotes(scenario, activities),
-      ...notes,
-      ...activities.flatMap(({ name, kafka }) => kafka.passedOver(name) ?? []),
-      ...(neighbors?.notes ?? []),
+      ...apps.flatMap(({ note }, i) =>
+        note === undefined ? [] : `${activities[i]?.name} ${note}`,
+      ),
+      ...taken.notes,
     ],
   };
 }
 
-function setupNotes(
-  { notCovered = [], apps }: Scenario,
-  activities: readonly ApplicationActivity[],
-): string[] {
-  return [
-    ...notCovered.map((part) => `Not covered: ${part}`),
-    ...apps.flatMap(({ note }, i) => (note === undefined ? [] : `${activities[i]?.name} ${note}`)),
-    ...activities.flatMap(({ name, lacked }) =>
-      lacked.size === 0 ? [] : `${name} asked for what is not simulated: ${[...lacked].join(", ")}`,
-    ),
-  ];
+function leftOutApplication(name: string): Requirement {
+  return untested(
+    { kind: "check", name: `application ${name}` },
+    {
+      reason: `${name} is in apps, but was left out of the trial`,
+      remedy: `Fix what Limits says about ${name}, or remove it from the scenario`,
+    },
+  );
+}
+
+/** `compare.redis` asks for the values in Redis. `why` says why they could not be read. */
+export function unreadRedis(why: string): Requirement {
+  return untested(
+    { kind: "check", name: "compare.redis" },
+    {
+      reason: `the values in Redis were not compared, because ${why}`,
+      remedy: "Keep the faults away from Redis, or remove compare.redis",
+      isOnceEnough: true,
+    },
+  );
+}
+
+function unfedTopics({ kafka, topicsRead }: ApplicationActivity): string[] {
+  const fed = [...kafka.fetched.keys()].map((partition) => kafka.positions.get(partition)?.topic);
+  return topicsRead.filter((topic) => !fed.includes(topic));
 }
 
 /** Names the topics that an application has waited for in vain. */
-export function unfedNotes({ name, kafka, topicsRead }: ApplicationActivity): string[] {
-  const fed = [...kafka.fetched.keys()].map((partition) => kafka.positions.get(partition)?.topic);
-  const unfed = topicsRead.filter((topic) => !fed.includes(topic));
+export function unfedLimits(activity: ApplicationActivity): string[] {
+  const unfed = unfedTopics(activity);
   if (unfed.length === 0) return [];
-  return [`Not covered: what ${name} does with ${unfed.join(", ")}, of which it got no record`];
+  return [
+    `Not covered: what ${activity.name} does with ${unfed.join(", ")}, of which it got no record`,
+  ];
+}
+
+/** Other topics, such as one for retries, may well stay empty. */
+function missedLoad(activity: ApplicationActivity, { producers }: Scenario): Requirement[] {
+  const { name } = activity;
+  return unfedTopics(activity)
+    .filter((topic) => producers.some(({ topics }) => topics?.includes(topic)))
+    .map((topic) =>
+      untested(
+        { kind: "check", name: `${topic} as input of ${name}` },
+        {
+          reason: `${name} got no record from ${topic}, although the scenario has a producer for it`,
+          remedy: `Raise duration or that producer's rate, so that it writes while ${name} reads`,
+          isOnceEnough: true,
+        },
+      ),
+    );
 }
 
 /** An application that got no record from any of its topics has not been tested as a consumer. */
-function unfedConsumer({ name, kafka, topicsRead }: ApplicationActivity): Requirement[] {
-  if (topicsRead.length === 0 || kafka.fetched.size > 0) return [];
+function unfedConsumer(activity: ApplicationActivity, scenario: Scenario): Requirement[] {
+  const { name, kafka, topicsRead } = activity;
+  if (topicsRead.length === 0 || kafka.fetched.size > 0) return missedLoad(activity, scenario);
   const reason = `${name} got no record from ${topicsRead.join(" or ")}`;
   const remedy = `Add a producer for ${topicsRead[0]}`;
   return [

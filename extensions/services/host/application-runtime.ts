@@ -98,7 +98,7 @@ export interface ApplicationHost {
   inconclusive(why: string): void;
   /** Reports that a command has asked for a feature that its machine does not have. */
   lacked?(feature: string): void;
-  /** Adds a warning to the result. */
+  /** Adds a limit to the result. */
   noted?(text: string): void;
 }
 

@@ -33,7 +33,7 @@ import { InstanceAccount } from "./application-account.ts";
 import { ApplicationActivity } from "./application-activity.ts";
 import { ApplicationHistory } from "./application-history.ts";
 import { ApplicationMachines, type Role } from "./application-machine.ts";
-import { type Remarks, remarksOn, unfedNotes, whyUntested } from "./application-notes.ts";
+import * as remarks from "./application-notes.ts";
 import { type Application, type HostParts, isBrief } from "./application-runtime.ts";
 import { ApplicationTransactions } from "./application-transactions.ts";
 import { checkedHttp, checkedRecords } from "./checked-traffic.ts";
@@ -85,9 +85,6 @@ const PROCESSES_PER_INSTANCE = 1_000_000;
 /** How long busy applications may run after the load. A rebalance that is still under way doubles it. */
 const PATIENCE = 200 * SECOND;
 
-const ONLY_READERS =
-  "Not covered: what the applications do with each record, because effects has readers but no flows";
-
 export class Applications {
   readonly nodes: readonly SimNode[];
   /** One for each of the scenario's applications. */
@@ -111,7 +108,7 @@ export class Applications {
   /** Instances that have exited successfully or have not started yet. */
   readonly #done = new Set<SimNode>();
   readonly #headers = new RecordHeaders();
-  readonly #notes: string[] = [];
+  readonly #taken = new remarks.TakenRemarks();
   /** The printed lines that contain IDs or errors. They are kept only for `effects`. */
   readonly #output: Printed[] = [];
   #ending: Ending | null = null;
@@ -244,9 +241,10 @@ export class Applications {
   }
 
   /** What the trial could not test, and what the applications did on the way. */
-  get remarks(): Remarks {
-    const notes = [...(this.#host?.machines.notes ?? []), ...this.#notes];
-    return remarksOn(this.#parts, this.activities, this.#neighbours, notes);
+  get remarks(): remarks.Remarks {
+    const limits = [...(this.#host?.machines.limits ?? []), ...this.#taken.limits];
+    const taken = { ...this.#taken, limits };
+    return remarks.remarksOn(this.#parts, this.activities, this.#neighbours, taken);
   }
 
   #prepare(cluster: Cluster, seed: string): Host {
@@ -305,7 +303,9 @@ export class Applications {
       this.#done.has(node) || (node.running && account.readiness.isReady(world.now));
     const completed = ({ node }: Instance): boolean => this.#done.has(node);
     const tested = this.#instances.filter(({ application }) => !application.load);
-    this.#notes.push(...startInOrder(world, tested, { ready: isReady, completed }, isStopped));
+    this.#taken.limits.push(
+      ...startInOrder(world, tested, { ready: isReady, completed }, isStopped),
+    );
     const from = world.now;
     const deadlineOf = ({ application }: Instance): Micros =>
       from + (parseDuration(application.ready) as Micros);
@@ -318,9 +318,9 @@ export class Applications {
       world.runUntilCondition(isStopped, world.now + SECOND / 4);
     }
     for (const { node, account } of awaited.filter(isReady))
-      if (node.running) this.#notes.push(...account.recovered());
+      if (node.running) this.#taken.limits.push(...account.recovered());
     for (const { account, application } of awaited.filter((one) => !isReady(one))) {
-      this.#notes.push(
+      this.#taken.limits.push(
         `${account.name} was not ready after ${application.ready}, and the load started anyway`,
       );
     }
@@ -397,11 +397,14 @@ export class Applications {
     this.#unfinished = readers.flatMap(
       (one) => unfinishedInput(one, { ...stop, committed: committed.get(one) ?? new Map() }) ?? [],
     );
-    this.#notes.push(...loops.map(({ message }) => message));
+    this.#taken.notes.push(...loops.map(({ message }) => message));
     const accounts = this.#instances.map(({ account }) => account);
-    const why = whyUntested(accounts, this.#neighbours, this.#parts) ?? loops[0];
+    const why = remarks.whyUntested(accounts, this.#neighbours, this.#parts) ?? loops[0];
     if (why === undefined)
-      this.#notes.push(...this.activities.flatMap(unfedNotes), ...this.#host.exits.last.values());
+      this.#taken.limits.push(
+        ...this.activities.flatMap(remarks.unfedLimits),
+        ...this.#host.exits.last.values(),
+      );
     else {
       this.obstacles.push(why);
       this.#parts.unknown(why.message);
@@ -427,7 +430,7 @@ export class Applications {
 
   #noteUnfinished(): void {
     const sentences = this.#unfinished.map(({ sentence }) => sentence);
-    this.#notes.push(...sentences.filter((one) => !this.#notes.includes(one)));
+    this.#taken.limits.push(...sentences);
   }
 
   /** Runs the scenario's checks on the records from the final reads. */
@@ -469,6 +472,7 @@ export class Applications {
     };
     if (typeof scenario.compare === "object" && scenario.compare.redis) {
       const keys = this.#neighbours?.services.readers.readKeys() ?? [];
+      if (typeof keys === "string") this.#taken.requirements.push(remarks.unreadRedis(keys));
       this.keys =
         typeof keys === "string" ? keys : itemsOfKeys(keys, evidence.keyWrites, evidence.names);
     }
@@ -480,14 +484,14 @@ export class Applications {
     const { findings, notes, skipped, followed, repeated, doubt } = this.effects.check(rules);
     for (const finding of findings) report({ ...finding, at: world.now });
     for (const [check, reason] of skipped) this.coverage.set(check, reason);
-    this.#notes.push(...notes);
+    this.#taken.limits.push(...notes);
     if (findings.length > 0 || followed.length === 0) this.#noteUnfinished();
     this.#followed = { inputs: followed, ...(repeated > 0 && { repeated }) };
     if (doubt !== null) this.#parts.unknown(doubt);
     if (followed.length + scenario.checks.length > 0) return;
     // Rules without `flows` ask only about the readers. An empty list means that nothing was learned.
     if (flows === undefined && skipped.get("consumer-stopped") === null)
-      this.#notes.push(ONLY_READERS);
+      this.#taken.limits.push(remarks.ONLY_READERS);
     else if (scenario.compare && flows?.every(({ causes }) => Object.keys(causes).length === 0))
       this.needsComparison = true;
     else this.#parts.unknown(NO_EFFECTS);
@@ -552,7 +556,7 @@ export class Applications {
       world,
       held: this.#parts.liveness.held,
       scenario: this.#parts.scenario,
-      note: (text) => this.#notes.push(text),
+      note: (text) => this.#taken.notes.push(text),
     });
     const history = new ApplicationHistory(recorder, first, transactions, {
       identities: RecordIdentities.of(this.#parts),

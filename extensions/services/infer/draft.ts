@@ -67,6 +67,8 @@ export class Draft {
   /** The gaps that inference left. The scenario is inconclusive while there is any. */
   readonly missing: string[] = [];
   readonly notCovered: string[];
+  /** The applications that the user listed, and that were left out. */
+  readonly leftOut: string[];
   /** True if an application was left out because it could not run. */
   isPartial = false;
   /** Each inferred part and its source, as a label and a sentence. */
@@ -83,6 +85,7 @@ export class Draft {
     this.requests = entries(http["requests"]);
     this.schemaRegistry = http["schemaRegistry"];
     this.notCovered = listOf(saved["notCovered"]).map(String);
+    this.leftOut = listOf(saved["leftOut"]).map(String);
     for (const producer of this.producers)
       for (const name of listOf(objectOf(producer)["topics"])) this.addTopic(String(name));
   }
@@ -115,6 +118,7 @@ export class Draft {
       effects: this.effects ?? (saved["effects"] === "learn" ? undefined : saved["effects"]),
       compare: this.effects ? learnedComparison(saved["compare"]) : saved["compare"],
       notCovered: nonEmpty([...new Set(this.notCovered)]),
+      leftOut: nonEmpty(this.leftOut),
       missing: nonEmpty(missing),
       // The verdict is already known, so the trial only has to show the applications' output.
       ...(missing.length > 0 && {

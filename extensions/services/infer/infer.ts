@@ -131,6 +131,7 @@ class Inference {
     }
     draft.apps = draft.apps.filter((one) => one.name !== name);
     draft.notCovered.push(`${name}, because ${reasons.join("; ")}`);
+    if ("apps" in draft.saved) draft.leftOut.push(name);
     draft.summary.push(["Left out", `${name}, because ${reasons[0]}`]);
     draft.isPartial = true;
     return true;

@@ -168,12 +168,14 @@ describe.skipIf(!canCompile)("a command", () => {
   it("is not said to have an empty disk if bit rot misses it", () => {
     const app = { command: ["sh", "-c", "echo a >~/file; sleep 3"], name: "shop", ready: "0s" };
     const { result } = run(app, {}, { faults: [{ "bit-rot": "shop1", at: "1s" }] });
-    expect(result.warnings.join()).toMatch(/it is not simulated for the files of shop1/);
+    expect(JSON.stringify(result.requirements)).toMatch(
+      /it is not simulated for the files of shop1/,
+    );
   });
 
   it("has the features named that it asked for in vain", () => {
     const script = `cat /dev/ptmx; ${compile("machine.c", temporary.path)} asks-for-flags`;
-    expect(run({ command: ["sh", "-c", script], name: "shop" }).result.notes).toEqual([
+    expect(run({ command: ["sh", "-c", script], name: "shop" }).result.limits).toEqual([
       "shop asked for what is not simulated: pseudoterminals, O_TMPFILE, the flags of preadv2 and pwritev2",
     ]);
   });
@@ -289,7 +291,7 @@ print(${calls})`,
       '*map(call, ["price", "price1", "localhost"])',
     );
     expect(printed).toEqual(["refused refused 127.0.0.1"]);
-    expect(result.notes?.join()).toMatch(/^price1 listens only on 127.0.0.1:7000, so it refused/);
+    expect(result.limits?.join()).toMatch(/^price1 listens only on 127.0.0.1:7000, so it refused/);
   });
 
   it("has one address for its peers, the hosts file and DNS", () => {

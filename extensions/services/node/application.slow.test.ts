@@ -181,16 +181,21 @@ describe("an application in a trial", () => {
     const more = `http:
   requests: [{ put: "/{{uuid}}", headers: { key: "{{uuid}}" } }, { get: /closed }]
   answers: { "GET http://localhost:9000/user": 200 ada }`;
-    const { http, notes, verdict } = run(scenarioOf("{ module: ./guarded.cjs, count: 2 }", more));
+    const { http, requirements, verdict } = run(
+      scenarioOf("{ module: ./guarded.cjs, count: 2 }", more),
+    );
     const puts = http?.requests.filter(({ method }) => method === "PUT") ?? [];
     expect(new Set(puts.map(({ to, answer }) => `${to} ${answer}`))).toEqual(
       new Set(["guarded1 ada", "guarded2 ada"]),
     );
     expect(puts[0]?.path).toMatch(/^\/\w{8}-\w{4}-4\w{3}-8\w{3}-\w{12}$/);
     for (const { path, headers } of puts) expect(path).toBe(`/${headers["key"]}`);
-    expect([verdict, notes]).toEqual([
-      "held",
-      [expect.stringMatching(/^GET .closed never succeeded/)],
+    expect(verdict).toBe("held");
+    expect(requirements.filter(({ state }) => state === "untested")).toMatchObject([
+      {
+        reason: expect.stringMatching(/^GET .closed never succeeded/),
+        remedy: "Correct GET /closed in http.requests, or remove it",
+      },
     ]);
   });
 

@@ -223,19 +223,19 @@ test("a consumer's error is shown if it has no ID, and another service's rows do
 
 test("a service's own records do not count as the work of its consumer", () => {
   const printing = reading("jobs", "if (message.offset % 3 < 2) console.log(value)");
-  const { warnings } = run(serving('await send("jobs", id)') + printing, POSTS);
-  expect(warnings.join()).toMatch(
+  const { limits = [] } = run(serving('await send("jobs", id)') + printing, POSTS);
+  expect(limits.join()).toMatch(
     /Not covered: what worker does with the records of jobs is not checked. It prints the IDs of 11 of 16/,
   );
 }, 120_000);
 
 test("a write to Redis that does not count is named", () => {
   const redis = 'const redis = new (require("ioredis"))("redis://redis");';
-  const { warnings } = run(
+  const { limits = [] } = run(
     redis + serving('await send("jobs", id)') + reading("jobs", "await redis.set(value, 1)"),
     { ...POSTS, services: [{ redis: "latest", engine: "embedded" }] },
   );
-  expect(warnings.join()).toContain("is not checked. It sends the IDs of 16 of 16 to Redis");
+  expect(limits.join()).toContain("is not checked. It sends the IDs of 16 of 16 to Redis");
 }, 120_000);
 
 test("inputs that are followed in part are not said to lack an ID", () => {
@@ -279,11 +279,11 @@ test("a branch that only some inputs take is followed, and a loss in it is found
       ],
       ...fields,
     });
-  const { headline, warnings, scenario } = shop('value.type === "reserved"');
+  const { headline, limits = [], scenario } = shop('value.type === "reserved"');
   expect(headline).toMatch(
     /^passed: .*12 records in topic jobs, each followed to topic paid; 12 records in topic paid, each followed to topic shipped/,
   );
-  expect(warnings.join()).not.toContain("Not covered");
+  expect(limits.join()).not.toContain("Not covered");
   const lossy = shop('value.type === "reserved" && message.offset != 3', {
     effects: scenario.effects,
   });

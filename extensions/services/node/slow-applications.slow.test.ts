@@ -116,7 +116,7 @@ describe("a consumer that delays its records", { timeout: 120_000 }, () => {
     ["from the start, however long a twin waits", "await waitUntil(Infinity)", {}],
     ["for as long as the scenario allows", "await waitUntil(Infinity)", { idle: "20s" }],
   ])("is blamed if it hangs %s", (_, work, app) => {
-    const { status, notes } = consume(work, app);
-    expect([status, notes]).toEqual(["violated", [expect.stringMatching(/^service was stopped/)]]);
+    const { status, limits } = consume(work, app);
+    expect([status, limits]).toEqual(["violated", [expect.stringMatching(/^service was stopped/)]]);
   });
 });

@@ -38,7 +38,7 @@ describe("the load", () => {
         `duration: 5s\n${LOAD}\napps: [{ module: ./latest.cjs, env: { DELAY: ${delay} } }]`,
       );
       expect(times("got")).toHaveLength(10);
-      expect(result.warnings).toEqual([]);
+      expect(result.limits).toBeUndefined();
     },
   );
 
@@ -48,7 +48,7 @@ describe("the load", () => {
     );
     const passed = 10 - times("got").length;
     expect(passed).toBeGreaterThan(1);
-    expect(result.warnings).toEqual([
+    expect(result.limits).toEqual([
       expect.stringMatching(
         new RegExp(`^latest passed over ${passed} records of orders-0: .*auto.offset.reset`),
       ),
@@ -125,7 +125,7 @@ describe("an application that needs a server", () => {
     );
     expect(result.coverage.evaluated).toContain("consumer-stopped");
     expect(result.verdict).toBe("held");
-    expect(result.warnings.join()).toContain("effects has readers but no flows");
+    expect(result.limits?.join()).toContain("effects has readers but no flows");
   });
 
   it("does not pass on saved rules in which no flow was learned", () => {

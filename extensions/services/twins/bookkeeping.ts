@@ -1,6 +1,6 @@
 /**
  * The traces that a fault may leave in a correct service: a gap in a cache, a header, a count of attempts,
- * or a field or place that only faults fill. No experiment proves them harmless, so they get a warning, or
+ * or a field or place that only faults fill. No experiment proves them harmless, so they are limits, or
  * fail with `compare.strict`.
  */
 import {

@@ -13,7 +13,7 @@ export interface ServiceRun {
   readonly applications: Applications;
 }
 
-/** True if the scenario fails on the differences that otherwise get a warning. */
+/** True if the scenario fails on the differences that are otherwise only limits of a pass. */
 export function isStrict({ result }: ServiceRun): boolean {
   const { strict = false } = result.scenario.compare || {};
   return strict;

@@ -57,7 +57,7 @@ const BROKEN_CHAIN = "a request failed in a sequence of dependent ones";
 
 export interface Compared {
   readonly findings: readonly Finding[];
-  readonly notes: readonly string[];
+  readonly limits: readonly string[];
   readonly requirements?: readonly Requirement[];
   /** Why nothing was compared, or null. */
   readonly skipped: string | null;
@@ -86,7 +86,7 @@ export function compareWithTwin(
 
 function tryComparison(trial: ServiceRun, runTwin: RunTwin, known: ServiceRun | null): Compared {
   const { plan } = trial.result;
-  const nothing = { findings: [], notes: [] };
+  const nothing = { findings: [], limits: [] };
   if (!hasHeldSoFar(trial)) return { ...nothing, skipped: "the trial had failed already" };
   if (plan.faults.length === 0) return { ...nothing, skipped: "the trial had no faults" };
   try {
@@ -106,7 +106,7 @@ function tryComparison(trial: ServiceRun, runTwin: RunTwin, known: ServiceRun | 
     const isPossible = whyUnrepeatable(trial.result.scenario) === null;
     return {
       findings: [],
-      notes: [`Not covered: ${reason}`],
+      limits: [`Not covered: ${reason}`],
       requirements: isPossible ? [missed] : [],
       skipped: error.message,
       doubt: whyNeeded(trial, error.message),
@@ -220,11 +220,11 @@ class Comparison {
     } catch (error) {
       if (!(error instanceof NotComparable)) throw error;
       const doubt = `the state differs from that without faults, and a further run could not explain it: ${error.message}`;
-      return { findings: [], notes: [], skipped: error.message, doubt };
+      return { findings: [], limits: [], skipped: error.message, doubt };
     }
     if ("findings" in found) return found;
     const evidence = this.#trial.applications.needsComparison ? [this.#sensitivity(found)] : [];
-    return { findings: [], notes: [...evidence, ...this.#notesOn(found)], skipped: null };
+    return { findings: [], limits: [...evidence, ...this.#limitsOf(found)], skipped: null };
   }
 
   /** Returns the second effects that the noise in a witness may hide. */
@@ -252,18 +252,18 @@ class Comparison {
     const objections = this.#objectionsTo(witness);
     const [first] = objections;
     if (first === undefined) return witness;
-    const notes = this.#notesOn(witness);
+    const limits = this.#limitsOf(witness);
     const findings = objections
       .filter(({ basis }) => basis === "shown" && this.#unknown.length <= MOST_UNKNOWN)
       .map(({ field, text }) => this.#finding(field, DESCRIPTION, text));
-    if (findings.length > 0) return { findings, notes, skipped: null };
+    if (findings.length > 0) return { findings, limits, skipped: null };
     const label = this.#allowances.label(first.field.name);
     const advice =
       isMessage(first.field) || first.field.path === COUNT
         ? ""
         : ". If it is a total, an update that adds in the database, such as SET total = total + $1 or INCRBY, would show it";
     const skipped = `${label} may hide a second effect`;
-    return { findings, notes, skipped, doubt: first.text + advice };
+    return { findings, limits, skipped, doubt: first.text + advice };
   }
 
   /** Returns a witness, or else the result of a trial that has none. */
@@ -347,7 +347,7 @@ class Comparison {
 
   #inconclusive(closest: Attempt, reason: string): Compared {
     const doubt = `${this.#format(closest.unexplained[0] as Difference)}, but ${reason}`;
-    return { findings: [], notes: this.#notesOn(closest), skipped: reason, doubt };
+    return { findings: [], limits: this.#limitsOf(closest), skipped: reason, doubt };
   }
 
   #firstWitness(loads: readonly (readonly Input[])[]): Attempt | undefined {
@@ -404,7 +404,7 @@ class Comparison {
     const findings = distinctBy([...unusual, ...differences], ({ place }) => place).map((field) =>
       this.#finding(field, this.#guaranteeOf(field, attempt), this.#format(field)),
     );
-    return { findings, notes: this.#notesOn(attempt), skipped: null };
+    return { findings, limits: this.#limitsOf(attempt), skipped: null };
   }
 
   #finding({ name }: Difference, description: string, observed: string): Finding {
@@ -455,9 +455,9 @@ class Comparison {
     throw new NotComparable("no stored field would show a lost input");
   }
 
-  #notesOn(attempt: Attempt): string[] {
+  #limitsOf(attempt: Attempt): string[] {
     const { twin, differences, noise, unexplained } = attempt;
-    // A further call has further headers, which need no warning of their own.
+    // A further call has further headers, which need no line of their own.
     const bookkeeping = attempt.bookkeeping.filter(
       ({ place }) => !unexplained.some(({ name }) => name === place),
     );

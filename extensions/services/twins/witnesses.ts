@@ -32,7 +32,7 @@ export interface Allowances {
   isIgnored(name: string): boolean;
   /** Returns the differences that are not allowed. */
   notAllowed(differences: readonly Difference[]): Difference[];
-  /** True if a difference that is not allowed gets only a warning. */
+  /** True if a difference that is not allowed is only a limit of the pass. */
   isBookkeeping(difference: Difference, compared: ComparedStates): boolean;
 }
 

@@ -10,6 +10,7 @@ import {
   roleOf,
   withoutSecrets,
 } from "../../../src/scenario/rollout/files.ts";
+import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
 import {
   isSimulated,
   isVariable,
@@ -18,6 +19,8 @@ import {
 } from "../../../src/scenario/settings/names/spelling.ts";
 import { isAssigned, whyWithheld } from "../../../src/scenario/settings/names/withheld.ts";
 import { remark } from "../../../src/scenario/settings/read-settings.ts";
+import { formatMisspelling, simulatedName } from "../exact-reading.ts";
+import { encodingOf } from "../java-readings.ts";
 import { ownedBy } from "../names/owners.ts";
 import type { SettingsFile } from "../settings-file.ts";
 import { type Disk, readSource, type Source } from "../sources.ts";
@@ -34,6 +37,7 @@ export function readRolloutFile(
 ): SettingsFile {
   const [{ file }] = source.files;
   const entries = serverEntries(source);
+  if (entries !== null) rejectMisspellings(entries, file, disk);
   const strays = entries?.filter(isStray).map(({ line }) => line) ?? [];
   const whole =
     entries &&
@@ -94,6 +98,21 @@ function serverEntries({ format, owner, files: [{ text }] }: Source): Entry[] | 
   if (entries.every(({ name }) => isVariable(name))) return null;
   if (!ownedBy(entries, owner ?? null).some(({ place }) => place === "broker")) return null;
   return entries;
+}
+
+/** Throws ScenarioError if Kafka would ignore a line that was meant to set a simulated setting. */
+function rejectMisspellings(entries: readonly Entry[], file: string, disk: Disk): void {
+  const bytes = disk.neighborsOf(file).bytesOf?.(file);
+  const hasMark = bytes && encodingOf(bytes) === "UTF-8 with a byte order mark";
+  for (const { name, line } of entries) {
+    const meant = simulatedName(name, "broker");
+    if (meant === undefined) continue;
+    if (meant !== name) throw new ScenarioError(file, line, "", formatMisspelling(name, meant));
+    if (hasMark && line === 1) {
+      const cause = `Kafka ignores ${name}, because it follows a byte order mark. Save the file without one`;
+      throw new ScenarioError(file, line, "", cause);
+    }
+  }
 }
 
 /** A line that sets nothing may be the rest of a key or a password, so its text is never shown. */

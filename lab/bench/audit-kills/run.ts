@@ -147,7 +147,7 @@ async function settles(
 
 /** A cluster cannot list a group whose coordinator is offline, so only such a group gets a consumer's file. */
 async function audit(bootstrapServer: string, number: number): Promise<System> {
-  const { text = "" } = (await readLiveCluster({ bootstrapServer }, ".", console.error)) ?? {};
+  const { text = "" } = (await readLiveCluster({ bootstrapServer }, ".")) ?? {};
   if (values.save) writeFileSync(join(values.save, `cluster-${number}.json`), text);
   const unlisted = GROUPS.filter((group) => !text.includes(group));
   const files = {

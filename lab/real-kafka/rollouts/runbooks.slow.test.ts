@@ -143,14 +143,28 @@ test("the scenario keeps no secret", () => {
 });
 
 test.each([
-  "kafka.message.max.bytes",
-  "Message.Max.Bytes",
-  "KAFKA_MESSAGE_MAX_BYTES",
-  "num-io-threads",
-])("no server runs with %s, which Kafka ignores", (name) => {
-  const clusterWith = (file) => scenarioWith("migration", [file]).cluster;
-  expect(clusterWith(`${BROKER} ${name}=10`)).toEqual(clusterWith(BROKER));
+  [`${BROKER} Message.Max.Bytes=10`, /a.properties:3: Kafka ignores Message.*message\.max\.bytes/],
+  [`${BROKER} KAFKA_MESSAGE_MAX_BYTES=10`, /:3: Kafka ignores KAFKA_MESSAGE_MAX_BYTES/],
+  [`${CONTROLLER} min_insync_replicas=2`, /Did you mean min\.insync\.replicas/],
+])("a misspelled setting rejects %j", (file, cause) => {
+  expect(() => scenarioWith("migration", [file])).toThrow(cause);
 });
+
+test("a setting after a byte order mark rejects the file", () => {
+  const text = `\ufeffmin.insync.replicas=2\n${BROKER.replace(" ", "\n")}`;
+  writeFileSync(join(cwd, "marked.properties"), text);
+  expect(() => scenarioWith("migration", [], { config: ["marked.properties"] })).toThrow(
+    /:1: .*byte order mark/,
+  );
+});
+
+test.each(["kafka.message.max.bytes", "num-io-threads"])(
+  "no server runs with %s, which Kafka ignores",
+  (name) => {
+    const clusterWith = (file) => scenarioWith("migration", [file]).cluster;
+    expect(clusterWith(`${BROKER} ${name}=10`)).toEqual(clusterWith(BROKER));
+  },
+);
 
 test("a printed command tells the ensemble's size from its release", () => {
   const overrides = ["1", "3.9.3"].map((value) => ({ key: "zookeeper", value }));

@@ -214,7 +214,7 @@ for (const runtime of RUNTIMES) {
         expect(Object.keys(dependencies)).toContainEqual(expect.stringMatching(runtime.records));
         for (const entry of seed === 1 ? copied : [])
           copy(join(cacheFolder(), entry), join(OTHER, "cache/kafka-trial", entry), "-a");
-        const replayed = trialThere(there, "replay", FILE, "--log");
+        const replayed = trialThere(there, "replay", FILE, "--log", "--run-code");
         expect(logIn(replayed), `seed ${seed}`).toEqual(recorded);
         expect(replayed, `seed ${seed}`).toContain("identical to the recording");
         expect(replayed).not.toContain("since the recording");
@@ -232,7 +232,7 @@ test.runIf(succeeds("command -v taskset"))(
     delete file.scenario.hostView;
     file.dependencies["the Node.js version"] = "18.0.0";
     writeFileSync(FILE, JSON.stringify(file));
-    const replayed = trialThere(there, "replay", FILE, "--log").replace(/\s+/g, " ");
+    const replayed = trialThere(there, "replay", FILE, "--log", "--run-code").replace(/\s+/g, " ");
     expect(replayed).toContain("GMT+0545");
     expect(replayed).toContain(there);
     expect(replayed).toContain(`the Node.js version (was 18.0.0, now ${process.versions.node})`);

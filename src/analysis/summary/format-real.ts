@@ -115,8 +115,8 @@ function unbroken(frame: string): string {
   return frame.replace(" ", "\u00a0");
 }
 
-/** Returns a warning for each unexpected error. It has no node or time, so that a campaign can count it. */
-export function unexpectedErrorWarnings(errors: readonly ServerError[] = []): string[] {
+/** Returns a line for each unexpected error. It has no node or time, so that a campaign can count it. */
+export function unexpectedErrorLines(errors: readonly ServerError[] = []): string[] {
   return errors
     .filter(({ isUnexpected }) => isUnexpected)
     .map(({ exception, logger, frames: [frame] }) => {

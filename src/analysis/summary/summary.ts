@@ -42,13 +42,14 @@ import {
   shortened,
 } from "./format-outcome.ts";
 import { changeLines, otherTrialLines, serverErrorLines } from "./format-real.ts";
-import { notRehearsedLines, requiredEditLines, runbookLines } from "./format-runbook.ts";
+import { requiredEditLines, runbookLines } from "./format-runbook.ts";
 import { stepLines } from "./format-steps.ts";
 import { formatStreamAccount } from "./format-streams.ts";
 import { formatTransferAccount, transferCauses } from "./format-transfers.ts";
 import { formatGuarantees } from "./guarantees.ts";
 import { harmTableRows, hasLatencies } from "./harm-table.ts";
 import { headlineOf, type SummaryInput } from "./headline.ts";
+import { limitsOf } from "./limits.ts";
 import { type SummaryRow, warningRow } from "./row.ts";
 
 export type { SummaryRow };
@@ -118,7 +119,7 @@ export function summarize(
     },
     { label: "Steps", lines: stepLines(result.steps) },
     { label: "Runbook", lines: runbookLines(result.runbook) },
-    { label: "Limits", lines: notRehearsedLines(result.runbook) },
+    { label: "Limits", lines: verbose ? limitsOf(result) : summedAlike(limitsOf(result)) },
     { label: "Not counted", lines: verbose ? wireOnlyLines(result) : [] },
     story,
     { label: "Seen", lines: (result.applications ?? []).map(formatWork) },

@@ -12,7 +12,6 @@ import type { CodeGate } from "../code/code-gate.ts";
 import { beyond, type CodeSource, codeIn, type NamedCode, onOneLine } from "../code/named-code.ts";
 import { readText } from "../library.ts";
 import { memoryError } from "../memory.ts";
-import { variantDigest } from "../variants/variant-files.ts";
 
 /** What a command does with a failure file. By default, it runs the whole trial. */
 export interface FailureUse {
@@ -76,9 +75,6 @@ export function readFailureFile(
     );
     file = { ...file, scenario, withheld: gate.whyMissing(argument, NOT_CHECKED, withheld) };
   }
-  const digest = variantDigest(file.variant);
-  if (digest !== undefined && digest !== file.variantDigest)
-    warn(`warning: ${file.variant} has changed since the recording, and runs as it is now\n`);
   return { ...file, variant: file.variant ?? stored.variant };
 }
 

@@ -33,6 +33,7 @@ import {
 import { type Breakdown, breakdownsOf } from "./breakdowns.ts";
 import { CoverageSum } from "./coverage-sum.ts";
 import { OutcomeSum } from "./outcome-sum.ts";
+import type { Remark } from "./remarks.ts";
 import { type ChangeTally, type CrashTally, NO_CRASHES } from "./targets.ts";
 
 export interface ScenarioCounts {
@@ -153,6 +154,7 @@ export class CampaignSummary {
   readonly #outsideByCause = new Map<string, OutsideCount>();
   readonly knownBugs = new Map<string, Occurrences & KnownBug>();
   readonly warnings = new Map<string, Occurrences & { readonly warning: string }>();
+  readonly remarks = new Map<string, Occurrences & Remark>();
   /** The longest outage of any trial. Absent if none had one. */
   worstOutage: (Omit<Occurrences, "trials"> & { readonly outage: Outage }) | undefined;
   /** Absent if no trial followed an input to its effects. */
@@ -287,6 +289,8 @@ export class CampaignSummary {
       if (entry.isUnconfirmedForm !== bug.isUnconfirmedForm)
         Object.assign(entry, { isUnconfirmedForm: undefined });
     }
+    for (const remark of trial.remarks ?? [])
+      this.#count(this.remarks, `${remark.kind} ${remark.text}`, remark, trial);
     const isOtherCode = this.change?.add(trial.executed) === false;
     for (const warning of new Set([...trial.warnings, ...(isOtherCode ? [OTHER_CODE] : [])]))
       this.#count(this.warnings, warning, { warning }, trial);

@@ -14,12 +14,7 @@ import {
 import { newerReleaseFor, newerZooKeeperFor } from "../../analysis/replay/newer-release.ts";
 import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
 import { checkRepetition } from "../../analysis/replay/repetition.ts";
-import {
-  formatUnexpectedError,
-  otherTrialLines,
-  unexpectedErrorWarnings,
-} from "../../analysis/summary/format-real.ts";
-import { notRehearsedLines, requiredEditLines } from "../../analysis/summary/format-runbook.ts";
+import { formatUnexpectedError } from "../../analysis/summary/format-real.ts";
 import { applicationFlaws } from "../../analysis/summary/headline.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
@@ -32,7 +27,6 @@ import {
   type Question,
   requirementsBesideDemands,
 } from "../../trial/gate/question.ts";
-import { otherTrialOf } from "../../trial/judge/change-coverage.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
 import { lossesOf, releasedCause } from "../../trial/judge/losses.ts";
 import { possibleBugsOf } from "../../trial/judge/possible-bugs.ts";
@@ -45,6 +39,7 @@ import type { Extension } from "../extension.ts";
 import { originOf } from "../files/scenario-digest.ts";
 import { parseOnce } from "../library.ts";
 import type { RunCompared } from "../results/patch-difference.ts";
+import { remarksOfTrial } from "../results/remarks.ts";
 import { prepare } from "../trial-request.ts";
 import { compareWithKafka } from "../variants/comparison.ts";
 import { TOOL } from "../version.ts";
@@ -173,7 +168,7 @@ function runSeed(
       verdict,
       coverage: coverageInShort(result.coverage),
       ...(endedEarly ? { requirements: [] } : openRequirements(question, result)),
-      warnings: warningsOf(result, failed),
+      ...besideResult(result, failed),
       ...(endedEarly ? { losses: [] } : damageByCause(result)),
       why,
       outcome: endedEarly ? null : inShort(result.outcome),
@@ -262,14 +257,12 @@ function failureText(
   });
 }
 
-function warningsOf(result: TrialResult, failed: boolean): string[] {
-  return [
-    ...requiredEditLines(result.runbook),
-    ...result.warnings,
-    ...notRehearsedLines(result.runbook),
-    ...otherTrialLines(otherTrialOf(result)),
-    ...(failed ? [] : unexpectedErrorWarnings(result.serverErrors)),
-  ];
+function besideResult(
+  result: TrialResult,
+  failed: boolean,
+): Pick<TrialSummary, "warnings" | "remarks"> {
+  const remarks = remarksOfTrial(result, failed);
+  return { warnings: result.warnings, ...(remarks.length > 0 && { remarks }) };
 }
 
 function damageByCause(result: TrialResult): Pick<TrialSummary, "losses" | "harms" | "flaws"> {

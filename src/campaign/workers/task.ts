@@ -20,6 +20,7 @@ import type { Outcome } from "../../trial/outcome/outcome.ts";
 import type { OutsideFinding, OverlapResult, Verdict } from "../../trial/result.ts";
 import type { Status } from "../../trial/status.ts";
 import type { PatchDifference } from "../results/patch-difference.ts";
+import type { Remark } from "../results/remarks.ts";
 import type { TrialRequest } from "../trial-request.ts";
 import type { ComparedTrial } from "../variants/comparison.ts";
 import type { Cut, CutTask } from "./shrink-job.ts";
@@ -95,6 +96,8 @@ export interface TrialSummary {
   /** The conditions that only harm broke which `--allow-known-bugs` excuses. Absent if there are none. */
   readonly excused?: readonly string[];
   readonly warnings: readonly string[];
+  /** Absent if there are none. */
+  readonly remarks?: readonly Remark[];
   /** Lost records by cause. */
   readonly losses: readonly Loss[];
   /** The other harm to records and sends, by cause. Absent if none has a cause, and in earlier journals. */

@@ -388,6 +388,7 @@ function titleOf({ plan, options }: Session): string {
     describeOverrides(overrides, kafka),
     resumed === null || options.runs === false ? "" : `resumed after ${plural(done, "trial")}`,
     build === TOOL.build ? "" : `started by build ${build}`,
+    ...(resumed?.changed ?? []).map((name) => `${name} has changed since then`),
   ]
     .filter((part) => part !== "")
     .join("; ");

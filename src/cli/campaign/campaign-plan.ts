@@ -140,6 +140,8 @@ export interface ResumedJournal {
   readonly header: WrittenHeader;
   /** Wall time spent on the trials in the journal. */
   readonly elapsedMs: number;
+  /** The shipped scenarios that differ from those of the build that started the campaign. */
+  readonly changed: readonly string[];
 }
 
 /** Scenarios with a nemesis get more time, because each seed gives them different faults. */
@@ -179,7 +181,7 @@ export function planCampaign(
   if (options.seeds !== undefined && isOpen && budgetMs === null) {
     throw new UsageError(`--seeds ${seeds}: an open range needs --budget`);
   }
-  const overrides = options.brief === true ? [loadFor(sources, budgetMs), ...settings] : settings;
+  const overrides = options.brief === true ? withBriefLoad(settings, sources, budgetMs) : settings;
   const code = flags.kafka;
   const isTour = names.length === 0 && code === null;
   const loaded = load(
@@ -259,9 +261,16 @@ function cellRange(seeds: string | undefined, cells: number): string {
   throw new UsageError(`--seeds ${seeds}: the grid's cells are numbered 1..${cells}`);
 }
 
-function loadFor(sources: readonly ScenarioSource[], budgetMs: number | null): Override {
+/** Throws UsageError. */
+function withBriefLoad(
+  settings: readonly Override[],
+  sources: readonly ScenarioSource[],
+  budgetMs: number | null,
+): Override[] {
+  if (settings.some(({ key }) => key === "load"))
+    throw new UsageError("--brief: chooses the load, so it cannot be combined with --set load");
   const share = loadWithin(budgetMs ?? DEFAULT_BUDGET_MS, sources.length);
-  return { key: "load", value: String(share) };
+  return [{ key: "load", value: String(share) }, ...settings];
 }
 
 function headerOf(plan: Omit<CampaignPlan, "header" | "resumed">): JournalHeader {
@@ -369,6 +378,9 @@ function releaseShownBy(file: ScenarioFile): string | null {
 const FIXED_OPTIONS = [
   "seeds",
   "shard",
+  "kafka",
+  "mode",
+  "clients",
   "variant",
   "set",
   "config",
@@ -424,7 +436,7 @@ function resumedPlan(
       io,
     );
   const loaded = options.runs === false ? summarized(header, loadAll, io) : loadAll(wanted);
-  if (options.runs !== false) checkSame(loaded, header, shown, io);
+  const changed = options.runs === false ? [] : checkSame(loaded, header, shown);
   const done = new Map(loaded.map(({ name }) => [name, { seeds: new Set<string>(), wallMs: 0 }]));
   const rerunFiles = new Set<string>();
   const elapsedMs = readJournalTrials(path, shown, ({ trial }) => {
@@ -452,7 +464,7 @@ function resumedPlan(
     failOn,
     budgetMs,
     shard: header.shard ? parseShard(header.shard) : null,
-    resumed: { path, shown, header, elapsedMs },
+    resumed: { path, shown, header, elapsedMs, changed },
     header,
   };
 }
@@ -506,13 +518,16 @@ function doneOf(done: CampaignScenario["done"]): Pick<CampaignScenario, "done"> 
   return done === undefined ? {} : { done };
 }
 
-/** Rejects added, missing or changed scenarios, to which the results so far would not apply. */
+/**
+ * Rejects added, missing or changed scenarios, to which the results so far would not apply. Returns the
+ * shipped ones that a release has changed.
+ */
 function checkSame(
   loaded: readonly LoadedScenario[],
   header: WrittenHeader,
   shown: string,
-  io: Io,
-): void {
+): string[] {
+  const changed: string[] = [];
   const missing = header.scenarios.filter((name) => !loaded.some((one) => one.name === name));
   if (missing.length > 0) {
     throw new UsageError(
@@ -525,13 +540,12 @@ function checkSame(
     if (!hasChanged(source, header, at)) continue;
     // Like the model, a shipped scenario can change with a release, which must still resume its journals.
     if (source.isShipped && header.tool.build !== TOOL.build) {
-      io.err(
-        `warning: ${name} has changed since build ${header.tool.build} started the campaign\n`,
-      );
+      changed.push(name);
       continue;
     }
     throw new UsageError(
       `--resume ${shown}: ${source.file} has changed since the campaign started. Start a new campaign.`,
     );
   }
+  return changed;
 }

@@ -63,7 +63,8 @@ function describeBriefly(trial: TrialSummary): string {
   );
   const causes = trial.outside.map(causeName);
   const waived = causes.length === 0 ? [] : [`waived: ${[...new Set(causes)].join(", ")}`];
-  return [...losses, ...waived, ...trial.warnings].join("; ");
+  const remarks = (trial.remarks ?? []).map(({ text }) => text);
+  return [...losses, ...waived, ...remarks, ...trial.warnings].join("; ");
 }
 
 export class CampaignRequirements {

@@ -187,15 +187,9 @@ test("another build's journal resumes although a shipped scenario has changed", 
   const header = JSON.parse(first);
   const earlier = { tool: { ...header.tool, build: "earlier" }, texts: ["0"], contents: ["0"] };
   folder.write("earlier.ndjson", `${JSON.stringify({ ...header, ...earlier })}\n`);
-  const { code, err } = await folder.trial(
-    "campaign",
-    "--resume",
-    "earlier.ndjson",
-    "--workers",
-    "0",
-  );
-  expect([code, err]).toEqual([
+  const resumed = await folder.trial("campaign", "--resume", "earlier.ndjson", "--workers", "0");
+  expect([resumed.code, resumed.out.replace(/\s+/g, " ")]).toEqual([
     0,
-    expect.stringContaining("healthy has changed since build earlier"),
+    expect.stringContaining("started by build earlier; healthy has changed since then"),
   ]);
 });

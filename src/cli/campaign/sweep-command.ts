@@ -22,6 +22,7 @@ import type { Override } from "../../scenario/overrides.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { campaignOutcome, decided } from "../../ui/report/campaign-outcome.ts";
+import { remarkRows } from "../../ui/report/campaign-remarks.ts";
 import { campaignJson, decisionJson } from "../../ui/report/files/json.ts";
 import { sweepTables } from "../../ui/report/sweep-table.ts";
 import { distinctFailures, leadingFile } from "../../ui/report/terminal/campaign-findings.ts";
@@ -106,6 +107,7 @@ export async function sweepCommandLine(
   const outcome = campaignOutcome(summary);
   const warnings = outcome.warnings.map(({ warning }) => warning);
   const verbose = options.verbose === true;
+  const remarks = remarkRows(summary, verbose);
   const coverage = summary.coverage.coverage();
   const setup = [
     ...settingLines(plan.notes, verbose),
@@ -115,7 +117,7 @@ export async function sweepCommandLine(
   const failed = distinctFailures(summary, verbose);
   store.offer(leadingFile(failed));
   warnAboutStore(store, io);
-  const screen = { outcome, tables, failed, warnings, setup, verbose };
+  const screen = { outcome, tables, failed, warnings, remarks, setup, verbose };
   say(sweepLines({ ...screen, decision }, colors));
   const cases = withWholeCase(requirements.cases, decision, outcome.headline);
   reportFailures(cases, options.junit, say, io);
@@ -124,7 +126,11 @@ export async function sweepCommandLine(
     const { writeSweepReport } = await import("../run/report-option.ts");
     const { status, headline } = outcome;
     const failure = code === 0 ? null : decided({ status, headline, rows: [] }, summary);
-    report = writeSweepReport(page, { title: describeSeeds(range), warnings, failure, tables }, io);
+    report = writeSweepReport(
+      page,
+      { title: describeSeeds(range), warnings, remarks, failure, tables },
+      io,
+    );
     if (report !== null) say(commandLines([["Report", report]]));
   }
   if (options.json === true) {

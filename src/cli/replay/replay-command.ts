@@ -5,6 +5,7 @@ import { Exposure } from "../../analysis/replay/exposure.ts";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { CodeWithheld } from "../../campaign/code/code-gate.ts";
+import { variantDigest } from "../../campaign/variants/variant-files.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
@@ -18,6 +19,7 @@ import { field, items } from "../../ui/report/terminal/fields.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
+import { rejectOtherFlags } from "../ignored-flags.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import { readLog } from "../options.ts";
@@ -53,10 +55,22 @@ export async function replayCommandLine(
 ): Promise<ExitCode> {
   const output = outputOf(options, io);
   readLog(options.log);
+  rejectUnusedLimits(path, options, io);
   const report = await replayFile(path, options, output);
   reportToCi([report], options, output);
   if (options.json === true) io.out(jsonLine(report.result));
   return report.exitCode;
+}
+
+/** Throws UsageError for a limit on variations if the file cannot have any. */
+function rejectUnusedLimits(
+  path: string,
+  { variations, budget, workers }: ReplayOptions,
+  io: Io,
+): void {
+  if (readCallFile(path, io.cwd) === null) return;
+  const limits = { budget, workers, ...(variations !== "0" && { variations }) };
+  rejectOtherFlags(limits, [], `${path} has commands, which have no variations`);
 }
 
 /** A flag that may be repeated defaults to an empty list. */
@@ -123,6 +137,9 @@ async function replayFailure(
   const differences = changes.map(formatChange);
   if (request.formerScenario === null && (isGiven(options.set) || isGiven(options.config)))
     differences.push("no setting differs from the recording");
+  const digest = options.variant === undefined ? variantDigest(file.variant) : undefined;
+  if (digest !== undefined && digest !== file.variantDigest)
+    differences.push(`${file.variant} has changed since the recording, and runs as it is now`);
   const below = [
     field("Replayed", compareWithRecording(file, result)),
     ...items("Changed", differences),

@@ -94,8 +94,8 @@ export async function shrinkCommandLine(
   const say = printerOf(io, options.json === true);
   const { input, choice, kafka, file } = await readInput(argument, options, io);
   if (typeof choice === "string") return nothing(`${argument}: ${choice}`, options, io);
-  const { target, keepSettings, note, warning } = choice;
-  if (warning !== undefined) io.err(`warning: ${warning}\n`);
+  const { target, keepSettings, note, scope } = choice;
+  if (scope !== undefined) say([field("Limits", scope), ""]);
   if (note !== undefined) say([field("Property", note), ""]);
   const began = io.now();
   let shrinker: Shrinker;

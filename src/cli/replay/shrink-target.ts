@@ -42,7 +42,7 @@ export interface Choice {
   /** For a counterexample, this says what the target has to do with the property. */
   readonly note?: string | undefined;
   /** Set if the trial is inconclusive, and the target is not what made it so. */
-  readonly warning?: string;
+  readonly scope?: string;
   /** Set if every trial with the target refutes this property. */
   readonly refutes?: PropertyFailure;
   /** The property's invariant. */
@@ -92,7 +92,7 @@ export function chooseTarget(
   // Only a check or a waiver ties a failure to its cause. Any other could come from weaker settings.
   const keepSettings = needsWholeTrial(target) && target.clause === null;
   if (property === undefined)
-    return { target, keepSettings, ...(isDefault && warningAbout(finding, failure.result)) };
+    return { target, keepSettings, ...(isDefault && scopeOf(finding, failure.result)) };
   const refutes = code !== undefined || target.check === failedCheckOf(property);
   const caveat = refutes ? "" : " instead, so the result may not refute the property";
   return {
@@ -162,11 +162,11 @@ function isInDoubt({ kind, check }: TrialFinding, { why, variantReport }: TrialR
   return attributions.some((found) => found.check === check && found.cause === "unknown");
 }
 
-function warningAbout(finding: TrialFinding, result: TrialResult): Pick<Choice, "warning"> {
+function scopeOf(finding: TrialFinding, result: TrialResult): Pick<Choice, "scope"> {
   if (result.verdict !== "unknown" || finding.kind !== "waived" || isInDoubt(finding, result))
     return {};
   return {
-    warning: `this shrinks a waived finding of ${finding.check}, and not what made the trial inconclusive: ${result.why}`,
+    scope: `this shrinks a waived finding of ${finding.check}, and not what made the trial inconclusive: ${result.why}`,
   };
 }
 

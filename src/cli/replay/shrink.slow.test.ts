@@ -134,9 +134,11 @@ describe("shrink", () => {
     const { out } = await folder.trial("run", ...named);
     expect(out).toMatch(/^INCONCLUSIVE/);
     expect(out).not.toContain("trial shrink");
-    const { code, err } = await folder.trial("shrink", ...named, "--budget", "1s");
-    expect(code).toBe(0);
-    expect(err).toMatch(/warning: this shrinks a waived finding.*inconclusive: linger.ms=60000/);
+    const shrunk = await folder.trial("shrink", ...named, "--budget", "1s");
+    expect(shrunk.code).toBe(0);
+    expect(shrunk.out.replace(/\s+/g, " ")).toMatch(
+      /Limits this shrinks a waived finding.*inconclusive: linger.ms=60000/,
+    );
   });
 
   test("exits with 2 if there is nothing to shrink", async () => {

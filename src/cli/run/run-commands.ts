@@ -14,6 +14,7 @@ import type { CampaignCommandOptions } from "../campaign/campaign-command.ts";
 import type { MergeOptions } from "../campaign/merge-command.ts";
 import type { OddsOptions } from "../campaign/odds-command.ts";
 import type { WorkerCommandOptions } from "../campaign/worker-command.ts";
+import { rejectOtherFlags } from "../ignored-flags.ts";
 import { allowKnownBugsOption } from "../known-bugs-option.ts";
 import { junitOption, OutputOption, reportOption } from "../output-flags.ts";
 import {
@@ -124,7 +125,11 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .addOption(allowKnownBugsOption())
     .addOption(junitOption("write the results as JUnit XML"))
     .action(async (scenarios: string[], options: CampaignCommandOptions) => {
+      const { shard, queue, workers } = options;
+      if (queue !== undefined)
+        rejectOtherFlags({ workers }, [], "with --queue, give it to trial worker instead");
       if ((options.with?.length ?? 0) > 0) {
+        rejectOtherFlags({ shard, queue }, [], "cannot be combined with --with");
         if (options.resume !== undefined) {
           throw new UsageError("--resume: a comparison of settings (--with) cannot be resumed");
         }
@@ -227,6 +232,9 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .option("--json", JSON_HELP)
     .addOption(junitOption("write the results as JUnit XML"))
     .action(async (file: string, options: ReplayOptions) => {
+      const { variations, budget, workers } = options;
+      if (variations === "0")
+        rejectOtherFlags({ budget, workers }, [], "cannot be combined with --variations 0");
       if (isFolder(resolve(io.cwd, file))) {
         const { replayFolder } = await import("../replay/replay-folder.ts");
         return end(await replayFolder(file, options, io));

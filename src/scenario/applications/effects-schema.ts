@@ -92,7 +92,7 @@ export function compareSchema() {
     .boolean()
     .optional()
     .describe(
-      "Whether [what looks like bookkeeping](your-project.md#bookkeeping) fails a trial. By default, it gets a warning",
+      "Whether [what looks like bookkeeping](your-project.md#bookkeeping) fails a trial. By default, the row `Limits` names it",
     );
   return z
     .union([z.literal(false), z.strictObject({ ignore, redis, strict })])

@@ -510,6 +510,12 @@ function build(wrap: Wrap, forFile: boolean) {
         .array(z.string().min(1))
         .optional()
         .describe("The parts of a project that the trial leaves out. Every result names them"),
+      leftOut: z
+        .array(z.string().min(1))
+        .optional()
+        .describe(
+          "The applications that you listed, but that inference had to leave out. No trial passes while there is any",
+        ),
       missing: z
         .array(z.string().min(1))
         .optional()

@@ -373,7 +373,7 @@ export class Judge {
   }
 
   /** The fields that say how much a result shows. */
-  #limits(): Pick<TrialResult, "coverage" | "requirements" | "warnings"> {
+  #limits(): Pick<TrialResult, "coverage" | "requirements" | "limits" | "warnings"> {
     const parts = this.#parts;
     const { coverage, found, stopped, why } = parts.reporter;
     const ended = {
@@ -381,7 +381,9 @@ export class Judge {
       options: parts.options,
       contributions: this.#contributions,
     };
+    const limits = [...new Set(this.#contributions.flatMap((one) => one.limits ?? []))];
     return {
+      ...(limits.length > 0 && { limits }),
       coverage: finalCoverage(coverage, ended, found.counts.keys(), stopped || why !== null),
       requirements: requirementsOfTrial(parts, this.#contributions),
       warnings: warningsOf(parts),

@@ -31,6 +31,7 @@ import { mainWaitOf } from "../../trial/outcome/outages/outages.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { grouped, plural } from "../../util/numbers.ts";
+import { remarkRows } from "./campaign-remarks.ts";
 import { variantRows } from "./variant-rows.ts";
 
 export interface CampaignOutcome extends Summary {
@@ -243,6 +244,7 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
         ? [`${grouped(sum.acknowledged)} ${successOf(sum)}: ${damage.join(", ")}${scope}`]
         : [],
     },
+    ...remarkRows(summary, verbose),
     { label: "Seen", lines: (summary.applications ?? []).map(formatWork) },
     { label: "Failed sends", lines: [formatFailedSends(sum)] },
     { label: "Load", lines: [verbose ? formatUnsent(sum) : unsentPhrase(sum)] },

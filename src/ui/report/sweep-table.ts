@@ -24,6 +24,8 @@ export interface SweepReport {
   /** Range of seeds. */
   readonly title: string;
   readonly warnings: readonly string[];
+  /** The rows that are about all tables, such as the limits of a pass. */
+  readonly remarks: Summary["rows"];
   /** The decision on the whole campaign, if it is not a pass. It takes the place of each table's status. */
   readonly failure: Summary | null;
   readonly tables: readonly SweepTable[];

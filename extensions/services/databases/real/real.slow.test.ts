@@ -78,7 +78,7 @@ describe.skipIf(isMissing("postgres"))("setting up real Postgres", () => {
   it("pins the engine and version in a failure file, and reads older files as embedded", () => {
     const result = run({ postgres: "1", engine: undefined, init: [] });
     const [{ version } = { version: "" }] = result.services ?? [];
-    expect(result.warnings).toContain(
+    expect(result.limits).toContain(
       `postgres runs Postgres ${version}, because version 1 is not installed`,
     );
     expect(run({ postgres: "1", init: [] }).requirements).toContainEqual(

@@ -119,18 +119,23 @@ export class HttpLoad {
   }
 
   /** Describes the last failure of each configured request that never succeeded. */
-  get failures(): string[] {
-    return [...this.#sent].flatMap(([request, sent]) => {
+  get failures(): { readonly name: string; readonly route: string; readonly reason: string }[] {
+    return [...this.#sent].flatMap(([request, sent], i) => {
       if (sent.some(succeeded)) return [];
-      const what = routeOf(request);
+      const route = routeOf(request);
+      const failure = (what: string) => ({
+        name: `http.requests[${i}]`,
+        route,
+        reason: `${route} ${what}`.trimEnd(),
+      });
       const last = sent.findLast(({ status }) => status !== null) ?? sent.at(-1);
       const absent = `${request.to ?? this.#parts.first} was not listening when it was due`;
       if (last === undefined)
-        return `${what} was never sent: ${this.#earlier.get(request)?.lack ?? absent}`;
+        return failure(`was never sent: ${this.#earlier.get(request)?.lack ?? absent}`);
       const response = last.answer.replace(/\s+/g, " ").slice(0, MAX_QUOTED_RESPONSE);
       const got =
         last.status === null ? last.error : `${last.to} responded ${last.status} ${response}`;
-      return `${what} never succeeded: ${got}`.trimEnd();
+      return failure(`never succeeded: ${got}`);
     });
   }
 

@@ -1,6 +1,7 @@
 /** The machines around a trial's applications: databases, external services and HTTP clients. */
 
 import type { Cluster } from "../../../../src/cluster/cluster.ts";
+import { type Requirement, untested } from "../../../../src/scenario/requirement.ts";
 import type { Scenario } from "../../../../src/scenario/scenario.ts";
 import type { SimNode } from "../../../../src/sim/index.ts";
 import type { HttpExchange, HttpSeen } from "../../../../src/trial/applications/records.ts";
@@ -48,10 +49,16 @@ export class Neighbors {
     return this.#outside === null ? nodes : [...nodes, this.#outside.node];
   }
 
-  /** Notes to show next to the verdict. */
-  get notes(): readonly string[] {
+  /** What the scenario's services and requests left untested. */
+  get requirements(): readonly Requirement[] {
     const failures = this.whyUseless === null ? (this.#load?.failures ?? []) : [];
-    return [...this.services.notes, ...failures];
+    const requests = failures.map(({ name, route, reason }) =>
+      untested(
+        { kind: "action", name },
+        { reason, remedy: `Correct ${route} in http.requests, or remove it`, isOnceEnough: true },
+      ),
+    );
+    return [...this.services.requirements, ...requests];
   }
 
   /**
@@ -59,7 +66,7 @@ export class Neighbors {
    * there are none.
    */
   get whyUseless(): string | null {
-    return this.#load?.isUseful === false ? (this.#load.failures[0] ?? null) : null;
+    return this.#load?.isUseful === false ? (this.#load.failures[0]?.reason ?? null) : null;
   }
 
   /** Null if the scenario has no HTTP traffic. */

@@ -92,8 +92,8 @@ export class Services {
     return services.filter((one) => kindOfService(one) === "redis").map(machineOfService);
   }
 
-  /** Notes on the engines that ran. */
-  get notes(): readonly string[] {
+  /** How the engines that ran differ from those that the scenario names. */
+  get limits(): readonly string[] {
     return this.#services.flatMap(({ engine }) => engine.warnings);
   }
 

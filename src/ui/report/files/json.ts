@@ -3,6 +3,7 @@
 import type { ToolVersion } from "../../../analysis/replay/failure-file.ts";
 import type { Difference } from "../../../analysis/replay/verify.ts";
 import { headlineOf } from "../../../analysis/summary/headline.ts";
+import { limitsOf } from "../../../analysis/summary/limits.ts";
 import type { CampaignSummary } from "../../../campaign/results/summary.ts";
 import { realKafkaOf } from "../../../cluster/backend.ts";
 import { planToJson } from "../../../faults/schema.ts";
@@ -13,6 +14,7 @@ import { knownBugsOf } from "../../../trial/judge/status-rules.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { worstStatus } from "../../../trial/status.ts";
 import { campaignOutcome, decided } from "../campaign-outcome.ts";
+import { remarksJson } from "../campaign-remarks.ts";
 
 export interface RunExtras {
   readonly tool: ToolVersion;
@@ -51,6 +53,7 @@ export function runJson(
 ): { readonly [key: string]: unknown } {
   const { difference } = extras;
   const possibleBugs = possibleBugsOf(result);
+  const limits = limitsOf(result);
   return {
     scenario: result.scenario.name,
     seed: result.seed,
@@ -64,6 +67,7 @@ export function runJson(
     knownBugs: knownBugsOf(result),
     ...(possibleBugs.length > 0 && { possibleBugs }),
     warnings: result.warnings,
+    ...(limits.length > 0 && { limits }),
     requirements: result.requirements,
     coverage: result.coverage,
     story: result.story,
@@ -121,6 +125,7 @@ export function campaignJson(
     knownBugs,
     losses,
     warnings,
+    ...remarksJson(summary),
     coverage: summary.coverage.coverage(),
     ...(summary.change === null ? {} : { changeCoverage: summary.change.coverage() }),
     ...(summary.comparison && { variantComparison: summary.comparison.summary() }),

@@ -9,7 +9,7 @@ import { warningRow } from "../../../analysis/summary/row.ts";
 import { Command } from "./verdict.tsx";
 
 export function SweepPage({ report }: { readonly report: SweepReport }) {
-  const { tool, title, warnings, failure, tables } = report;
+  const { tool, title, warnings, remarks, failure, tables } = report;
   return (
     <>
       <header class="top">
@@ -32,6 +32,7 @@ export function SweepPage({ report }: { readonly report: SweepReport }) {
         {tables.map((table) => (
           <Sweep key={table.scenario} table={table} warnings={warnings} failure={failure} />
         ))}
+        {remarks.length > 0 && <SummaryRows rows={remarks} />}
       </main>
     </>
   );

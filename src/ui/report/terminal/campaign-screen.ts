@@ -88,15 +88,23 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
   const harms = harmRows(summary, outcome, verbose);
   const change = summary.trials > 0 ? summary.change?.coverage() : null;
   const elsewhere = [
+    "Must edit",
+    "Your change",
     "Outage",
     ...harms.map(({ label }) => label),
     ...(verbose ? [] : rowsWithoutNews(screen, harms)),
   ];
   const totals = outcome.rows.filter(({ label }) => !elsewhere.includes(label));
+  const linesUnder = (label: string): readonly string[] =>
+    outcome.rows.find((row) => row.label === label)?.lines ?? [];
   const rows: SummaryRow[] = [
     ...opening.rows,
     ...tourRows(screen),
-    { label: "Your change", lines: changeLines(change ?? null, limit("methods")) },
+    { label: "Must edit", lines: linesUnder("Must edit") },
+    {
+      label: "Your change",
+      lines: [...changeLines(change ?? null, limit("methods")), ...linesUnder("Your change")],
+    },
     ...failureRows(failures, verbose),
     knownBugRow(outcome, verbose),
     ...harms,

@@ -20,6 +20,7 @@ export interface SweepScreen {
   /** The violated and inconclusive trials under any setting. */
   readonly failed: readonly DistinctFailure[];
   readonly warnings: readonly string[];
+  readonly remarks: readonly SummaryRow[];
   /** The lines that describe the campaign. */
   readonly setup: readonly string[];
   readonly verbose: boolean;
@@ -37,6 +38,7 @@ export function sweepLines(screen: SweepScreen, colors: Paint): string[] {
     ...failureRows(failed, verbose),
     warningRow(verbose ? warnings : distinctBy(warnings, (warning) => shapeOf(warning))),
     ...tables.flatMap((table) => scenarioRows(table, table === lead, verbose, colors)),
+    ...screen.remarks,
   ];
   const commands: Commands = [
     ...failed.flatMap(({ trials: [{ file }] }) =>
