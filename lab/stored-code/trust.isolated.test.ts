@@ -146,6 +146,32 @@ test("a campaign reruns a foreign failure that names only the campaign's own cod
   expect(JSON.parse(out)).toMatchObject({ reruns: [{ failedAgain: true }], notRerun: [] });
 });
 
+const OWN_CODE = [
+  ["checked.yaml", "check.js", 'module.exports = () => { throw new Error("planted"); };\n'],
+  [`small.yaml ${FAILING}`, "mine.mjs", VARIANT],
+];
+
+test.each(OWN_CODE)("a campaign of %s owns what it finds again", async (words, file, code) => {
+  folder.write(file, code);
+  folder.write("checked.yaml", `${SCENARIO}checks: [check.js]\n`);
+  await trial(`run ${words} --seed 1`);
+  becomeUser("second");
+  const { err } = await trial(`campaign ${words} --seeds 1..1 --workers 0 --report all.html`);
+  expect(err).not.toContain("--run-code");
+  expect(await isTrusted("replay store/latest/failure.json")).toBe(true);
+});
+
+test.each(OWN_CODE)("the page of %s needs no trust for its own code", async (words, file, code) => {
+  folder.write(file, code);
+  folder.write("checked.yaml", `${SCENARIO}checks: [check.js]\n`);
+  await trial(`run ${words} --seed 1`);
+  becomeUser("second");
+  const { err } = await trial(`campaign ${words} --seeds 5..5 --workers 0 --report all.html`);
+  expect(err).not.toContain("--run-code");
+  const pages = fs.readdirSync("store", { recursive: true });
+  expect(pages).toContainEqual(expect.stringMatching(/\b1(\+mine\.mjs)?.report\.html$/));
+});
+
 test("a foreign file may name a variant that we ship", async () => {
   const shipped = join(import.meta.dirname, "../../examples/variants");
   const [name] = fs.readdirSync(shipped).filter((one) => /^[\w-]+\.ts$/.test(one));

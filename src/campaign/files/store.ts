@@ -12,7 +12,7 @@ import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { orElse } from "../../util/or-else.ts";
 import type { CodeGate } from "../code/code-gate.ts";
-import { recordAsOwn } from "../code/trust-record.ts";
+import { isRecordedAsOwn, recordAsOwn } from "../code/trust-record.ts";
 import { noteQuiet } from "../planning/known-failures.ts";
 import { TOOL } from "../version.ts";
 import type { TrialSummary } from "../workers/task.ts";
@@ -88,6 +88,11 @@ export class Store {
     if (file == null) return;
     const path = resolve(this.#cwd, file);
     if (path.startsWith(this.#root + sep) && existsSync(path)) this.#pointLatest(dirname(path));
+  }
+
+  /** True if this user's kafka-trial has written the file. */
+  isOwn(file: string): boolean {
+    return orElse(() => isRecordedAsOwn(readFileSync(resolve(this.#cwd, file), "utf8")), false);
   }
 
   /** Makes a stored failure that has failed again the newest one, without changing it. Returns `file`. */

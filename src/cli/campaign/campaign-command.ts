@@ -163,7 +163,9 @@ function count(session: Session, { trial, file }: JournalTrial, elapsedMs: numbe
 function failureFileOf({ plan, store, requirements }: Session, trial: TrialSummary): string | null {
   const { scenario, seed, rerun, failureFile: text } = trial;
   if (isUnreached(trial)) return null;
-  if (rerun?.failedAgain) return store.reuseFailure(rerun.file);
+  // What the campaign's own scenario has just found is the user's, even if someone else stored it first.
+  const isFoundAnew = rerun?.isExtra === false && text !== null && !store.isOwn(rerun.file);
+  if (rerun?.failedAgain && !isFoundAnew) return store.reuseFailure(rerun.file);
   if (text === null || !(isFailure(trial) || requirements.wantsFile(scenario))) return null;
   return store.writeFailure(scenario, seed, plan.variant, text);
 }

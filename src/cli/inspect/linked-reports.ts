@@ -11,6 +11,7 @@ import type { RealKafka } from "../../cluster/backend.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { expectedOfEach } from "../../trial/failure/requirements.ts";
 import type { Question } from "../../trial/gate/question.ts";
+import type { TrialOptions } from "../../trial/trial.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
 import { type CampaignTrial, findTrial, worstFirst } from "../../ui/report/files/campaign-trial.ts";
 import { trialCommands } from "../../ui/report/terminal/commands.ts";
@@ -42,10 +43,7 @@ export function writeLinkedReports(
   for (const trial of campaign.kafka === null ? notableTrials(campaign) : []) {
     const { file, scenario, seed } = trial;
     if (file === null && folder === page) continue;
-    const html =
-      file === null
-        ? seedReport(trial, campaign, io)
-        : failureReport(file, io, campaign.question.allowKnownBugs);
+    const html = linkedReport(trial, campaign, io);
     if (html === null) continue;
     const name = `${encodeURIComponent(scenario)}-${folderName(seed, campaign.variant)}.html`;
     const path = file === null ? joinPath(folder, name) : joinPath(dirname(file), "report.html");
@@ -83,29 +81,42 @@ function notableTrials({ summary, trials }: LinkedCampaign): CampaignTrial[] {
   return [...all].flatMap((trial) => (trial?.fingerprint ? [trial] : [])).slice(0, REPORTS_MAX);
 }
 
-/** Returns null if the seed no longer gives the campaign's trial, as may happen after `--resume`. */
-function seedReport(
-  trial: CampaignTrial,
-  { scenarios, variant, question }: LinkedCampaign,
-  { extensions }: Io,
-): string | null {
-  const { seed, fingerprint } = trial;
+/** Returns null if the trial can no longer be repeated, as may happen after `--resume`. */
+function linkedReport(trial: CampaignTrial, campaign: LinkedCampaign, io: Io): string | null {
+  const { file, seed, fingerprint } = trial;
+  const { scenarios, variant, question } = campaign;
   const scenario = scenarios.find(({ name }) => name === trial.scenario);
-  // A campaign that is only summarized from its journal has no scenario text.
-  if (!scenario?.source.text || fingerprint === null) return null;
-  const { source, overrides = [], notes = [] } = scenario;
+  if (scenario === undefined || fingerprint === null) return null;
+  const options = ownTrial(scenario, seed, variant, io);
+  if (file !== null) {
+    const own = options && { own: { scenario: options.scenario.scenario, variant } };
+    return failureReport(
+      { file, fingerprint, allowKnownBugs: question.allowKnownBugs, ...own },
+      io,
+    );
+  }
+  if (options === null) return null;
+  const { source, overrides = [] } = scenario;
   const commands = trialCommands(
     { scenario: source.argument, seed, variant, overrides, fingerprint, ...question },
     null,
   );
+  return repeatedReport({ options, overrides, commands, ...question }, fingerprint);
+}
+
+/** Returns the trial that the campaign's scenario gives with this seed, or null if it gives none. */
+function ownTrial(
+  { source, overrides = [], notes = [] }: CampaignScenario,
+  seed: string,
+  variant: string | null,
+  { extensions }: Io,
+): TrialOptions | null {
+  // A campaign that is only summarized from its journal has no scenario text.
+  if (!source.text) return null;
   try {
     const { trialFor } = prepare({ source, overrides, variant, notes, extensions });
-    const { scenario: resolved, ...others } = trialFor(seed);
-    const options = {
-      ...others,
-      scenario: { ...resolved, expected: expectedOfEach(resolved.expected) },
-    };
-    return repeatedReport({ options, overrides, commands, ...question }, fingerprint);
+    const { scenario, ...others } = trialFor(seed);
+    return { ...others, scenario: { ...scenario, expected: expectedOfEach(scenario.expected) } };
   } catch (error) {
     if (error instanceof UsageError || error instanceof ScenarioError) return null;
     throw error;

@@ -1,5 +1,7 @@
 /** `trial view`: writes a trial's report as a self-contained HTML page. */
 
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
 import { repetitionOf } from "../../analysis/replay/recorded-property.ts";
@@ -16,6 +18,7 @@ import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { findingsOf, type TrialFinding } from "../../trial/failure/findings.ts";
 import type { Demands } from "../../trial/failure/requirements.ts";
 import type { Decision } from "../../trial/gate/decide.ts";
@@ -204,16 +207,27 @@ function findOther(
   return find(argument, { ...options, seed: compare }, io);
 }
 
-/** Returns a failure file's report, or null if it needs withheld code, or real Kafka, which is too slow. */
-export function failureReport(path: string, io: Io, allowKnownBugs?: boolean): string | null {
+/** A campaign's trial that has a failure file. */
+export interface StoredTrial extends Pick<FailureUse, "own">, Pick<Viewed, "allowKnownBugs"> {
+  readonly file: string;
+  readonly fingerprint: string;
+}
+
+/**
+ * Returns null if the file is not here, holds another trial, needs withheld code, or needs real Kafka, which is too
+ * slow. The files of a merged campaign may be on other machines.
+ */
+export function failureReport(trial: StoredTrial, io: Io): string | null {
+  const { file, fingerprint, allowKnownBugs, ...use } = trial;
+  if (!existsSync(resolve(io.cwd, file))) return null;
   try {
-    const viewed = fromFailure(path, io, { ignores: ["real"] });
+    const viewed = fromFailure(file, io, { ...use, ignores: ["real"] });
     if (realKafkaOf(viewed.file) !== null) return null;
-    const recording = record({ ...viewed, allowKnownBugs });
-    return reportHtml({ title: reportTitle(recording), recording });
+    return repeatedReport({ ...viewed, allowKnownBugs }, fingerprint);
   } catch (error) {
-    if (!(error instanceof CodeWithheld)) throw error;
-    io.err(`${onOneLine(path)} has no report: ${error.message}\n`);
+    const kinds = [CodeWithheld, UsageError, ScenarioError];
+    if (!kinds.some((kind) => error instanceof kind)) throw error;
+    io.err(`${onOneLine(file)} has no report: ${(error as Error).message}\n`);
     return null;
   }
 }
