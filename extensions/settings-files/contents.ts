@@ -141,6 +141,8 @@ export class FileContents {
   readonly rendered = new Map<string, string>();
   /** Every value in the file by path, so that values can refer to each other. */
   readonly values: { [path: string]: string } = {};
+  /** The line of each of the `values`. */
+  readonly lines: Map<string, number> = new Map();
   /** The Kafka version that the file names. */
   version: string | undefined;
   deployment: Deployment = {};
@@ -293,6 +295,13 @@ export class FileContents {
     values: Unknown | undefined = unknownSetting(name),
   ): void {
     this.unknown(values, line, `${name} is an expression, so it is not applied`, name);
+  }
+
+  addValues(entries: readonly { name: string; value: string; line: number }[]): void {
+    for (const { name, value, line } of entries) {
+      this.values[name] = value;
+      this.lines.set(name, line);
+    }
   }
 
   setDefaults(owner: string, defaults: Defaults, prefix = "cluster.config."): void {

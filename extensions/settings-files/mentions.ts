@@ -126,9 +126,13 @@ export function narrowUnknownsOf(mentions: readonly Mention[]): Unknown[] {
   return unknownsOf(mentions).filter(({ keys }) => keys.length > 0 || !mentions.every(isBounded));
 }
 
+export function isOfOtherServer(name: string): boolean {
+  return OF_OTHER_SERVER.test(name);
+}
+
 /** Another server's producers and connectors write the user's records, so their settings do matter. */
 function staysInOtherServer(mention: Mention): boolean {
-  return OF_OTHER_SERVER.test(mention.name) && !isBounded(mention);
+  return isOfOtherServer(mention.name) && !isBounded(mention);
 }
 
 /**

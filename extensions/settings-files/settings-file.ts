@@ -60,7 +60,7 @@ import { ignoredSpelling, rejectsNumber } from "./exact-reading.ts";
 import { formatOf, isYaml } from "./formats.ts";
 import { addressesIn, addressOfNode } from "./hosts.ts";
 import { asJavaReads, isOfKafka } from "./java-readings.ts";
-import { addUnreadMentions } from "./mentions.ts";
+import { addUnreadMentions, isOfOtherServer } from "./mentions.ts";
 import { kafkaEntries } from "./mixed-files.ts";
 import { ownedBy, type Placed, type SettingsPlace } from "./names/owners.ts";
 import { identityOf } from "./node-settings.ts";
@@ -310,7 +310,7 @@ function recognized(
         `Kafka ignores ${name}, and so does this trial. Did you mean ${near}?`,
         name,
       );
-    } else if (/repl.*factor|insync|min.isr|diskless/i.test(name)) {
+    } else if (/repl.*factor|insync|min.isr|diskless/i.test(name) && !isOfOtherServer(name)) {
       contents.warn(
         line,
         `${name} is not a ${place} setting of Apache Kafka, so it is not applied`,
@@ -371,12 +371,14 @@ function nodeIn(
   };
 }
 
-function optionNote(name: string, { file, values }: FileContents): SettingNote {
+function optionNote(name: string, contents: FileContents): SettingNote {
   const path = misplacedInSpring(name);
   if (path !== null)
     return remark(name, `Spring Boot ignores ${name}, and so does this trial. Use ${path}`);
-  const note = unsimulatedSetting(name, values[name]);
-  return isWarning(note) ? { ...note, place: file } : note;
+  const note = unsimulatedSetting(name, contents.values[name]);
+  if (!isWarning(note)) return note;
+  const { file, line } = contents.locate(contents.lines.get(name) ?? 0);
+  return { ...note, place: formatPlace(file, line) };
 }
 
 function addContents(
@@ -425,7 +427,7 @@ function addProperties(
 ): void {
   const entries = isDeployed && place === null ? kafkaEntries(text) : readProperties(text);
   contents.hasProperties = true;
-  for (const { name, value } of entries) contents.values[name] = value;
+  contents.addValues(entries);
   for (const entry of ownedBy(entries, place)) {
     contents.entries.push({
       ...entry,

@@ -45,9 +45,16 @@ test.each([
 ])("after %s, %s=%s is untested, unlike %j", (first, key, value, harmless, aspect) => {
   const found = untestedIn("a.properties", `${first}\n${key}=${value}`);
   expect(bearingOn([aspect], found)).toMatchObject([
-    { remedy: expect.stringContaining(`Remove ${key} at a.properties`) },
+    { remedy: expect.stringContaining(`Remove ${key} at a.properties:2`) },
   ]);
   expect(untestedIn("a.properties", `${first}\n${key}=${harmless}`)).toEqual([]);
+});
+
+test.each([
+  "cruise.control.metrics.topic.replication.factor=3",
+  "confluent.metrics.reporter.topic.min.insync.replicas=1",
+])("%s is about another server's topic, and bears on nothing", (line) => {
+  expect(untestedIn("server.properties", `broker.id=1\n${line}`)).toEqual([]);
 });
 
 test("a setting that real Kafka does not get is untested if it can matter", () => {

@@ -162,6 +162,6 @@ export function addApplication(
       "the settings and defaults of Kafka Streams are not applied",
     );
   for (const { name, line } of entries) if (/^%(?!.*prod)/.test(name)) contents.accounted.add(line);
-  for (const { name, value } of entries) contents.values[name] = value;
+  contents.addValues(entries);
   contents.entries.push(...ofApplication(entries));
 }

@@ -60,7 +60,7 @@ const TABLE: readonly Row[] = [
   row("enable.gapless.guarantee", TIMING, OFF),
   // How an application processes records.
   row("offsets.commit.required.acks", ["reprocessed"], /^-1$/),
-  row("ack.mode", PROCESSING, /^batch$/i),
+  row("ack.mode", PROCESSING, /^(batch|record)$/i),
   row("concurrency partitions.consumed.concurrently", ["lag"], /^1$/),
   row("auto.commit$ each.batch.auto.resolve", PROCESSING, ON),
   row("processing.guarantee", PROCESSING, /^at_least_once$/),
