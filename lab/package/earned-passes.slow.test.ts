@@ -170,6 +170,29 @@ const BUG = parse(
   readFileSync(join(import.meta.dirname, "../../docs/finds/restarted-log.yaml"), "utf8"),
 );
 
+test.each([
+  ["are missing", (path) => rmSync(path)],
+  ["are damaged", (path) => writeFileSync(path, "{")],
+])("a merge fails with a page if the shards' failure files %s", async (_, spoil) => {
+  const words = await commandFor("merge", SAFE, 1, ["--fail-on", "unavailable"]);
+  for (const seed of readdirSync("store/gate")) spoil(`store/gate/${seed}/failure.json`);
+  const { code, out } = await folder.trial(...words, "--json", "--report", "merged.html");
+  expect([code, JSON.parse(out).status]).toEqual([1, "failed"]);
+  expect(statusLabel(pageOf("merged.html"))).toBe("FAILED");
+});
+
+test.each([{ status: "passed" }, { outside: [] }])(
+  "no command passes a scenario that expects %j in vain",
+  async (expected) => {
+    const scenario = { ...LOSSY, expect: expected };
+    for (const name of Object.keys(COMMANDS)) {
+      const { code } = await folder.trial(...(await commandFor(name, scenario, 1, [])));
+      expect({ name, code }).toEqual({ name, code: 1 });
+    }
+    expect(() => expectTrial("./gate.yaml").toHold()).toThrow(/must be PASSED|no waived/);
+  },
+);
+
 /** A scenario, its flags, and the status and exit code that they must give. */
 const STATUSES = [
   [SAFE, ["--fail-on", "loss"], "passed", 0],

@@ -108,7 +108,7 @@ test("a property fails for a written fault without effect, and for a generator t
   const on = (...targets) => faultPlans({ kinds: ["disk-full"], targets, triggers: false });
   expect(check([{ partition: "all", at: "1s", for: "1s" }], 1)).toContain(NONE);
   expect(check(on("clients", "any(brokers)"), 3)).toBeNull();
-  expect(check(on("clients"), 3)).toContain("never took effect");
+  expect(check(on("clients"), 3)).toContain("No fault fired");
 });
 
 test("a nemesis never strikes before its lead-in has passed", () => {

@@ -21,6 +21,8 @@ import {
 } from "../../../src/cli/request/settings-option.ts";
 import { toWritten } from "../../../src/faults/written.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
+import type { Requirement } from "../../../src/scenario/requirement.ts";
+import { expectedAnywhere } from "../../../src/trial/failure/requirements.ts";
 import { decideTrial } from "../../../src/trial/gate/question.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
 import { commandLines, replayCommand } from "../../../src/ui/report/terminal/commands.ts";
@@ -132,12 +134,25 @@ function printServed(
   { allowKnownBugs }: ServeCommandOptions,
   { say, colors }: Output,
 ): ExitCode {
-  const decision = decideTrial({ allowKnownBugs, isShipped: resolved.isShipped }, result);
+  const { isShipped } = resolved;
+  const expected = expectedAnywhere(resolved.expected, isShipped);
+  const requirements = result.requirements.map(withServedRemedy);
+  const decision = decideTrial(
+    { allowKnownBugs, isShipped, expected },
+    { ...result, requirements },
+  );
   const summary = withDecision(summarize(result), decision);
   say(["", ...runLines({ result, resolved, summary, details: null }, colors)]);
   if (recorded !== null)
     say(["", ...commandLines([["Replay", replayCommand(recorded, { allowKnownBugs })]])]);
   return decision.exitCode;
+}
+
+/** A served cluster runs until it is stopped, whatever the scenario's `duration`. */
+function withServedRemedy(requirement: Requirement): Requirement {
+  return requirement.state === "untested" && /^(Raise|Set) duration/.test(requirement.remedy)
+    ? { ...requirement, remedy: "Let the cluster run for longer before you stop it" }
+    : requirement;
 }
 
 function interrupted(io: Io): Promise<void> {

@@ -14,6 +14,7 @@ import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { rejectIgnoredInput } from "../../scenario/settings/setting-requirements.ts";
 import { parseDuration } from "../../sim/index.ts";
+import { expectedAnywhere } from "../../trial/failure/requirements.ts";
 import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
 import { type Decision, decide } from "../../trial/gate/decide.ts";
 import { type Question, requirementsOf } from "../../trial/gate/question.ts";
@@ -283,7 +284,11 @@ class TestTrials {
     const results = this.seeds.map((seed) => {
       const result = this.run(seed);
       const isShown = clause !== undefined && result.outside.some((one) => isUnder(one, clause));
-      const question = { ...(isShown && { expected: { outside: [clause] } }), ...demands };
+      const ofFile = expectedAnywhere(this.#prepared.trialFor(seed).scenario.expected, isShipped);
+      const question = {
+        ...demands,
+        expected: { ...ofFile, ...(isShown && { outside: [clause] }), ...demands.expected },
+      };
       const requirements = requirementsOf({ ...question, ...this.#question, isShipped }, result);
       across.add(requirements);
       const decision = decide({

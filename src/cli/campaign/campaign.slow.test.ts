@@ -67,7 +67,7 @@ test("an interrupt gives the partial summary and exit code 130", async () => {
   setTimeout(() => folder.interrupt(), 300);
   const { code, out } = await running;
   expect(code).toBe(130);
-  expect(out).toMatch(/^ {2}Warning +the campaign was interrupted$/m);
+  expect(out).toMatch(/^INCONCLUSIVE {2}the campaign was interrupted$/m);
 });
 
 test("a pattern matches shipped scenarios or files, and a miss suggests the nearest name", async () => {

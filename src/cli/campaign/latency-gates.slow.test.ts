@@ -65,9 +65,9 @@ test("--with does not call a setting quicker because its slow sends failed", asy
   expect(screen).not.toMatch(/latency p99 \S+ with delivery/);
 });
 
-test("--with warns of a condition that the user's maxOpen has relieved", async () => {
+test("--with does not pass a condition that the user's maxOpen has relieved", async () => {
   const { screen } = await trial(`${CAMPAIGN} 1 --with maxOpen=1,1000 --fail-on p50>1m`);
-  expect(screen).toContain("--fail-on p50>1m was not tested with the whole load");
+  expect(screen).toContain("INCONCLUSIVE slow maxOpen=1: --fail-on p50>1m cannot be tested");
 });
 
 test("--why takes a condition on latency, and measures its remedies by it", async () => {

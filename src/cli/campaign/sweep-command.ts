@@ -21,6 +21,7 @@ import { modelRunner } from "../../campaign/workers/work.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
+import { expectedAnywhere } from "../../trial/failure/requirements.ts";
 import { campaignOutcome, decided } from "../../ui/report/campaign-outcome.ts";
 import { remarkRows } from "../../ui/report/campaign-remarks.ts";
 import { campaignJson, decisionJson } from "../../ui/report/files/json.ts";
@@ -151,7 +152,7 @@ function alternativesOf(
   combinations: readonly (readonly Override[])[],
   io: Io,
 ) {
-  return scenarios.flatMap(({ name: scenario, source, notes = [] }) => {
+  return scenarios.flatMap(({ name: scenario, source, expected, notes = [] }) => {
     return combinations.map((settings) => {
       const all = [...overrides, ...settings];
       checkSettings({ source, overrides: all, variant }, String(range.from), settings, io);
@@ -165,9 +166,8 @@ function alternativesOf(
         notes,
         weight: 1,
         knownSeeds: [],
-        // The file's `expect:` only applies to the file's own settings.
         expectedOutside: [],
-        expected: {},
+        expected: expectedAnywhere(expected, source.isShipped),
       };
     });
   });

@@ -27,7 +27,7 @@ describe("explain", () => {
     const { code, out, err } = await folder.trial("explain", ...run, "--group", "billing");
     expect({ code, err }).toEqual({
       code: 0,
-      err: expect.stringMatching(/^warning: .* at: 25s.* never fired.*\n$/),
+      err: expect.stringMatching(/^untested: .* at: 25s.* never fired.*\n$/),
     });
     expect(out).toMatch(/^GROUP billing {3}\d generations?$/m);
     expect(out).toMatch(/^ {2}coordinator {2}b\d from [\d.]+s, b\d from [\d.]+s$/m);

@@ -121,7 +121,7 @@ test.each([
     code: 1,
     out: expect.stringMatching(/^FAILED .*known Kafka bug: former-replica-eligible/),
   });
-  expect(junit()).toContain('type="known-bug"');
+  expect(junit()).toContain('type="failed"');
 });
 
 test.each([
@@ -151,22 +151,16 @@ ${SMALL}`;
     ["mode: kraft", "", "[acks-0]", "fails"],
     ["mode: kraft", "--mode kraft", "[acks-1]", "passes"],
     ["kafka: 4.4", "", "[acks-1]", "passes"],
-    // Shrinking writes files like this one.
-    ["kafka: 4.4", "", "[acks-0]", "warns"],
-    ["", "--kafka 3.9", "[acks-0]", "warns"],
-    ["kafka: 4.4", "--kafka 4.1", "[]", "warns"],
-    ["mode: kraft", "--mode zookeeper", "[]", "warns"],
-    ["", "--mode kraft", "[]", "warns"],
+    ["kafka: 4.4", "", "[acks-0]", "fails"],
+    ["", "--kafka 3.9", "[acks-0]", "fails"],
+    ["kafka: 4.4", "--kafka 4.1", "[]", "fails"],
+    ["mode: kraft", "--mode zookeeper", "[]", "fails"],
+    ["", "--mode kraft", "[]", "fails"],
   ])("'%s' with '%s' and the list %s %s", async (field, flags, list, result) => {
     folder.write("released.yaml", `${LOSSY}${field}\nexpect: { outside: ${list} }\n`);
     for (const command of ["run --seed 1", "campaign --seeds 1..1 --workers 0"]) {
       const words = `${command} released.yaml ${flags}`.trim().split(" ");
-      const { code, out } = await folder.trial(...words);
-      const warns = /Warning .*expect\.outside is not enforced/.test(out.replace(/\s+/g, " "));
-      expect({ code, warns }).toEqual({
-        code: result === "fails" ? 1 : 0,
-        warns: result === "warns",
-      });
+      expect((await folder.trial(...words)).code).toBe(result === "fails" ? 1 : 0);
     }
   });
 });

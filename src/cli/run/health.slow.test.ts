@@ -69,17 +69,15 @@ test("the outage of ZooKeeper clients that never recover lasts until the trial e
   expect((await trial(scenario, "run", "--fail-on", "unavailable>60s")).code).toBe(1);
 });
 
-test.each([
-  ["failed-send", 0, "tests nothing"],
-  ["offline", 64, "cannot be measured"],
-  ["duplicate", 0, "tests nothing"],
-  ["lag>1", 0, "tests nothing"],
-])("--fail-on %s exits with %i without brokers", async (condition, exitCode, words) => {
-  for (const command of ["run", "campaign"]) {
-    const { code, screen } = await trial(ENSEMBLE, command, "--fail-on", condition);
-    expect([code, screen]).toEqual([exitCode, expect.stringContaining(words)]);
-  }
-});
+test.each(["failed-send", "offline", "duplicate", "lag>1"])(
+  "--fail-on %s is rejected without brokers",
+  async (condition) => {
+    for (const command of ["run", "campaign"]) {
+      const { code, screen } = await trial(ENSEMBLE, command, "--fail-on", condition);
+      expect([code, screen]).toEqual([64, expect.stringContaining("cannot be tested")]);
+    }
+  },
+);
 
 test.each([
   ["", 0],

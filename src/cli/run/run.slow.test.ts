@@ -67,7 +67,8 @@ faults: { pick: [${faults}] }`,
     );
     const { out } = await folder.trial("run", "picked.yaml", "--seed", "1", "--verbose");
     expect(out.match(/for"?: ?"?123/g)).toHaveLength(1);
-    expect(Math.max(...out.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
+    const lines = out.split("\n").filter((line) => !line.includes("npx --no -- trial"));
+    expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 
   test("--json prints one object to stdout and the text to stderr, with a stable fingerprint", async () => {

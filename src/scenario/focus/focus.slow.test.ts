@@ -18,6 +18,9 @@ function resolve(text, seed, set = {}, variant = null) {
 const focusOf = ({ drawn }) => drawn.find(({ path }) => path === "focus")?.value ?? "none";
 const all = (set, variant) => SEEDS.map((seed) => resolve(FOCUSED, seed, set, variant));
 
+/** Removing `focus:` from a file moves the lines below it. */
+const withoutLines = ({ written: _, ...resolved }) => resolved;
+
 describe("a focused scenario", () => {
   it("aims at every subsystem, and plays a few situations", () => {
     const trials = all();
@@ -82,7 +85,8 @@ describe("the swarm", () => {
     expect(new Set(trials.map(focusOf)).size).toBe(10);
     const unfocused = deck.filter((_, i) => focusOf(trials[i]) === "none");
     expect(unfocused).toHaveLength(5);
-    for (const seed of unfocused) expect(resolve(swarm, seed)).toEqual(resolve(plain, seed));
+    for (const seed of unfocused)
+      expect(withoutLines(resolve(swarm, seed))).toEqual(withoutLines(resolve(plain, seed)));
   });
 
   it.each(["replication", "log", "groups", "transactions", "requests"])(
@@ -183,7 +187,8 @@ describe("kafka-search", () => {
     const trials = SEEDS.slice(0, 20).map((seed) => [seed, resolve(search, seed, real)]);
     const unfocused = trials.filter(([, trial]) => focusOf(trial) === "none");
     expect(unfocused).toHaveLength(11);
-    for (const [seed, trial] of unfocused) expect(trial).toEqual(resolve(plain, seed, real));
+    for (const [seed, trial] of unfocused)
+      expect(withoutLines(trial)).toEqual(withoutLines(resolve(plain, seed, real)));
   });
 
   it("adds operations and a slow controller to dense trials only for real Kafka", () => {

@@ -106,6 +106,20 @@ export function expectedOfEach({ outside, ...others }: Expected = {}): Expected 
   return outside?.length === 0 ? { ...others, outside } : others;
 }
 
+/**
+ * The part of `expect` that still applies if a scenario is tried under other conditions, which may prevent the harm
+ * that it expects. A shipped scenario's `expect` is only about its own conditions.
+ */
+export function expectedAnywhere(expected: Expected = {}, isShipped = false): Expected {
+  const { status, verdict, outside } = expected;
+  if (isShipped) return {};
+  return {
+    ...((status === "passed" || status === "known-bug") && { status }),
+    ...(verdict === "held" && { verdict }),
+    ...(outside?.length === 0 && { outside }),
+  };
+}
+
 /** True if a failure file records a demand that its trial did not meet. */
 export function hasDemands({ failOn = [], expected }: Demands): boolean {
   return failOn.length > 0 || expected !== undefined;
