@@ -161,15 +161,14 @@ test.each(OWN_CODE)("a campaign of %s owns what it finds again", async (words, f
   expect(await isTrusted("replay store/latest/failure.json")).toBe(true);
 });
 
-test.each(OWN_CODE)("the page of %s needs no trust for its own code", async (words, file, code) => {
-  folder.write(file, code);
+test("a campaign's page needs no trust for the campaign's own code", async () => {
+  folder.write("check.js", 'module.exports = () => { throw new Error("planted"); };\n');
   folder.write("checked.yaml", `${SCENARIO}checks: [check.js]\n`);
-  await trial(`run ${words} --seed 1`);
+  await trial("run checked.yaml --seed 1");
   becomeUser("second");
-  const { err } = await trial(`campaign ${words} --seeds 5..5 --workers 0 --report all.html`);
+  const { err } = await trial("campaign checked.yaml --seeds 5..5 --workers 0 --report all.html");
   expect(err).not.toContain("--run-code");
-  const pages = fs.readdirSync("store", { recursive: true });
-  expect(pages).toContainEqual(expect.stringMatching(/\b1(\+mine\.mjs)?.report\.html$/));
+  expect(fs.readdirSync("store/small/1")).toContain("report.html");
 });
 
 test("a foreign file may name a variant that we ship", async () => {

@@ -60,7 +60,7 @@ it("compares a campaign with Kafka, and resumes it only with the same code", asy
   const journal = `store/campaigns/${readdirSync(join(folder.path, "store/campaigns"))[0]}`;
   const lines = readFileSync(join(folder.path, journal), "utf8").split("\n");
   folder.write(journal, `${lines.slice(0, 2).join("\n")}\n`.replace(/"pid":\d+/, '"pid":99999999'));
-  const resume = ["campaign", "--resume", journal, "--workers", "0"];
+  const resume = ["campaign", "--resume", journal, "--workers", "0", "--run-code"];
   copies(1);
   expect((await json(...resume)).error.message).toMatch(/has changed since the campaign began/);
   copies(2);

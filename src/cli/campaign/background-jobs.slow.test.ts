@@ -31,7 +31,7 @@ async function campaign() {
   const attendants = new BackgroundJobs(runner, summary, store, { cwd: folder.path } as never);
   for (const seed of ["1", "2"]) {
     const violations = [{ check: "LogMatching", at: 0, description: "", observed: "" }];
-    const failureFile = JSON.stringify({ seed });
+    const failureFile = JSON.stringify({ format: "kafka-trial failure", seed });
     const trial = { scenario: "small", seed, violations, failureFile, wallMs: 1 };
     const file = store.writeFailure("small", seed, null, failureFile);
     attendants.found(trial as unknown as TrialSummary, file);

@@ -1,9 +1,10 @@
 /** Tests the output for CI: GitHub annotations and JUnit XML. */
 import { expect, test } from "vitest";
-import type { Status } from "../../trial/status.ts";
+import { decide } from "../../trial/gate/decide.ts";
+import { type Status, statusLabel } from "../../trial/status.ts";
 import { leaving } from "../../ui/report/terminal/safe-output.ts";
 import type { Io } from "../io.ts";
-import { type Case, junitXml, reportFailures } from "./ci-output.ts";
+import { type Case, junitXml, reportFailures, resultOfCase } from "./ci-output.ts";
 
 const io: Io = {
   out: () => {},
@@ -19,17 +20,8 @@ const io: Io = {
 function caseOf(seed: number, failures: readonly string[], status: Status = "expected"): Case {
   const command = `npx --no -- trial run shop.yaml --seed ${seed}`;
   const [name, file] = [`shop seed ${seed}`, "shop.yaml"];
-  const result = { status, why: null, violations: [], outside: [] };
-  return {
-    name,
-    file,
-    wallMs: 1500,
-    failures,
-    result,
-    summary: "3 lost",
-    isExpected: false,
-    command,
-  };
+  const headline = `${statusLabel({ status })}  3 lost`;
+  return { name, file, wallMs: 1500, failures, status, headline, command };
 }
 
 function annotations(cases: readonly Case[]): string[] {
@@ -85,7 +77,11 @@ npx --no -- trial run shop.yaml --seed 2</system-out>
 });
 
 test("an inconclusive trial fails in JUnit, unless the scenario expects that verdict", () => {
-  const inconclusive = caseOf(1, [], "inconclusive");
-  expect(junitXml([inconclusive])).toContain('type="inconclusive"');
-  expect(junitXml([{ ...inconclusive, isExpected: true }])).toContain('failures="0"');
+  const trial = { why: "the cluster did not settle", violations: [], outside: [] };
+  const junit = (isExpected: boolean) => {
+    const decision = decide({ status: "inconclusive", requirements: [], isExpected });
+    return junitXml([{ ...caseOf(1, []), ...resultOfCase(decision, trial, "") }]);
+  };
+  expect(junit(false)).toContain('type="inconclusive"');
+  expect(junit(true)).toContain('failures="0"');
 });

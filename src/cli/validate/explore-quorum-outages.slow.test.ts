@@ -1,5 +1,4 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { soakOnly } from "../../util/testing/samples.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";
 
@@ -21,7 +20,7 @@ describe("the outages of a quorum's variant", { timeout: 300_000 }, () => {
     const usual = await explore(flags);
     expect([usual.code, usual.screen]).toEqual([
       0,
-      expect.stringMatching(/HOLDS [^.]*commits no new write/),
+      expect.stringMatching(/HOLDS [^.]*\. Not counted: [^.]*commits no new write/),
     ]);
     const [found] = usual.answers[0].outages.counterexamples;
     expect(found).toMatchObject({ harm: "write-outage", steps: [{ step }] });
@@ -38,7 +37,7 @@ describe("the outages of a quorum's variant", { timeout: 300_000 }, () => {
 
   it("do not include the loss of a majority", async () => {
     const flag = variant("with-leader", "zabCommit: (p, kafka) => p.hasLeaderAck && kafka()");
-    const { code, screen, answers } = await explore(`${flag} --faults 1 --down 2`);
+    const { code, screen, answers } = await explore(`${flag} --down 2`);
     expect([code, answers[0].outages]).toMatchObject([
       0,
       { exhausted: 2, counterexamples: [], ofKafka: [{ faults: 2, file: null }] },
@@ -53,15 +52,15 @@ describe("the availability of an unmodified ensemble", { timeout: 300_000 }, () 
     expect((await explore(line)).code).toBe(64);
   });
 
+  it("rejects more servers down than faults", async () => {
+    const { code } = await explore("zookeeper-search --fail-on unavailable --faults 1 --down 2");
+    expect(code).toBe(64);
+  });
+
   it.each([
     ["--faults 1", 0, /HOLDS 3 .* after up to 1 fault, with up to 1 server down/],
     ["--down 2", 1, /VIOLATED .* zk1 and zk2 are down/],
     ["--down 2 --set cluster.zookeeper=5", 0, /HOLDS 5 .* up to 2 servers down and no other fault/],
-    ...soakOnly([
-      "--faults 1 --down 2",
-      0,
-      /HOLDS 3 .* after up to 1 fault, with up to 1 server down/,
-    ]),
   ])("with %s has the exit code %i", async (flags, expected, headline) => {
     const { code, screen, answers } = await explore(
       `zookeeper-search --fail-on unavailable ${flags}`,
