@@ -42,5 +42,5 @@ test.each([
 ])("a shard that was %s is reported", async (_, journal, count) => {
   const { screen, trials, missingShards } = await mergeWith(journal());
   expect([trials, missingShards]).toEqual([count, ["2/2"]]);
-  expect(screen).toMatch(/^INCOMPLETE {2}shard 2\/2 is missing or unfinished/);
+  expect(screen).toMatch(/^INCONCLUSIVE {2}shard 2\/2 is missing or unfinished/);
 });
