@@ -354,10 +354,7 @@ it.each([
 
 it("a pass says that it has searched a variant for only one of several partitions", async () => {
   const variant = variantIn(folder, "even", "flush: ({ partition }) => partition % 2 === 0");
-  const { screen } = await exploreIn(
-    folder,
-    `${variant} --set partitions=4 --faults 0 --only kill`,
-  );
+  const { screen } = await exploreIn(folder, `${variant} --set partitions=4 --faults 0`);
   expect(screen).toMatch(
     /^HOLDS .* Assumed .* in the search, every partition is treated like partition 0/,
   );

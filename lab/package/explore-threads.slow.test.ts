@@ -106,7 +106,7 @@ it.runIf(process.platform === "linux").each([8, ...soakOnly(20)])(
       "timer.ts",
       'setInterval(() => {}, 1000); export default { name: "timer", flush: () => true };',
     );
-    const line = `ulimit -v ${gigabytes * 2 ** 20}; "$0" "$1" explore --variant ./timer.ts --faults 0 --only kill`;
+    const line = `ulimit -v ${gigabytes * 2 ** 20}; "$0" "$1" explore --variant ./timer.ts --faults 0`;
     const options = { cwd: folder.path, encoding: "utf8", timeout: 240_000 };
     const { status, stdout } = spawnSync("bash", ["-c", line, process.execPath, TRIAL], options);
     expect([status, stdout.split(" ")[0]]).toEqual([0, "HOLDS"]);

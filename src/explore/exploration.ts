@@ -28,7 +28,7 @@ import type { SampleReport } from "./engine/sought.ts";
 import { readFailOn } from "./partition/fail-on.ts";
 import { questionsOf } from "./partition/question.ts";
 import { scenarioDoubts } from "./partition/reach.ts";
-import { type PremiseRequest, readPremise } from "./partition/read-premise.ts";
+import { type PremiseRequest, readPremise, rejectFaultFlags } from "./partition/read-premise.ts";
 import type { Backend } from "./partition/real/real-path.ts";
 import { RealPaths } from "./partition/real/real-paths.ts";
 import type { Sampler } from "./partition/sample-job.ts";
@@ -119,6 +119,7 @@ export class Exploration {
       throw new UsageError(
         `--faults ${faults} is too few for --down ${request.down}, because each crash is a fault`,
       );
+    if (faults === 0) rejectFaultFlags(request);
     this.#deadline = new Deadline(budgetMs);
     const located = loadCode({ variant, property }, this.#deadline);
     this.#savesFailures = located?.file !== null && typeof property !== "function";

@@ -64,14 +64,16 @@ describe("settings", { timeout: 300_000 }, () => {
   });
 
   it.each([
-    ["", "that spare the disks"],
+    ["", "that spares the disks"],
     [" --also power-off", "(including power losses)"],
     [" --also wipe-disk", "(including lost disks)"],
     [" --also wipe-disk --also power-off", "(including either power losses or lost disks)"],
   ])("hold with a headline that names the faults that count%s", async (flags, scope) => {
-    const { screen, answers } = await explore(`--set replicationFactor=1 --faults 0${flags}`);
+    const { screen, answers } = await explore(
+      `--set replicationFactor=1 --set acks=0 --set enable.idempotence=false --fail-on duplicate --faults 1${flags}`,
+    );
     expect(screen.split("Fewest faults")[0]).toBe(
-      `HOLDS no loss, reordering or duplicate with up to 0 faults ${scope}, in one partition with 3 records `,
+      `HOLDS no duplicate with up to 1 fault ${scope}, in one partition with 3 records `,
     );
     expect(answers[0].notes).toEqual([]);
   });
@@ -274,6 +276,9 @@ describe("a search that stops early reports the bound that it has finished", () 
 
 it.each([
   ["--faults two", "--faults"],
+  ["--faults 0 --also wipe-disk", "--also wipe-disk: has no effect with --faults 0"],
+  ["--faults 0 --only reassign,kill", "--only kill: has no effect"],
+  ["--faults 0 --at-most kill=1", "--at-most kill=1: has no effect"],
   ["--faults 21", "at most 20"],
   ["--also kill", "expected power-off, wipe-disk"],
   ["Kip320 --faults 2", "not to the protocol Kip320"],

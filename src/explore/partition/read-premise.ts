@@ -41,6 +41,21 @@ export function readPremise(
   };
 }
 
+/** Rejects the flags that have no effect with `--faults 0`. A reassignment is no fault. Throws UsageError. */
+export function rejectFaultFlags({ also, only, atMost }: PremiseRequest): void {
+  for (const [flag, values] of Object.entries({
+    "--also": also,
+    "--only": only,
+    "--at-most": atMost,
+  })) {
+    const value = conditionsIn(values).find((text) => !/^reassign(=|$)/.test(text));
+    if (value !== undefined)
+      throw new UsageError(
+        `${flag} ${value}: has no effect with --faults 0. Remove it, or raise --faults`,
+      );
+  }
+}
+
 function readLimit(text: string): [word: string, most: number] {
   const [, word, most] = /^(.+)=(\d+)$/.exec(text) ?? [];
   if (word === undefined)
