@@ -9,11 +9,12 @@ import {
   squashed,
   variableOf,
 } from "../../src/scenario/settings/names/spelling.ts";
+import { expectedInstead } from "../../src/scenario/settings/names/unsimulated-values.ts";
 import { readSettings } from "../../src/scenario/settings/read-settings.ts";
 import { libraryOf } from "./clients/client-libraries.ts";
 import type { FileContents } from "./contents.ts";
 import { JAVA_FILE } from "./java-readings.ts";
-import type { Placed } from "./names/owners.ts";
+import type { Placed, SettingsPlace } from "./names/owners.ts";
 import { unknownSetting } from "./unknown.ts";
 
 /** True if Kafka itself gets the line. A framework, an image or another library may translate others. */
@@ -60,6 +61,30 @@ export function formatMisspelling(name: string, meant: string, isDeployed = fals
     ? "and so does this trial"
     : "because a name's case and separators must match";
   return `Kafka ignores ${name}, ${trial}. Did you mean ${meant}?`;
+}
+
+/** Rejects an invalid value of a setting that is not simulated, unless one of `later` replaces it. Throws ScenarioError. */
+export function rejectsUnsimulated(
+  entry: Placed,
+  later: readonly Placed[],
+  contents: FileContents,
+): boolean {
+  const { name, place, line, topic, isVerbatim } = entry;
+  const value = entry.value.trim();
+  // A template or a configuration provider may still supply the value.
+  if (!isReadByKafka(entry, contents) || /^$|[$%{<@]/.test(value)) return false;
+  const setting = isVerbatim && isVariable(name) ? settingOf(name) : name;
+  const expected = expectedInstead(setting, value, place);
+  if (expected === null) return false;
+  // A file's owner is inferred from its names, which may fit another owner that takes this value.
+  const mayBeOf = (owner: SettingsPlace): boolean =>
+    Object.keys(contents.values).every((one) => meaningOf(one, owner) !== null) &&
+    expectedInstead(setting, value, owner) === null;
+  if (setting === "compression.type" && (mayBeOf("producer") || mayBeOf("broker"))) return false;
+  if (later.some((one) => one.name === name && one.place === place && one.topic === topic))
+    return false;
+  contents.reject(line, `Kafka rejects ${name}=${value}, because it expects ${expected}`, name);
+  return true;
 }
 
 /** Rejects a number in a form that Kafka cannot parse, such as `1GB` or `1_000`. Throws ScenarioError. */

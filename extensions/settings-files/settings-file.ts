@@ -56,7 +56,7 @@ import {
 } from "./contents.ts";
 import { controlPlane, zooKeeperSigns } from "./control-plane.ts";
 import type { Deployment } from "./deployment.ts";
-import { ignoredSpelling, rejectsNumber } from "./exact-reading.ts";
+import { ignoredSpelling, rejectsNumber, rejectsUnsimulated } from "./exact-reading.ts";
 import { formatOf, isYaml } from "./formats.ts";
 import { addressesIn, addressOfNode } from "./hosts.ts";
 import { asJavaReads, isOfKafka } from "./java-readings.ts";
@@ -163,7 +163,8 @@ export function readSettingsFile(
   const loaded = asJavaReads(written, contents, isOfKafka);
   const meant = recognized(loaded, options.isDeployed === true, contents)
     .flatMap((entry) => withVariables(entry, known, options.isDeployed === true, contents))
-    .filter((entry) => !rejectsNumber(entry, contents));
+    .filter((entry) => !rejectsNumber(entry, contents))
+    .filter((entry, i, all) => !rejectsUnsimulated(entry, all.slice(i + 1), contents));
   const hasVariables = file.endsWith(".tf") || contents.deployment.unit === "host";
   const unread =
     isAccounted && !contents.context.client ? addUnreadMentions(contents, hasVariables) : [];

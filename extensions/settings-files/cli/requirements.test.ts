@@ -39,6 +39,10 @@ test.each(ORDINARY)("%s passes a gate on loss, outages and latency", (name, text
 test.each([
   ["broker.id=1", "remote.log.storage.system.enable", "true", "false", "loss"],
   ["broker.id=1", "max.connections.per.ip", "2", "2147483647", "outage"],
+  ["broker.id=1", "socket.request.max.bytes", "500000", "104857600", "loss"],
+  ["broker.id=1", "queued.max.requests", "1", "500", "latency"],
+  ["broker.id=1", "max.connections.per.ip.overrides", "a:200,b:0", "a:200,b:100", "outage"],
+  ["acks=all", "send.buffer.bytes", "512", "-1", "latency"],
   ["broker.id=1", "inter.broker.protocol.version", "2.3", "3.9", "loss"],
   ["acks=all", "partitioner.class", "a.RoundRobinPartitioner", "", "reorder"],
   ["spring.kafka.consumer.group-id=g", "spring.kafka.listener.ack-mode", "time", "BATCH", "skip"],
@@ -64,6 +68,15 @@ test("a setting that real Kafka does not get is untested if it can matter", () =
   ]);
 });
 
+test.each([
+  "compression.type=none",
+  "compression.type=producer",
+  "broker.id=1\nnum.io.threads=0\nnum.io.threads=+8 ",
+  "broker.id=1\nconnections.max.idle.ms=9223372036854775807",
+])("%j is valid", (text) => {
+  expect(untestedIn("a.properties", text)).toEqual([]);
+});
+
 test("a value that is unknown is untested", () => {
   const text = `spring.kafka.producer.acks=\${NO_SUCH_ACKS}\nspring.kafka.producer.retries=3`;
   expect(untestedIn("application.properties", text)).toMatchObject([
@@ -80,6 +93,12 @@ test.each([
   ["\ufeffmin.insync.replicas=2\nbroker.id=1", /:1: .* byte order mark/],
   ['broker.id=1\nmin.insync.replicas="2"', /:2: .* Kafka would get "2"/],
   ["broker.id=1\nlog.segment.bytes=2MB", /:2: Kafka rejects log\.segment\.bytes=2MB/],
+  ["broker.id=1\nbackground.threads=-2", /:2: Kafka rejects background.* at least 1/],
+  ["broker.id=1\nqueued.max.requests=500 # default", /:2: .* a plain whole number/],
+  ["broker.id=1\nsocket.request.max.bytes=4294967296", /:2: .* at most 2147483647/],
+  ["broker.id=1\nlog.preallocate=yes", /:2: .* one of true, false/],
+  ["broker.id=1\ncompression.type=none", /:2: .* one of gzip, .*uncompressed/],
+  ["acks=all\nsecurity.protocol=TLS", /:2: .* one of PLAINTEXT/],
 ])("%j is rejected, and an audit reports it", (text, cause) => {
   expect(() => untestedIn("a.properties", text)).toThrow(cause);
   const disk = diskAt(folder.path);

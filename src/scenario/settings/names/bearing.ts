@@ -39,6 +39,18 @@ const TABLE: readonly Row[] = [
   row("quota.producer.default quota.consumer.default", TIMING, UNLIMITED),
   row("client.quota.callback.class cordoned.log.dirs", TIMING, /^$/),
   row("max.connections$ max.connections.per.ip$ max.connection.creation.rate", TIMING, /^\d{3,}$/),
+  row("per.ip.overrides", TIMING, /^([^,]*:\s*\d{3,}\s*(,|$))*$/),
+  // A broker closes the connection of a larger request, whoever sent it.
+  row("socket.request.max.bytes", ASPECTS, /^\d{8,}$/),
+  row("queued.max.request.bytes", TIMING, /^(-\d+|0|\d{8,})$/),
+  row("queued.max.requests socket.listen.backlog.size", TIMING, /^\d{2,}$/),
+  row("connections.max.idle.ms", TIMING, /^(-1|0|\d{5,})$/),
+  row("send.buffer.bytes receive.buffer.bytes", TIMING, /^(-1|0|\d{5,})$/),
+  row("receive.message.max.bytes", TIMING, /^\d{7,}$/),
+  row("zookeeper.connection.timeout.ms", TIMING, /^\d{4,}$/),
+  row("server.max.startup.time.ms", TIMING, /^\d{5,}$/),
+  // A full index rolls the segment, which retention may then delete.
+  row("log.index.size.max.bytes segment.index.bytes", ASPECTS, /^\d{5,}$/),
   row("^fetch.max.bytes", ["lag"], /^\d{7,}$/),
   row("timestamp.difference.max.ms", ["failed-send"], UNLIMITED),
   row("max.decompressed.message.bytes", ["failed-send"], /^\d{7,}$/),
@@ -78,7 +90,7 @@ const TABLE: readonly Row[] = [
     address broker.id node.id client.id group.id consumer.id zookeeper.connect connector topic$
     broker.rack rack.id reserved.broker.max.id process.roles controller.quorum.voters application.id
     destination group$ binder$ default.binder definition function.bindings metadata.log.dir state.dir
-    per.ip.overrides client.cnxn.socket cluster.check`,
+    client.cnxn.socket cluster.check`,
     [],
   ),
   // Security.
@@ -104,11 +116,11 @@ const TABLE: readonly Row[] = [
     `threads buffer socket index purgatory preallocate log.cleaner jitter delete.delay.ms queued
     queue.size quota.window log.cleanup.interval.mins metadata.log metadata.max.retention
     metadata.max.idle.ms max.request.partition.size.limit controller.performance group.coordinator
-    add.partitions.to.txn server.max.startup.time.ms connections.max.idle.ms partitioner
-    sticky.partitioning batch.num.messages zookeeper.connection.timeout.ms zookeeper.sync.time.ms
+    add.partitions.to.txn partitioner
+    sticky.partitioning batch.num.messages zookeeper.sync.time.ms
     zookeeper.metadata.migration replica.lag.max.messages exclude.internal.topics
     enable.auto.offset.store enable.partition.eof delivery.report topic.metadata
-    builtin.features message.copy.max.bytes receive.message.max.bytes last.tiered.offset`,
+    builtin.features message.copy.max.bytes last.tiered.offset`,
     [],
   ),
   // Parts of Kafka and of frameworks that no scenario uses.
