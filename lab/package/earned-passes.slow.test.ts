@@ -65,6 +65,15 @@ const BREAKS = {
   "no reader": ({ consumers: _, ...scenario }) => scenario,
   "no writer": ({ producers: _, ...scenario }) => scenario,
   "a producer that is dead during the fault": withFault({ kill: "p1", at: "500ms" }),
+  "a fault that the end of the load cuts short": withFault({ pause: "b2", at: "3.9s", for: "1m" }),
+  "a fault on a producer that has not started": (scenario) => ({
+    ...withFault({ partition: "p2", at: "500ms", for: "2s" })(scenario),
+    producers: [...scenario.producers, { rate: 10, start: "3s" }],
+  }),
+  "a limit on the size of requests": (scenario) => ({
+    ...scenario,
+    cluster: { ...scenario.cluster, config: { "socket.request.max.bytes": 100 } },
+  }),
   "a setting whose effect is missing": (scenario) => ({
     ...scenario,
     cluster: { ...scenario.cluster, config: { "remote.log.storage.system.enable": true } },

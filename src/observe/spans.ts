@@ -21,6 +21,17 @@ export function without({ from, to }: Span, holes: readonly Span[]): Span[] {
   return start < to ? [...parts, { from: start, to }] : parts;
 }
 
+/** Merges the spans that are at most `pause` apart. */
+export function joined(spans: readonly Span[], pause: Micros): Span[] {
+  const runs: { from: Micros; to: Micros }[] = [];
+  for (const { from, to } of spans.toSorted((a, b) => a.from - b.from)) {
+    const last = runs.at(-1);
+    if (last !== undefined && from - last.to <= pause) last.to = Math.max(last.to, to);
+    else runs.push({ from, to });
+  }
+  return runs;
+}
+
 /** Returns the time that at least one of the spans covers. */
 export function covered(spans: readonly Span[]): Micros {
   let [total, end] = [0, 0];

@@ -86,7 +86,7 @@ describe("a condition on outages or latency", () => {
   it.each([
     [{ faults: [KILL] }],
     [{ faults: [{ kill: "b1", at: "2s" }], producers: [{ rate: 0.5 }] }],
-    [{ ...TWO_TOPICS, faults: [{ ...KILL, kill: "p2" }] }],
+    [{ producers: [{ rate: 2, count: 2 }], faults: [{ ...KILL, kill: "p2" }] }],
     [{ consumers: [{ group: "g", count: 2 }], faults: [{ ...KILL, kill: "c1" }] }],
   ])("is tested by %j", (input) => {
     expect(untestedConditions(gate, run(input))).toEqual([]);
@@ -97,11 +97,85 @@ describe("a condition on outages or latency", () => {
     [{ ...TWO_TOPICS, faults: [{ ...KILL, kill: "b1, p2" }] }, "no producer of pay was alive"],
     [{ producers: [{ sends: [{ at: "1s", to: "orders-0" }] }], faults: [KILL] }, "had records"],
     [{ healAfter: "5s", faults: [{ kill: "b1", at: "2s" }] }, "had records"],
+    [{ ...TWO_TOPICS, faults: [{ ...KILL, kill: "p2" }] }, "no producer of pay was alive"],
+    [
+      {
+        producers: [{ rate: 2 }, { rate: 2, start: "6s" }],
+        faults: [{ partition: "p2", at: "1s", for: "3s" }],
+      },
+      "p2 had no records",
+    ],
+    [
+      {
+        ...TWO_TOPICS,
+        producers: [TWO_TOPICS.producers[0], { topics: ["pay"], start: "6s" }],
+        faults: [KILL],
+      },
+      "no producer of pay had",
+    ],
+    [
+      {
+        consumers: [{ group: "g", count: 2 }],
+        faults: [
+          { kill: "c2", at: "1s" },
+          { partition: "c2", at: "3s" },
+        ],
+      },
+      "c2 was down",
+    ],
   ])("is not tested by %j", (input, reason) => {
     const untested = untestedConditions(gate, run(input));
     expect(untested).toMatchObject(gate.map(() => ({ reason: expect.stringContaining(reason) })));
     expect(untested.some(({ isOnceEnough }) => isOnceEnough)).toBe(false);
   });
+
+  it.each([
+    ["unavailable>1s", "3s"],
+    ["p99>100ms", "1500ms"],
+  ])("%s is not measured by sends that miss a pause of %s", (condition, length) => {
+    const input = { duration: "12s", faults: [{ pause: "b1", at: "5500ms", for: length }] };
+    const sends = ["1s", "5s", "11s"].map((at) => ({ at, to: "orders-0" }));
+    const sparse = run({ ...input, producers: [{ sends }] });
+    expect(untestedConditions(gate, sparse)).toEqual([]);
+    const [{ remedy }] = untestedConditions([condition], sparse);
+    const producers = [{ sends }, { rate: Number(/at least (\d+)/.exec(remedy)[1]) }];
+    expect(untestedConditions([condition], run({ ...input, producers }))).toEqual([]);
+  });
+
+  it("is measured at a rate of 1, however strict it is", () => {
+    const result = run({ producers: [{ rate: 1 }], faults: [KILL] });
+    expect(untestedConditions(["unavailable", "p99>50ms"], result)).toEqual([]);
+  });
+
+  it.each([
+    [{ faults: [{ pause: "b1", at: "7800ms", for: "5s" }] }, "before its harm was over"],
+    [{ faults: [{ kill: "b1, b2, b3", at: "3s", for: "9s" }] }, "before its harm was over"],
+    [{ healAfter: "9s", faults: [{ ...KILL, at: "10s" }] }, "had records"],
+    [{ healAfter: "9s", faults: [{ kill: "b2", at: "10s" }] }, "had records"],
+  ])("has a remedy that works if the load ends too soon: %j", (input, reason) => {
+    const [lack] = untestedConditions(gate, run(input));
+    expect(lack.reason).toContain(reason);
+    const duration = /duration to (\d+s)/.exec(lack.remedy)[1];
+    const healAfter = /remove healAfter/i.test(lack.remedy) ? undefined : input.healAfter;
+    expect(untestedConditions(gate, run({ ...input, duration, healAfter }))).toEqual([]);
+  });
+
+  it.each([{ pause: "b1, b2, b3" }, { partition: "p1" }])(
+    "is untested if %j holds up more than a socket takes",
+    (fault) => {
+      const conditions = [...gate, "failed-send"];
+      const faults = [{ ...fault, at: "2s", for: "3s" }];
+      const lacks = (padding, acks) =>
+        untestedConditions(
+          conditions,
+          run({ faults, producers: [{ rate: 10, padding, config: { acks } }] }),
+        );
+      expect(lacks("80KB", 0)).toMatchObject(
+        conditions.map(() => ({ remedy: "Set acks to 1 for p1" })),
+      );
+      expect([...lacks("1KB", 0), ...lacks("80KB", 1)]).toEqual([]);
+    },
+  );
 });
 
 it.each([

@@ -13,7 +13,7 @@ import { outcomesIn } from "../failure/scope.ts";
 import { unsentByUser } from "../outcome/health/load.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
-import { blindSpot } from "./blind-spots.ts";
+import { blindSpot, overfullSocket } from "./blind-spots.ts";
 import { type Lack, missingClients } from "./missing-clients.ts";
 
 type Trial = Omit<TrialResult, "history">;
@@ -39,9 +39,15 @@ export function untestedConditions(
     if (empty !== null)
       return { ...(missingClients(condition, result.scenario) ?? empty), isOnceEnough: true };
     if (condition.of === "duplicate") return equalRecords(result);
-    if (condition.of === "unavailable") return blindSpot(condition, result);
+    if (condition.of === "failed-send") return overfullSocket(condition, result);
+    if (condition.of === "unavailable")
+      return blindSpot(condition, result) ?? overfullSocket(condition, result);
     if (condition.of === "latency")
-      return blindSpot(condition, result) ?? skippedRecords(condition, result);
+      return (
+        blindSpot(condition, result) ??
+        overfullSocket(condition, result) ??
+        skippedRecords(condition, result)
+      );
     return null;
   });
 }

@@ -1,19 +1,21 @@
 /** Finds when the writers of a trial had work, which a condition on outages or latency needs. */
 
 import { formatFault } from "../../faults/written.ts";
-import { clipped, type Span, without } from "../../observe/spans.ts";
+import { clipped, joined, type Span, without } from "../../observe/spans.ts";
 import { producerNames } from "../../scenario/facts.ts";
 import { writtenFaults } from "../../scenario/written-input.ts";
-import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
+import { type Micros, parseDuration } from "../../sim/index.ts";
 import { getOrCreate, listOf } from "../../util/maps.ts";
 import type { Assembly } from "../assembly.ts";
 import { ZOOKEEPER } from "../outcome/outages/outages.ts";
 import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { Tally } from "../outcome/tally.ts";
-import type { ClientWork, FaultInForce, WriterWork } from "../outcome/work.ts";
-
-/** A client that sends to a topic less often than this has no work between its sends. */
-const LONGEST_PAUSE: Micros = 10 * SECOND;
+import {
+  type ClientWork,
+  type FaultInForce,
+  SHORTEST_PAUSE,
+  type WriterWork,
+} from "../outcome/work.ts";
 
 export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const { scenario, phases, watch, participants, world } = parts;
@@ -27,31 +29,54 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const writer = (client: string, topic: string, spans: readonly Span[]): WriterWork => {
     const stopped = clipped(watch.stoppedSpans(client), { from: 0, to: end });
     const working = spans.flatMap((span) => without(span, stopped));
-    return { client, topic, isProducer: producers.has(client), working, stopped };
+    const heldUpBytes = watch.traffic.mostHeldUpBytesOf(client);
+    return { client, topic, isProducer: producers.has(client), working, stopped, heldUpBytes };
   };
   const ofRecords = [...sendsOf(tally, end)].flatMap(([client, topics]) => {
     const { sends, start = "0s" } = producers.get(client) ?? {};
     // A steady load has no gap before its first record or after its last one.
     const edges = sends ? [] : [load.from + (parseDuration(start) as Micros), load.to];
-    const instants = edges.map((at) => ({ from: at, to: at }));
-    return [...topics].map(([topic, own]) => writer(client, topic, joined([...own, ...instants])));
+    const instants = edges.map((at) => ({ from: at, to: at + 1 }));
+    return [...topics].map(([topic, own]) =>
+      writer(client, topic, joined([...own, ...instants], SHORTEST_PAUSE)),
+    );
   });
   const sessions = participants.flatMap(({ sessions = [] }) => sessions);
   const ofZnodes = [...new Set(sessions.map(({ client }) => client))].map((client) =>
     writer(client, ZOOKEEPER, [{ from: load.from, to: load.to }]),
   );
-  return { faults: faultsInForce(parts, end), writers: [...ofRecords, ...ofZnodes] };
+  const silent = [...producers.keys()].filter(
+    (name) => !ofRecords.some(({ client }) => client === name),
+  );
+  const faults = faultsInForce(parts, end, silent);
+  return { faults, writers: [...ofRecords, ...ofZnodes], loadEnd: load.to };
 }
 
-function faultsInForce({ options, injector, world }: Assembly, traceEnd: Micros): FaultInForce[] {
+/** `silent` has the producers that never sent a record. */
+function faultsInForce(
+  { options, injector, world, watch }: Assembly,
+  traceEnd: Micros,
+  silent: readonly string[],
+): FaultInForce[] {
   if (options.plan != null) return [];
   return writtenFaults(options.scenario).flatMap(({ entry }) =>
-    (injector.progressOf(entry)?.applied ?? []).map(({ at, end, targets }) => ({
-      fault: formatFault(entry),
-      from: at,
-      to: end ?? traceEnd,
-      isOnClients: targets.every((name) => world.nodeNamed(name)?.group === "client"),
-    })),
+    (injector.progressOf(entry)?.applied ?? []).map(({ fault, at, end, targets }) => {
+      const to = end ?? traceEnd;
+      const isOnClients = targets.every((name) => world.nodeNamed(name)?.group === "client");
+      const isAbsent = (name: string): boolean =>
+        silent.includes(name) ||
+        watch.stoppedSpans(name).some((down) => down.from < at && down.to >= to);
+      const absent = isOnClients ? targets.filter(isAbsent) : [];
+      return {
+        fault: formatFault(entry),
+        from: at,
+        to,
+        length: fault.duration,
+        targets,
+        isOnClients,
+        absent,
+      };
+    }),
   );
 }
 
@@ -67,18 +92,8 @@ function sendsOf(
       const [from = -1, to = -1] = [records.sentAt[value], records.endedAt[value]];
       const client = names[records.producer[value] as number] ?? "outside";
       const topics = getOrCreate(sends, client, () => new Map<string, Span[]>());
-      listOf(topics, topic).push({ from, to: to < from ? end : to });
+      listOf(topics, topic).push({ from, to: to < from ? end : Math.max(to, from + 1) });
     }
   }
   return sends;
-}
-
-function joined(spans: Span[]): Span[] {
-  const runs: { from: Micros; to: Micros }[] = [];
-  for (const { from, to } of spans.sort((a, b) => a.from - b.from)) {
-    const last = runs.at(-1);
-    if (last !== undefined && from - last.to <= LONGEST_PAUSE) last.to = Math.max(last.to, to);
-    else runs.push({ from, to });
-  }
-  return runs;
 }

@@ -1,11 +1,16 @@
 /** When the writers of a trial had work, and when they needed it. */
 import type { Span } from "../../observe/spans.ts";
-import type { Micros } from "../../sim/index.ts";
+import { MILLISECOND, type Micros } from "../../sim/index.ts";
+
+/** Sends that are at most this far apart are one span of work, whatever the limit is. */
+export const SHORTEST_PAUSE: Micros = 250 * MILLISECOND;
 
 /** When the written faults of a trial were in force, and when its writers had work. */
 export interface ClientWork {
   readonly faults: readonly FaultInForce[];
   readonly writers: readonly WriterWork[];
+  /** When the load ended. */
+  readonly loadEnd: Micros;
 }
 
 /** One time that a written fault was in force. */
@@ -14,8 +19,14 @@ export interface FaultInForce {
   readonly fault: string;
   readonly from: Micros;
   readonly to: Micros;
+  /** How long it was meant to last, or null if it has no end of its own. */
+  readonly length: Micros | null;
+  /** The names of the nodes that it hit. */
+  readonly targets: readonly string[];
   /** True if it hit only clients. */
   readonly isOnClients: boolean;
+  /** Those of these clients that were already down and stayed so, or are producers that never sent. */
+  readonly absent: readonly string[];
 }
 
 /** The work of one client in one topic. */
@@ -29,4 +40,6 @@ export interface WriterWork {
   readonly working: readonly Span[];
   /** When it was down or paused. */
   readonly stopped: readonly Span[];
+  /** The most bytes that the client had sent with `acks=0`, and that were held up on one connection. */
+  readonly heldUpBytes: number;
 }

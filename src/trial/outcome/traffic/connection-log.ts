@@ -50,6 +50,8 @@ export interface NodeTraffic {
   readonly sessions: SpanLog<ConnectionLog>;
   readonly open: Set<ConnectionLog>;
   readonly routes: Routes;
+  /** The most bytes of requests with `acks=0` that were held up on one connection at a time. */
+  mostHeldUpBytes: number;
 }
 
 /** A quicker request is not recorded unless it fails. Neither is one that repeats another this soon. */
@@ -62,10 +64,14 @@ export class ConnectionLog implements ConnectionWatcher {
   to: Micros = Infinity;
   readonly #world: World;
   readonly #traffic: NodeTraffic;
+  readonly #service: Service<unknown>;
   readonly #isKafka: boolean;
   readonly #isFromBroker: boolean;
   #isConnecting = true;
   #hasAcksZero = false;
+  /** The requests with `acks=0` that the acceptor cannot have read yet, oldest first. */
+  readonly #heldUp: { readonly bytes: number; readonly at: Micros }[] = [];
+  #heldUpBytes = 0;
   /** The requests without a response, oldest first. */
   readonly #pending: { readonly request: RequestFrame; readonly at: Micros }[] = [];
   /** The latest holdup of each kind and direction. */
@@ -86,6 +92,7 @@ export class ConnectionLog implements ConnectionWatcher {
     this.from = world.now;
     this.#world = world;
     this.#traffic = traffic;
+    this.#service = service;
     this.#isKafka = service.name === KAFKA_SERVICE.name;
     this.#isFromBroker = opener.group === "broker";
     traffic.open.add(this);
@@ -105,7 +112,23 @@ export class ConnectionLog implements ConnectionWatcher {
     // Replication and the control plane are followed through observations, which real servers have too.
     else if (request.api !== "WriteTxnMarkers" && request.api !== "AddPartitionsToTxn") return;
     if (expectsResponse(request)) this.#pending.push({ request, at });
-    else this.#hasAcksZero = true;
+    else this.#sentWithAcksZero(request, at);
+  }
+
+  #sentWithAcksZero(request: RequestFrame, at: Micros): void {
+    this.#hasAcksZero = true;
+    const delays = this.#holdups
+      .filter(({ isFromOpener, to }) => isFromOpener && to > at)
+      .map(({ to, lastAt }) => to - lastAt);
+    const isReading = this.acceptor.running && !this.acceptor.paused;
+    const delay = isReading ? Math.max(0, ...delays) : Infinity;
+    while ((this.#heldUp[0]?.at ?? Infinity) <= at - delay)
+      this.#heldUpBytes -= this.#heldUp.shift()?.bytes ?? 0;
+    if (delay < LATE_FROM) return;
+    const bytes = this.#service.sizeOf(request) + (this.#service.paddingOf?.(request) ?? 0);
+    this.#heldUp.push({ bytes, at });
+    this.#heldUpBytes += bytes;
+    this.#traffic.mostHeldUpBytes = Math.max(this.#traffic.mostHeldUpBytes, this.#heldUpBytes);
   }
 
   received(message: unknown): void {

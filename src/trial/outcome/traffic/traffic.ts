@@ -49,6 +49,7 @@ export class Traffic {
       sessions: new SpanLog(),
       open: new Set(),
       routes: new Routes(),
+      mostHeldUpBytes: 0,
     }));
   }
 
@@ -65,6 +66,10 @@ export class Traffic {
   /** Returns the holdups, in both directions, on the connections that a node opened. */
   holdupsOf(node: string, span: Span): Holdup[] {
     return this.#of(node).holdups.overlapping(span, this.now);
+  }
+
+  mostHeldUpBytesOf(node: string): number {
+    return this.#of(node).mostHeldUpBytes;
   }
 
   allHoldups(span: Span): Holdup[] {
