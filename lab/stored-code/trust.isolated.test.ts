@@ -120,6 +120,26 @@ test.each([
   expect(await isTrusted(`campaign --resume store/campaigns/${merged} --workers 0`)).toBe(expected);
 });
 
+test("a committed journal stays trusted after it has been resumed", async () => {
+  await trial(`campaign small.yaml --seeds 1..3 --bail 1 --workers 0 ${FAILING}`);
+  fs.renameSync(`store/campaigns/${fs.readdirSync("store/campaigns")[0]}`, "kept.ndjson");
+  fs.rmSync("store", { recursive: true });
+  commit(".", "kept.ndjson");
+  becomeUser("second");
+  expect(await isTrusted("campaign --resume kept.ndjson --workers 0 --bail 1")).toBe(true);
+  expect(await isTrusted("campaign --resume kept.ndjson --workers 0")).toBe(true);
+});
+
+test("a file that could not be recorded as the user's own is refused with that cause", async () => {
+  vi.stubEnv("XDG_STATE_HOME", join(folder.path, "small.yaml"));
+  await record("own.json");
+  const { code, out, err } = await trial("replay own.json");
+  expect([code, `${out}${err}`.replace(/\s+/g, " ")]).toEqual([
+    2,
+    expect.stringContaining("Set XDG_STATE_HOME"),
+  ]);
+});
+
 test("the copy of a predicate needs trust of its own", async () => {
   await trial("run small.yaml --seed 1 --out plain.json");
   const file = {

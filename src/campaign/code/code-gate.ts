@@ -7,7 +7,7 @@ import type { Extension } from "../extension.ts";
 import { readText } from "../library.ts";
 import { isInProject, isShipped } from "./committed.ts";
 import { describeCode, type NamedCode, onOneLine } from "./named-code.ts";
-import { isRecordedAsOwn } from "./trust-record.ts";
+import { isRecordedAsOwn, recordProblem, STATE_VARIABLE } from "./trust-record.ts";
 
 /** Whose code may run: that of trusted files, all with `--run-code`, or none with `--no-code`. */
 export type CodePolicy = "trusted" | "all" | "none";
@@ -84,6 +84,9 @@ export class CodeGate {
     const list = code.map(describeCode).join(", ");
     if (this.policy === "none") return `${missing}, because --no-code rules out ${list}`;
     if (this.#trusts(origin)) return `${missing}, because ${list} ${IS_FOREIGN}`;
+    const problem = recordProblem();
+    if (problem !== null)
+      return `${missing}, because the file names ${list}, is not committed in this form, and no record of your own files can be kept (${problem}). Set ${STATE_VARIABLE} to a folder that you can write to`;
     return `${missing}, because the file ${IS_FOREIGN}, and names ${list}`;
   }
 

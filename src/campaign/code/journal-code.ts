@@ -1,4 +1,5 @@
 /** Opens the scenarios that a campaign's journal refers to. */
+
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { type Expected, resolveScenario } from "../../scenario/scenario.ts";
 import type { Extension } from "../extension.ts";
@@ -7,6 +8,7 @@ import { parseSeedRange } from "../planning/seeds.ts";
 import type { CodeGate } from "./code-gate.ts";
 import { beyond, codeIn, distinct } from "./named-code.ts";
 import { codeOfScenarios, readWritten } from "./scenario-code.ts";
+import { recordAsOwn } from "./trust-record.ts";
 
 /**
  * Takes everything that the rest of a campaign runs through the gate. `named` are the scenarios on the command
@@ -31,6 +33,8 @@ export function requireJournalCode(
   gate.require(journal, beyond(own, code), "the campaign was not resumed", [
     `a campaign with the seeds ${header.seeds}, whose finished trials "trial merge" sums up`,
   ]);
+  // Resuming changes a committed journal, which is the user's own from then on.
+  if (gate.trustsAll) recordAsOwn(JSON.stringify(header));
 }
 
 /** Reads a scenario's `expect:`, which needs none of its code. Throws UsageError or ScenarioError. */

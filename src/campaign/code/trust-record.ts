@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { orElse } from "../../util/or-else.ts";
+import { checkFolder } from "../files/output-place.ts";
 
 /** The variable that moves the record. */
 export const STATE_VARIABLE: string = "XDG_STATE_HOME";
@@ -20,8 +21,23 @@ export function withUnixLines(text: string): string {
   return text.replaceAll("\r\n", "\n");
 }
 
+function recordFolder(state: string): string {
+  return join(state, "kafka-trial", "trusted");
+}
+
 function entryOf(hash: Hash, state: string): string {
-  return join(state, "kafka-trial", "trusted", hash.digest("hex"));
+  return join(recordFolder(state), hash.digest("hex"));
+}
+
+/** Returns why no file can be recorded as the user's own, or null if one can. */
+export function recordProblem(): string | null {
+  const folder = recordFolder(stateFolder());
+  try {
+    checkFolder(folder, folder);
+    return null;
+  } catch (error) {
+    return (error as Error).message;
+  }
 }
 
 function hashOf(text: string): Hash {
