@@ -33,6 +33,7 @@ import { UsageError } from "../../../src/util/usage-error.ts";
 import { LIBRARY_NAMES, type LibraryName } from "../../settings-files/clients/client-libraries.ts";
 import type { Context } from "../../settings-files/contents.ts";
 import { type Audit, requireRunnable, runAudit } from "../audit.ts";
+import { TRADE_OFFS } from "../changes.ts";
 import { decideAudit, type Question } from "../decision.ts";
 import { otherSources, type Run } from "../impact.ts";
 import { INCIDENTS } from "../incidents.ts";
@@ -260,8 +261,8 @@ function writeFiles(
   ].map((line) => `# ${line.replace(/\s+/g, " ")}\n`);
   const scenarios = [
     { folder: ".", all: impacts },
-    ...(recommended === null ? [] : [{ folder: "recommended", all: recommended.after }]),
-    ...tradeOffs.map(({ name, after }) => ({ folder: name.replaceAll(" ", "-"), all: after })),
+    ...(recommended === null ? [] : [{ folder: RECOMMENDED, all: recommended.after }]),
+    ...tradeOffs.map(({ name, after }) => ({ folder: folderOf(name), all: after })),
   ].flatMap(({ folder, all }) =>
     [...all].flatMap(([{ name }, impact]) => {
       const runs = [impact.worst, ...otherSources(impact).keys()];
@@ -296,12 +297,21 @@ function writeFiles(
   };
 }
 
+const RECOMMENDED = "recommended";
+
+function folderOf(tradeOff: string): string {
+  return tradeOff.replaceAll(" ", "-");
+}
+
 /** A place that cannot be written should not be noticed only after all the trials. */
 function checkScenarioFolder(folder: string | undefined, io: Io): void {
-  if (folder === undefined) checkFolder(resolve(io.cwd, "store"), "store (see --write)");
-  else
+  if (folder === undefined) {
+    checkFolder(resolve(io.cwd, "store"), "store (see --write)");
+    return;
+  }
+  for (const inner of [".", RECOMMENDED, ...TRADE_OFFS.map(({ name }) => folderOf(name))])
     for (const { name } of INCIDENTS)
-      io.outputs.check(joinPath(folder, `${name}.yaml`), INCIDENT_SCENARIO);
+      io.outputs.check(joinPath(joinPath(folder, inner), `${name}.yaml`), INCIDENT_SCENARIO);
 }
 
 function readSeeds(options: AuditCommandOptions): SeedRange {

@@ -1,6 +1,6 @@
 /** Tests `trial audit` from the files to the commands that it prints. */
 import { execFileSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../../../entries/testing/captured.ts";
@@ -82,6 +82,13 @@ test.each([
 ])("audit %s is rejected before anything runs", async (line, message) => {
   const { code, err } = await folder.trial("audit", ...line.split(" "));
   expect({ code, err }).toEqual({ code: 64, err: expect.stringContaining(message) });
+});
+
+test("a file of another kind in a subfolder of --write is rejected before anything runs", async () => {
+  mkdirSync(join(folder.path, "taken/recommended"), { recursive: true });
+  folder.write("taken/recommended/broker-crash.yaml", "kind: ConfigMap\n");
+  const { code, out } = await folder.trial("audit", "examples/audit", "--write", "taken");
+  expect([code, out]).toEqual([64, ""]);
 });
 
 test.each([[[1, 5]], [[4, 1, 9]]])(

@@ -1,7 +1,7 @@
 /** Tests `trial run` and `trial campaign` on a project's folder, with no scenario. */
 import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { parse } from "yaml";
 import { TestFolder } from "../../../entries/testing/captured.ts";
 import { packageRoot } from "../../../src/campaign/library.ts";
@@ -328,4 +328,27 @@ test("a backend may listen on 9099, and a producer that waits for input is left 
   expect(JSON.stringify(followed)).toContain("topic bills");
   expect(untested).toMatchObject([{ reason: "prompt is in apps, but was left out of the trial" }]);
   expect(limits).toContain("Not covered: prompt, because it never sent or read a record");
+});
+
+test("init keeps the files of another kind in its own folder, even through a link", async () => {
+  const project = new TestFolder();
+  onTestFinished(() => project.remove());
+  const manifest = '{ "dependencies": { "kafkajs": "2" }, "main": "billing.js" }';
+  const read = (path) => readFileSync(join(project.path, path), "utf8");
+  project.write("package.json", manifest);
+  project.write("billing.js", BILLING);
+  const schema = join(project.path, ".trial/scenario.schema.json");
+  mkdirSync(join(project.path, ".trial"));
+  project.write(".trial/.gitignore", "mine");
+  symlinkSync("../package.json", schema);
+  expect(await project.trial("init")).toMatchObject({
+    code: 64,
+    err: expect.stringContaining("is not the JSON Schema"),
+  });
+  rmSync(schema);
+  for (const _ of ["first", "again"]) {
+    expect((await project.trial("init")).code).toBe(0);
+    rmSync(join(project.path, "trial.yaml"));
+  }
+  expect([read("package.json"), read(".trial/.gitignore")]).toEqual([manifest, "mine"]);
 });

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { writeOutput } from "../../../src/campaign/files/output-file.ts";
-import { NEW_FILE, OWN_FILE } from "../../../src/campaign/files/output-kinds.ts";
+import { NEW_FILE, SCENARIO_SCHEMA } from "../../../src/campaign/files/output-kinds.ts";
 import { scenarioJsonSchema } from "../../../src/scenario/schema/scenario-schema.ts";
 import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
@@ -144,10 +144,10 @@ export function writeStarter(survey: Survey, found: Json = {}): void {
   const { root } = survey.files;
   const text = starterText(survey, found);
   refuseToOverwrite(root, ".");
-  writeOutput(join(root, PROJECT_SCENARIO), text, NEW_FILE, PROJECT_SCENARIO);
   writeOutput(
     join(ownFolder(root), SCHEMA),
     JSON.stringify(scenarioJsonSchema(), null, 2),
-    OWN_FILE,
+    SCENARIO_SCHEMA,
   );
+  writeOutput(join(root, PROJECT_SCENARIO), text, NEW_FILE, PROJECT_SCENARIO);
 }

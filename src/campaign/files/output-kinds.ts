@@ -55,6 +55,18 @@ export const FAILURE_FILE: OutputKind = {
   mark: /^\{\s*"format":\s*"kafka-trial (failure|calls)"/,
 };
 
+export const FAILURE_NEEDS: OutputKind = {
+  name: "a list of the faults that a failure needs",
+  endings: [".json"],
+  mark: /^\{"check":.*"faults":/,
+};
+
+export const SCENARIO_SCHEMA: OutputKind = {
+  name: "the JSON Schema of scenarios",
+  endings: [".json"],
+  mark: /^\{\s*"\$schema":[\s\S]*"producers": \{/,
+};
+
 export const VARIANT_TABLE: OutputKind = {
   name: "a table from trial variants",
   endings: [".md"],

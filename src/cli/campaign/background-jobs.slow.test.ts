@@ -1,5 +1,5 @@
 /** Tests the shrinking that a campaign does in the background. */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { Store } from "../../campaign/files/store.ts";
@@ -57,4 +57,11 @@ test("each failure is shrunk at most once, and a campaign shrinks one of each ki
   expect(smallest).toBe(
     "# npx --no -- trial run store/small/1/scenario.yaml --seed 4\nname: small\n",
   );
+});
+
+test("a needs.json of another kind is kept", async () => {
+  const path = join(folder.path, "store/small/1/needs.json");
+  writeFileSync(path, '{"mine":1}');
+  await campaign();
+  expect(readFileSync(path, "utf8")).toBe('{"mine":1}');
 });

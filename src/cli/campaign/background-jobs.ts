@@ -1,6 +1,8 @@
 /** Background jobs that share a campaign's workers: the canary, and shrinking new kinds of failures. */
+
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
+import { FAILURE_NEEDS } from "../../campaign/files/output-kinds.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
 import type { Store } from "../../campaign/files/store.ts";
 import { NEEDS_FILE, type Needs } from "../../campaign/planning/known-failures.ts";
@@ -80,7 +82,7 @@ export class BackgroundJobs {
         build: TOOL.build,
         scenario: basename(path),
       };
-      this.#store.replace(join(folder, NEEDS_FILE), `${JSON.stringify(needs)}\n`);
+      this.#store.replace(join(folder, NEEDS_FILE), `${JSON.stringify(needs)}\n`, FAILURE_NEEDS);
       this.#tell(file, folder, needs);
     });
     this.shrinking++;
