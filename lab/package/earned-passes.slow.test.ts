@@ -190,6 +190,23 @@ test.each([
   expect(statusLabel(pageOf("merged.html"))).toBe("FAILED");
 });
 
+test.each([
+  ["unavailable", 1],
+  ["loss", 64],
+])(
+  "a merge under --fail-on %s that cannot save its journal exits with %i",
+  async (condition, code) => {
+    const [merge, ...shards] = await commandFor("merge", SAFE, 1, ["--fail-on", condition]);
+    const texts = shards.map((shard) => readFileSync(shard, "utf8"));
+    for (const [i, text] of texts.entries()) writeFileSync(`${i}.ndjson`, text);
+    rmSync("store", { recursive: true });
+    writeFileSync("store", "a file");
+    const merged = await folder.trial(merge, "0.ndjson", "1.ndjson", "--json");
+    expect([merged.code, JSON.parse(merged.out).trials]).toEqual([code, 2]);
+    expect(readFileSync("0.ndjson", "utf8")).toBe(texts[0]);
+  },
+);
+
 test.each([{ status: "passed" }, { outside: [] }])(
   "no command passes a scenario that expects %j in vain",
   async (expected) => {

@@ -258,14 +258,23 @@ export function readJournalHeader(
  * Visits each trial once, in the order in which they finished, and returns the elapsed
  * milliseconds. A line that was truncated when the campaign was killed is ignored.
  */
-export function readJournalTrials(
-  path: string,
-  argument: string,
-  visit: (trial: JournalTrial, elapsedMs: number) => void,
-): number {
+export function readJournalTrials(path: string, name: string, visit: TrialVisitor): number {
+  return readTrialsOfAll([{ path, name }], visit);
+}
+
+type TrialVisitor = (trial: JournalTrial, elapsedMs: number) => void;
+
+export interface JournalFile {
+  readonly path: string;
+  /** The path to print. */
+  readonly name: string;
+}
+
+/** Like `readJournalTrials`, for the journals of one campaign. The elapsed time is that of the last one. */
+export function readTrialsOfAll(journals: readonly JournalFile[], visit: TrialVisitor): number {
   const seen = new Set<string>();
   let elapsedMs = 0;
-  eachLine(path, argument, (text) => {
+  const read = (text: string): void => {
     const line = parsed(text) as TrialLine | null;
     if (line?.kind !== "trial") return;
     const stored = line.rerun?.isExtra ? `${line.rerun.file} ${line.fingerprint}` : "";
@@ -274,7 +283,8 @@ export function readJournalTrials(
     seen.add(name);
     elapsedMs = line.elapsedMs ?? elapsedMs;
     visit(trialOf(line), elapsedMs);
-  });
+  };
+  for (const { path, name } of journals) eachLine(path, name, read);
   return elapsedMs;
 }
 

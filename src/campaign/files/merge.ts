@@ -10,13 +10,21 @@ import type { CodeGate } from "../code/code-gate.ts";
 import { recordAsOwn } from "../code/trust-record.ts";
 import { formatShard, parseShard } from "../planning/shard.ts";
 import { shellWord } from "../shell-word.ts";
-import { finalEndOf, readJournalHeader, readJournalTrials, type WrittenHeader } from "./journal.ts";
-import { appendOutput, writeOutput } from "./output-file.ts";
-import { NEW_FILE } from "./output-kinds.ts";
-import { relativePath } from "./paths.ts";
+import {
+  finalEndOf,
+  type JournalFile,
+  readJournalHeader,
+  readJournalTrials,
+  type WrittenHeader,
+} from "./journal.ts";
+import type { Store } from "./store.ts";
 import { eachLine } from "./text-file.ts";
 
 export interface Merged {
+  readonly header: WrittenHeader;
+  readonly journals: readonly JournalFile[];
+  /** The path of the merged journal, or null if it could not be written. */
+  readonly saved: string | null;
   /** The shards for which no finished journal was given. */
   readonly missing: readonly string[];
   /** What the journals leave untested, including those shards. */
@@ -44,13 +52,13 @@ const SAME = {
 } as const;
 
 /**
- * Writes the merged journal to `path`. Throws UsageError if the journals belong to different
+ * Saves the merged journal in the store. Throws UsageError if the journals belong to different
  * campaigns.
  */
 export function mergeJournals(
   names: readonly string[],
   cwd: string,
-  path: string,
+  store: Store,
   gate: CodeGate,
 ): Merged {
   const parts = names.map((name) => {
@@ -70,34 +78,30 @@ export function mergeJournals(
   if (first === undefined) throw new UsageError("expected journals: store/campaigns/*.ndjson");
   for (const { name, header } of parts) checkSame(header, name, first.header, first.name);
   const { shard, ...header } = first.header;
-  if (gate.trustsAll) recordAsOwn(JSON.stringify(header));
-  writeOutput(path, `${JSON.stringify(header)}\n`, NEW_FILE);
   // The slowest shard goes last, so that its elapsed time becomes the campaign's.
-  for (const { file, name } of [...parts].sort((a, b) => a.elapsedMs - b.elapsedMs)) {
-    let lines: string[] = [];
-    const flush = () => {
-      appendOutput(path, lines.join(""));
-      lines = [];
-    };
-    eachLine(file, name, (line) => {
-      if (!line.startsWith('{"kind":"trial"')) return;
-      lines.push(`${line}\n`);
-      if (lines.length >= LINES_AT_ONCE) flush();
-    });
-    flush();
-  }
+  const journals = parts
+    .toSorted((a, b) => a.elapsedMs - b.elapsedMs)
+    .map(({ file, name }) => ({ path: file, name }));
+  if (gate.trustsAll) recordAsOwn(JSON.stringify(header));
+  const saved = store.writeJournal(new Date(), (write) => copyLines(header, journals, write));
   const finished = parts.filter(({ end }) => end !== null);
   const of = shard === undefined || shard === null ? 0 : parseShard(shard).of;
   const missing = Array.from({ length: of }, (_, i) => formatShard({ number: i + 1, of })).filter(
     (one) => !finished.some((part) => part.header.shard === one),
   );
   const isCut = of === 0 ? finished.length === 0 : missing.length > 0;
-  const remedy = `Run the other trials with: ${TRIAL_COMMAND} campaign --resume ${shellWord(relativePath(cwd, path))}`;
+  const remedy =
+    saved === null
+      ? "Merge the finished journals of all shards"
+      : `Run the other trials with: ${TRIAL_COMMAND} campaign --resume ${shellWord(saved)}`;
   const lacking = untested(
     { kind: "bound", name: "--shard" },
     { reason: whyCut(missing, first.name), remedy },
   );
   return {
+    header,
+    journals,
+    saved,
     missing,
     untested: [...(isCut ? [lacking] : []), ...finished.flatMap(({ end }) => end?.untested ?? [])],
   };
@@ -110,6 +114,24 @@ function whyCut(missing: readonly string[], journal: string): string {
 }
 
 const LINES_AT_ONCE = 1_000;
+
+/** Writes the merged journal in parts, since it may not fit in memory. */
+function copyLines(
+  header: WrittenHeader,
+  journals: readonly JournalFile[],
+  write: (lines: string) => void,
+): void {
+  const lines = [`${JSON.stringify(header)}\n`];
+  const flush = (): void => write(lines.splice(0).join(""));
+  for (const { path, name } of journals) {
+    eachLine(path, name, (line) => {
+      if (!line.startsWith('{"kind":"trial"')) return;
+      lines.push(`${line}\n`);
+      if (lines.length >= LINES_AT_ONCE) flush();
+    });
+  }
+  flush();
+}
 
 function checkSame(
   header: WrittenHeader,

@@ -20,7 +20,7 @@ import { InputFiles } from "./input-files.ts";
 import { type JournalHeader, trialLine } from "./journal.ts";
 import { pointLatest } from "./latest.ts";
 import { appendOutput, removeOutput, writeOutput } from "./output-file.ts";
-import { FAILURE_FILE, NEW_FILE, OWN_FILE } from "./output-kinds.ts";
+import { FAILURE_FILE, NEW_FILE, type OutputKind, OWN_FILE } from "./output-kinds.ts";
 import { isOfKind } from "./output-place.ts";
 import { legalName, relativePath } from "./paths.ts";
 import { propertyPathOf } from "./property-file.ts";
@@ -157,12 +157,12 @@ export class Store {
     });
   }
 
-  /** Replaces a file that only kafka-trial changes, or removes it for null. Returns false on an error. */
-  replace(path: string, text: string | null): boolean {
+  /** Replaces a file of this kind, or removes it for null. Returns false on an error. */
+  replace(path: string, text: string | null, kind: OutputKind = OWN_FILE): boolean {
     const file = resolve(this.#cwd, path);
     const isDone = this.#trying(() => {
       if (text === null) removeOutput(file);
-      else writeOutput(file, text, OWN_FILE);
+      else writeOutput(file, text, kind);
       return true;
     });
     return isDone ?? false;
@@ -197,7 +197,7 @@ export class Store {
 
   /** Starts a campaign's journal. Returns the relative path, or null on a write error. */
   beginJournal(header: JournalHeader, now: Date): string | null {
-    this.#journal = this.newJournal(now);
+    this.#journal = this.#newJournal(now);
     if (this.#journal === null) return null;
     const process = thisProcess();
     const line = { kind: "campaign", tool: TOOL, at: now.toISOString(), process, ...header };
@@ -207,8 +207,23 @@ export class Store {
     return this.#journal === null ? null : relativePath(this.#cwd, this.#journal);
   }
 
+  /** Writes a whole journal, whose parts `copy` supplies. Returns the relative path, or null on a write error. */
+  writeJournal(now: Date, copy: (write: (lines: string) => void) => void): string | null {
+    const path = this.#newJournal(now);
+    if (path === null) return null;
+    return this.#trying(() => {
+      try {
+        copy((lines) => appendOutput(path, lines));
+      } catch (error) {
+        removeOutput(path);
+        throw error;
+      }
+      return relativePath(this.#cwd, path);
+    });
+  }
+
   /** Returns the path for a new journal, or null if its folder cannot be created. */
-  newJournal(now: Date): string | null {
+  #newJournal(now: Date): string | null {
     const folder = this.journals;
     if (this.#trying(() => mkdirSync(folder, { recursive: true }) ?? folder) === null) return null;
     return join(folder, journalName(folder, now));

@@ -2,8 +2,7 @@
 
 import { availableParallelism } from "node:os";
 import { Campaign } from "../../campaign/campaign.ts";
-import { type JournalTrial, readJournalTrials } from "../../campaign/files/journal.ts";
-import type { Merged } from "../../campaign/files/merge.ts";
+import { type JournalTrial, readTrialsOfAll } from "../../campaign/files/journal.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { GridResults } from "../../campaign/overlaps/grid-results.ts";
 import { GridSchedule } from "../../campaign/overlaps/grid-schedule.ts";
@@ -61,8 +60,6 @@ export interface CampaignCommandOptions extends PlanOptions {
   readonly junit?: string;
   /** Path of the HTML report, or true to write it next to the journal. */
   readonly report?: string | true;
-  /** Set by `trial merge`. */
-  readonly merged?: Merged;
 }
 
 /** How often the report is refreshed while the campaign runs. */
@@ -126,7 +123,7 @@ export async function campaignCommandLine(
   }
   for (const part of parts) await part.begin?.(plan, session.summary);
   if (resumed !== null) {
-    readJournalTrials(resumed.path, resumed.shown, (trial, at) => count(session, trial, at));
+    readTrialsOfAll(resumed.journals, (trial, at) => count(session, trial, at));
   }
   const journal = await runTrials(session, limits, io);
   return print(session, journal, outputOf(options, io));
@@ -193,6 +190,14 @@ function scheduleOf({ plan, options, summary }: Session): Schedule | GridSchedul
     : new Schedule(withCrashes, range, variant, settings);
 }
 
+/** Returns the journal's path, or null if it could not be written. */
+function openJournal({ plan: { resumed, header }, options, store }: Session): string | null {
+  if (resumed === null) return store.beginJournal(header, new Date());
+  if (options.merged?.saved === null) return null;
+  store.continueJournal(resumed.path, new Date());
+  return resumed.shown;
+}
+
 /** Returns the path of the journal, or null if it could not be written. */
 async function runTrials(
   session: Session,
@@ -215,8 +220,7 @@ async function runTrials(
     : real !== null
       ? realRunner(threads, io.extensions)
       : modelRunner(threads, io.extensions, { waits: bail === 1, isWatched: io.terminal }));
-  const journal = resumed?.shown ?? store.beginJournal(plan.header, new Date());
-  if (resumed !== null) store.continueJournal(resumed.path, new Date());
+  const journal = openJournal(session);
   const jobs = new BackgroundJobs(runner, summary, store, io);
   const isUnmodifiedModel = variant === null && real === null;
   if (runs && isUnmodifiedModel) jobs.startCanary();

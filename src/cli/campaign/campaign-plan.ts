@@ -4,13 +4,15 @@ import { resolve } from "node:path";
 import type { CodeGate } from "../../campaign/code/code-gate.ts";
 import { expectationsOf, requireJournalCode } from "../../campaign/code/journal-code.ts";
 import {
+  type JournalFile,
   type JournalHeader,
   readJournalHeader,
-  readJournalTrials,
+  readTrialsOfAll,
   rejectRunning,
   unfinishedJournal,
   type WrittenHeader,
 } from "../../campaign/files/journal.ts";
+import type { Merged } from "../../campaign/files/merge.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
 import { contentDigest, hasChanged, textDigest } from "../../campaign/files/scenario-digest.ts";
 import type { Store } from "../../campaign/files/store.ts";
@@ -88,6 +90,8 @@ export interface PlanOptions extends RequestOptions {
   readonly shard?: string;
   /** The journal to resume, or true for the newest unfinished one. */
   readonly resume?: string | true;
+  /** What `merge` has read. */
+  readonly merged?: Merged;
   /** Redis URL for distributing trials to remote workers. */
   readonly queue?: string;
   /** Also run each trial without the patch, and find the first difference. */
@@ -137,6 +141,8 @@ export interface ResumedJournal {
   readonly path: string;
   /** The path to print. */
   readonly shown: string;
+  /** The files that have its trials. */
+  readonly journals: readonly JournalFile[];
   readonly header: WrittenHeader;
   /** Wall time spent on the trials in the journal. */
   readonly elapsedMs: number;
@@ -413,15 +419,16 @@ function resumedPlan(
   io: Io,
 ): CampaignPlan {
   rejectFixedOptions(options);
-  const { resume } = options;
+  const { resume, merged } = options;
   const path =
     typeof resume === "string" ? resolve(io.cwd, resume) : unfinishedJournal(store.journals);
   if (path === null) {
     throw new UsageError("--resume: there is no unfinished campaign in store/campaigns");
   }
   const shown = typeof resume === "string" ? resume : relativePath(io.cwd, path);
-  const header = readJournalHeader(path, shown);
-  rejectRunning(path, shown);
+  const header = merged?.header ?? readJournalHeader(path, shown);
+  if (merged === undefined) rejectRunning(path, shown);
+  const journals = merged?.journals ?? [{ path, name: shown }];
   const range = parseSeedRange(header.seeds);
   const { overrides = [], failOn = [], warnings = [], isTour = false } = header;
   const notes = header.notes ?? notesOfWarnings(warnings, "file");
@@ -439,7 +446,7 @@ function resumedPlan(
   const changed = options.runs === false ? [] : checkSame(loaded, header, shown);
   const done = new Map(loaded.map(({ name }) => [name, { seeds: new Set<string>(), wallMs: 0 }]));
   const rerunFiles = new Set<string>();
-  const elapsedMs = readJournalTrials(path, shown, ({ trial }) => {
+  const elapsedMs = readTrialsOfAll(journals, ({ trial }) => {
     const of = done.get(trial.scenario);
     if (of === undefined) return;
     if (!(trial.rerun?.isExtra && isPlanned(trial.seed, header))) of.seeds.add(trial.seed);
@@ -464,7 +471,7 @@ function resumedPlan(
     failOn,
     budgetMs,
     shard: header.shard ? parseShard(header.shard) : null,
-    resumed: { path, shown, header, elapsedMs, changed },
+    resumed: { path, shown, journals, header, elapsedMs, changed },
     header,
   };
 }

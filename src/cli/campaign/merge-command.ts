@@ -7,11 +7,10 @@ import { existsSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
 import { globSync } from "tinyglobby";
 import { mergeJournals } from "../../campaign/files/merge.ts";
-import { relativePath } from "../../campaign/files/paths.ts";
 import { Store } from "../../campaign/files/store.ts";
-import { UsageError } from "../../util/usage-error.ts";
 import type { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
+import { warnAboutStore } from "../output.ts";
 import { gateOf } from "../stored-code.ts";
 import { type CampaignCommandOptions, campaignCommandLine } from "./campaign-command.ts";
 
@@ -22,15 +21,11 @@ export async function mergeCommandLine(
   options: MergeOptions,
   io: Io,
 ): Promise<ExitCode> {
-  const path = new Store(io.cwd).newJournal(new Date());
-  if (path === null) throw new UsageError("store/campaigns cannot be written");
-  const merged = mergeJournals(
-    journals.flatMap((name) => expanded(name, io.cwd)),
-    io.cwd,
-    path,
-    gateOf(io),
-  );
-  const resume = relativePath(io.cwd, path);
+  const store = new Store(io.cwd);
+  const names = journals.flatMap((name) => expanded(name, io.cwd));
+  const merged = mergeJournals(names, io.cwd, store, gateOf(io));
+  warnAboutStore(store, io);
+  const resume = merged.saved ?? (names[0] as string);
   return campaignCommandLine([], { ...options, resume, runs: false, merged }, io);
 }
 
