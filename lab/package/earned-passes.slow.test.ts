@@ -52,6 +52,12 @@ const BREAKS = {
     kill: "b2",
     when: "high-watermark(orders-0) reaches 9000",
   }),
+  "a choice of faults after the load": withFault({
+    pick: [
+      { kill: "b2", at: "9s" },
+      { pause: "b3", at: "8s" },
+    ],
+  }),
   "a restart that cannot finish": withFault({
     "rolling-restart": "brokers",
     at: "1s",
@@ -138,11 +144,14 @@ describe.each(fc.sample(gates, sized(1, 10)))("%j", (gate) => {
       if (code === 2) expect(out).toMatch(/^INCONCLUSIVE .*To test it/s);
       codes[name] = code;
     }
+    const run = await commandFor("run", scenario, gate.seed, flagsOf(CONDITIONS));
+    const { code } = await folder.trial(...run, "--out", "store/saved.json");
+    codes.replay = code === 64 ? 64 : (await folder.trial("replay", "store/saved.json")).code;
     return codes;
   };
 
   test("passes", async () => {
-    expect(Object.values(await exitCodes(scenarioOf(gate)))).toEqual([0, 0, 0, 0, 0]);
+    expect(Object.values(await exitCodes(scenarioOf(gate)))).toEqual([0, 0, 0, 0, 0, 0]);
   });
 
   test.each(Object.keys(BREAKS))("does not pass with %s", async (name) => {
@@ -152,6 +161,14 @@ describe.each(fc.sample(gates, sized(1, 10)))("%j", (gate) => {
 });
 
 const SAFE = scenarioOf({ brokers: 3, kafka: "3.9", kind: "kill" });
+
+test("a replay does not pass a new condition that its faults left unmeasured", async () => {
+  const scenario = BREAKS["a producer that is dead during the fault"](SAFE);
+  const run = await commandFor("run", scenario, 1, ["--out", "store/saved.json"]);
+  expect((await folder.trial(...run)).code).toBe(0);
+  const replay = await folder.trial("replay", "store/saved.json", "--fail-on", "unavailable>30s");
+  expect(replay.code).toBe(2);
+});
 
 test("a merge does not pass without every line of every shard", async () => {
   const [merge, first, second] = await commandFor("merge", SAFE, 1, []);

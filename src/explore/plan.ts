@@ -124,7 +124,8 @@ export function workOf(plan: ExplorationPlan, watch: Int32Array, sampler: Sample
   // The trials would have the model's clients in place of a library's, which makes the answer inconclusive.
   const hasSample = plan.hasTrials && scenario.clients === undefined && sought.flat().length > 0;
   const request = { ...plan, ...host, scenario, property: property?.name ?? null, sought };
-  const sample = hasSample ? fileSampleJob(request) : null;
+  const written = resolved.isShipped ? undefined : resolved.written;
+  const sample = hasSample ? fileSampleJob({ ...request, written }) : null;
   const jobs = [...(sample === null ? [] : [sample]), ...inquiries.flatMap((own) => own.jobs)];
   return { inquiries, sample, jobs };
 }

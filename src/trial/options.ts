@@ -24,6 +24,8 @@ export interface OptionsOf<Trial> {
   readonly allowUnchanged?: boolean;
   /** Faults at absolute times, replacing the scenario's faults and nemesis. Replays use this. */
   readonly plan?: FaultPlan | null;
+  /** True if the user wrote all of these faults, so that a condition must be measured during each. */
+  readonly isPlanWritten?: boolean;
   /** Freezes each message when it is sent, to catch code that changes it later. This is slower. */
   readonly checked?: boolean;
   /** Overrides the simulator's limits, such as the number of events. */

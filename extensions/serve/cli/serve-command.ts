@@ -5,6 +5,7 @@
 
 import { isIP } from "node:net";
 import { failureFile, failureFileParts } from "../../../src/analysis/replay/failure-file.ts";
+import { withUntested } from "../../../src/analysis/replay/untested-file.ts";
 import { withDecision } from "../../../src/analysis/summary/decided-summary.ts";
 import { summarize } from "../../../src/analysis/summary/summary.ts";
 import { Store } from "../../../src/campaign/files/store.ts";
@@ -23,6 +24,7 @@ import { toWritten } from "../../../src/faults/written.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import type { Requirement } from "../../../src/scenario/requirement.ts";
 import { expectedAnywhere } from "../../../src/trial/failure/requirements.ts";
+import type { Decision } from "../../../src/trial/gate/decide.ts";
 import { decideTrial } from "../../../src/trial/gate/question.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
 import { commandLines, replayCommand } from "../../../src/ui/report/terminal/commands.ts";
@@ -120,32 +122,38 @@ export async function serveCommandLine(
   await stopped;
   control.close();
   const result = await cluster.finish();
-  const recorded = record(cluster, result, overrides, io);
-  return printServed({ result, resolved, recorded }, options, outputOf({}, io));
+  const decision = decideServed(result, resolved, options);
+  const recorded = record(cluster, { result, decision }, overrides, io);
+  return printServed({ result, resolved, decision, recorded }, options, outputOf({}, io));
 }
 
 interface Served extends Pick<RunScreen, "result" | "resolved"> {
+  readonly decision: Decision;
   /** The path of the recording, or null. */
   readonly recorded: string | null;
 }
 
 function printServed(
-  { result, resolved, recorded }: Served,
+  { result, resolved, decision, recorded }: Served,
   { allowKnownBugs }: ServeCommandOptions,
   { say, colors }: Output,
 ): ExitCode {
-  const { isShipped } = resolved;
-  const expected = expectedAnywhere(resolved.expected, isShipped);
-  const requirements = result.requirements.map(withServedRemedy);
-  const decision = decideTrial(
-    { allowKnownBugs, isShipped, expected },
-    { ...result, requirements },
-  );
   const summary = withDecision(summarize(result), decision);
   say(["", ...runLines({ result, resolved, summary, details: null }, colors)]);
   if (recorded !== null)
     say(["", ...commandLines([["Replay", replayCommand(recorded, { allowKnownBugs })]])]);
   return decision.exitCode;
+}
+
+function decideServed(
+  result: TrialResult,
+  resolved: Served["resolved"],
+  { allowKnownBugs }: ServeCommandOptions,
+): Decision {
+  const { isShipped } = resolved;
+  const expected = expectedAnywhere(resolved.expected, isShipped);
+  const requirements = result.requirements.map(withServedRemedy);
+  return decideTrial({ allowKnownBugs, isShipped, expected }, { ...result, requirements });
 }
 
 /** A served cluster runs until it is stopped, whatever the scenario's `duration`. */
@@ -167,7 +175,7 @@ function interrupted(io: Io): Promise<void> {
 /** Stores the recording for replay. Returns its path, or prints a warning and returns null. */
 function record(
   cluster: ServedCluster,
-  result: TrialResult,
+  { result, decision }: Pick<Served, "result" | "decision">,
   overrides: readonly Override[],
   io: Io,
 ): string | null {
@@ -179,7 +187,9 @@ function record(
   const { scenario, seed, variant } = result;
   const store = new Store(io.cwd);
   const name = variant === null ? seed : `${seed}+${variant}`;
-  const parts = failureFileParts(failureFile(result, TOOL, overrides, process.cwd()));
+  const parts = failureFileParts(
+    withUntested(failureFile(result, TOOL, overrides, process.cwd()), decision),
+  );
   const recorded = store.writeRecording(scenario.name, name, parts);
   warnAboutStore(store, io);
   return recorded;

@@ -17,7 +17,11 @@ import { mapSchemaFiles } from "../../scenario/applications/record-schemas.ts";
 import { kindOfService } from "../../scenario/applications/services-schema.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Drawn } from "../../scenario/random/draw.ts";
-import { ASPECTS, type UntestedRequirement } from "../../scenario/requirement.ts";
+import {
+  ASPECTS,
+  REQUIREMENT_KINDS,
+  type UntestedRequirement,
+} from "../../scenario/requirement.ts";
 import type { Expected, Scenario } from "../../scenario/scenario.ts";
 import { formatPath, ScenarioError } from "../../scenario/scenario-error.ts";
 import { scenarioSchema } from "../../scenario/schema/scenario-schema.ts";
@@ -34,6 +38,7 @@ import { STATUSES } from "../../trial/status.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { withRenamedFields } from "./former-fields.ts";
+import { inputSchema, toHex } from "./recorded-inputs.ts";
 import { withCurrentBugNames } from "./renamed.ts";
 
 /** The value of `format` in every failure file. */
@@ -130,47 +135,6 @@ export interface FailureFile extends KafkaChanges {
   readonly expected?: Expected;
 }
 
-/** Bytes as pairs of hex digits. */
-const hexBytes = z
-  .string()
-  .regex(/^([0-9a-f]{2})*$/, "expected hex digits")
-  .transform((text) => {
-    const bytes = new Uint8Array(text.length / 2);
-    for (let i = 0; i < bytes.length; i++) {
-      bytes[i] = ofDigit(text.charCodeAt(2 * i)) * 16 + ofDigit(text.charCodeAt(2 * i + 1));
-    }
-    return bytes;
-  });
-
-const DIGITS = Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
-/** The value of a lowercase hex digit, given its character code. */
-const ofDigit = (code: number) => (code < 58 ? code - 48 : code - 87);
-const CHUNK = 4_096;
-
-/**
- * Works in chunks, because a string that grows by one digit at a time uses fifty times its length
- * in memory.
- */
-function toHex(bytes: Uint8Array): string {
-  let text = "";
-  for (let at = 0; at < bytes.length; at += CHUNK) {
-    const codes: number[] = [];
-    for (const byte of bytes.subarray(at, at + CHUNK)) {
-      codes.push(DIGITS[byte >> 4] as number, DIGITS[byte & 15] as number);
-    }
-    text += String.fromCharCode(...codes);
-  }
-  return text;
-}
-
-const inputShape = { at: z.int(), connection: z.int() };
-const inputSchema = z.union([
-  z.strictObject({ ...inputShape, open: z.int() }),
-  z.strictObject({ ...inputShape, bytes: hexBytes }),
-  z.strictObject({ ...inputShape, closed: z.literal(true) }),
-  z.strictObject({ ...inputShape, refuse: z.string(), errorCode: z.int(), times: z.int() }),
-]);
-
 const byEitherName = <Shape extends z.ZodType<object>>(shape: Shape) =>
   z.preprocess(withRenamedFields, shape);
 
@@ -234,7 +198,7 @@ export const failureFileSchema = z.strictObject({
   untested: z
     .array(
       z.strictObject({
-        kind: z.literal("setting"),
+        kind: z.enum(REQUIREMENT_KINDS),
         name: z.string(),
         state: z.literal("untested"),
         reason: z.string(),

@@ -214,8 +214,8 @@ export interface StoredTrial extends Pick<FailureUse, "own">, Pick<Viewed, "allo
 }
 
 /**
- * Returns null if the file is not here, holds another trial, needs withheld code, or needs real Kafka, which is too
- * slow. The files of a merged campaign may be on other machines.
+ * Returns null if the file is not here, holds another trial, needs withheld code, or needs real Kafka,
+ * which is too slow. The files of a merged campaign may be on other machines.
  */
 export function failureReport(trial: StoredTrial, io: Io): string | null {
   const { file, fingerprint, allowKnownBugs, ...use } = trial;

@@ -120,7 +120,10 @@ async function replayFailure(
   const recorded = await trialOfFile(file, output.io);
   const notes = [...(recorded.scenario.notes ?? []), ...request.notes];
   const scenario = { ...recorded.scenario, notes };
-  const trial = { ...recorded, scenario, allowUnchanged: request.isRepair };
+  // A failure may have been shrunk or generated, and a fix must pass with the faults as they are.
+  const isPlanWritten =
+    !request.hasFailed && file.drawn.length === 0 && file.scenario.nemesis === undefined;
+  const trial = { ...recorded, scenario, isPlanWritten, allowUnchanged: request.isRepair };
   const parts = await joinReplay(file, options, output);
   const exposure = new Exposure();
   const watched = request.formerScenario === null ? trial : exposure.watching(trial);

@@ -2,6 +2,7 @@
 
 import { resolve } from "node:path";
 import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
+import { withUntested } from "../../analysis/replay/untested-file.ts";
 import { withDecision } from "../../analysis/summary/decided-summary.ts";
 import { summarize } from "../../analysis/summary/summary.ts";
 import { historyParts } from "../../campaign/files/history-file.ts";
@@ -214,7 +215,7 @@ function writeFailureFile(
   io: Io,
 ): string | null {
   const recorded = failureFile(result, TOOL, given, process.cwd(), failOn, expected);
-  const text = formatFailureFile({ ...recorded, ...originOf(source) });
+  const text = formatFailureFile({ ...withUntested(recorded, decision), ...originOf(source) });
   const isSaved =
     out !== undefined && io.outputs.attempt(() => saveFailure(resolve(io.cwd, out), { text }, out));
   if (result.verdict === "held" && decision.failed.length === 0) return isSaved ? out : null;

@@ -17,6 +17,16 @@ const faultsOf = ({ rows }) =>
   rows.map(({ counterexamples }) => counterexamples[0]?.faults ?? null);
 
 describe("settings", { timeout: 300_000 }, () => {
+  it.each([
+    "{ kill: b1, when: high-watermark(orders-0) reaches 9000 }",
+    "{ pause: b1, at: 9s, for: 1s }",
+  ])("do not hold if the ordinary trials miss %s", async (fault) => {
+    const scenario = `timeouts: fast\nduration: 2s\ntopics: [{ name: orders }]\nproducers: [{ rate: 2 }]`;
+    folder.write("missed.yaml", `${scenario}\nfaults: [${fault}]`);
+    const { code, screen } = await explore("missed.yaml --faults 0 --fail-on loss");
+    expect([code, screen]).toEqual([2, expect.stringContaining("never fired")]);
+  });
+
   it("are judged by the first row, unless --also names another", async () => {
     const { code, screen, answers } = await explore("--faults 2");
     expect([code, faultsOf(answers[0])]).toEqual([0, [null, 2, 2]]);

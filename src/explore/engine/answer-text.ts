@@ -43,6 +43,8 @@ export function doubtText(doubt: Doubt): string {
       return `in an ordinary trial, ${doubt.problem}`;
     case "no-finished-trial":
       return `no ordinary trial ran to its end${doubt.why === null ? "" : `: ${doubt.why}`}`;
+    case "missed-input":
+      return `in the ordinary trials, ${doubt.reason}`;
     case "idle-trials":
       return "no write was acknowledged in any ordinary trial";
     case "larger-quorum":

@@ -20,6 +20,7 @@ const KINDS: { readonly [Kind in Doubt["kind"]]?: Needed["kind"] } = {
   "undecided-outage": "condition",
   "idle-trials": "condition",
   "no-lost-disks": "fault",
+  "missed-input": "fault",
   "brokers-differ": "setting",
   "unknown-values": "setting",
   "larger-quorum": "setting",
@@ -59,6 +60,8 @@ function remedyOf(doubt: Doubt): string {
         : `Lower ${doubt.timer} to 30 minutes or less`;
     case "mistake":
       return `Correct ${doubt.file}, so that it also works with longer logs`;
+    case "missed-input":
+      return doubt.remedy;
     case "no-finished-trial":
     case "idle-trials":
       return "Correct what trial run reports for this scenario";

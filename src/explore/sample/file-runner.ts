@@ -3,6 +3,7 @@
 import { applyTiming } from "../../analysis/twins/twin.ts";
 import type { Fault } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import type { WrittenInput } from "../../scenario/written-input.ts";
 import { sizeOf } from "../../trial/assemble/size.ts";
 import type { ReviewOption, TrialExtension } from "../../trial/options.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -18,6 +19,8 @@ export type Running<Result> = Generator<void, Result, undefined>;
 export interface TrialInput {
   readonly scenario: Scenario;
   readonly seed: string;
+  /** Set if the trial should report the written faults and actions that it misses. */
+  readonly written?: WrittenInput | undefined;
 }
 
 type RunOptions = Partial<TrialOptions> & ReviewOption & RerunEnding;
@@ -84,11 +87,11 @@ export class FileRunner {
     });
   }
 
-  *#run({ scenario, seed }: TrialInput, options: RunOptions): Running<TrialResult | null> {
+  *#run({ scenario, seed, written }: TrialInput, options: RunOptions): Running<TrialResult | null> {
     let result: TrialResult | null = null;
     try {
       result = runTrial({
-        scenario: { scenario, drawn: [] },
+        scenario: { scenario, drawn: [], ...(written && { written }) },
         seed,
         variant: this.#host.variant ?? null,
         extensions: this.#host.extensions.map((extension) => this.#lenient(extension)),

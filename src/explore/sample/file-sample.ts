@@ -5,7 +5,9 @@
 
 import type { Fault } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import type { WrittenInput } from "../../scenario/written-input.ts";
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
+import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { distinctBy } from "../../util/group-by.ts";
 import { isKnownBug, isOutage } from "../engine/answer.ts";
@@ -40,6 +42,8 @@ export interface FileSampleRequest
   readonly scenario: Scenario;
   /** True if the user has given neither a scenario nor a number of brokers. */
   readonly isInvented: boolean;
+  /** Where the user has written the scenario's faults and actions. */
+  readonly written?: WrittenInput | undefined;
   readonly premise: Premise;
   /** The name of the property, if the user asks about one. */
   readonly property: string | null;
@@ -72,6 +76,7 @@ class FileSample {
   /** They look for a known bug's loss in the trials of other questions, and get no trials of their own. */
   readonly #ofBugs = new Set<FaultQuestion>();
   readonly #undecided = new Map<FaultQuestion, Doubt>();
+  readonly #ownInput = new UntestedAcrossTrials();
   #hasWrites = false;
   /** Why the first trial that did not run to its end was cut short. */
   #why: string | null = null;
@@ -124,6 +129,9 @@ class FileSample {
         ([file, problem]): Doubt => ({ kind: "mistake", file, problem }),
       ),
       ...questions.flatMap((question) => this.#undecided.get(question) ?? []),
+      ...this.#ownInput
+        .list()
+        .map(({ reason, remedy }): Doubt => ({ kind: "missed-input", reason, remedy })),
     ];
     if (doubts.length > 0) return doubts;
     if (this.#trials === 0) return [{ kind: "no-finished-trial", why: this.#why }];
@@ -148,6 +156,16 @@ class FileSample {
     });
   }
 
+  /** A reduced scenario may miss a fault through no mistake of the user's. A sample's load has a fixed length. */
+  get #written(): WrittenInput | undefined {
+    const { written } = this.#request;
+    const { faults, admin } = this.#scenario;
+    const isWhole =
+      faults.length === written?.faults.length && admin.length === written.admin.length;
+    if (!isWhole || this.#reductions.length > 0) return undefined;
+    return { ...written, duration: written.duration ?? "" };
+  }
+
   /** The first trial is the one that `trial run --seed 1` has. Later ones have only the allowed faults. */
   *#runOwnFaults(budget: number): Running<void> {
     let scenario = this.#scenario;
@@ -157,7 +175,10 @@ class FileSample {
       scenario = withWriters(scenario);
     for (let seed = 1; seed <= OWN_SEEDS && this.#open.length > 0; seed++) {
       if (this.#runner.cost >= budget) return;
-      const result = yield* this.#attack({ scenario, seed: String(seed) });
+      const result = yield* this.#attack({ scenario, seed: String(seed), written: this.#written });
+      this.#ownInput.add(
+        result?.requirements.filter(({ kind }) => kind === "fault" || kind === "action") ?? [],
+      );
       const injected = result === null ? [] : injectedFaults(result);
       const lists = this.#asked.map((question) => allowedFaults(question, injected));
       const partial = distinctBy(lists, (list) => JSON.stringify(list)).filter(

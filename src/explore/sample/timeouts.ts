@@ -1,5 +1,5 @@
 /** Reads the timeouts against which a sample times its faults. */
-import { brokerConfigOf } from "../../cluster/backend.ts";
+import { brokerConfigOf, brokerSessionMsOf } from "../../cluster/backend.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -31,11 +31,7 @@ export function timeoutsOf(scenario: Scenario, producerSettings: object): Sample
     ...producerSettings,
   };
   const limited = (milliseconds: number): Micros => Math.min(LONGEST, milliseconds * MILLISECOND);
-  const session = limited(
-    broker[
-      scenario.cluster.controllers ? "broker.session.timeout.ms" : "zookeeper.session.timeout.ms"
-    ],
-  );
+  const session = limited(brokerSessionMsOf(scenario));
   return {
     session,
     lag: Math.min(LONGEST, stallTime(broker)),

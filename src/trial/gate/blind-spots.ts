@@ -1,9 +1,12 @@
 /** Finds a written fault during which no client could have noticed an outage or a slow send. */
+import { brokerSessionMsOf } from "../../cluster/backend.ts";
 import { clipped, covered, joined, OUTAGE_FROM, type Span, without } from "../../observe/spans.ts";
 import { longerLoad } from "../../scenario/written-input.ts";
-import { type Micros, SECOND } from "../../sim/index.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import type { FailOn } from "../failure/conditions.ts";
+import { HEALTH, healthOf } from "../failure/health.ts";
+import { outcomesIn } from "../failure/scope.ts";
 import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import { type FaultInForce, SHORTEST_PAUSE, type WriterWork } from "../outcome/work.ts";
 import { briefly } from "../phrases.ts";
@@ -172,17 +175,44 @@ function loadThroughFaults({ clientWork: { faults, loadEnd }, scenario }: Trial)
 }
 
 function cutShort(fault: FaultInForce, condition: Timed, trial: Trial): Lack | null {
+  const lack = healedEarly(fault, limitOf(condition), trial);
+  if (lack === null) return null;
+  const outages = outagesFor(condition, trial);
+  if (outages.some(({ from, to }) => from < fault.to && fault.to <= to)) return lack;
+  const isOver = outages.some(({ from, to }) => from < fault.to && fault.from < to);
+  const session = brokerSessionMsOf(trial.scenario) * MILLISECOND;
+  const showsWithin =
+    fault.isPartition && !fault.isOnClients && !isOver ? session : HARM_SHOWS_WITHIN;
+  return fault.to - fault.from < showsWithin ? lack : null;
+}
+
+/** A state that only healing has ended might have lasted beyond the limit. */
+export function healedWhileUnhealthy(
+  { measure, limit, scope }: Extract<FailOn, { of: "health" }>,
+  trial: Trial,
+): Lack | null {
+  const { faults, healthAtEnd } = trial.clientWork;
+  const { field, isTime } = HEALTH[measure];
+  const isInScope = outcomesIn(scope, trial.outcome).some(
+    (own) => (healthOf(own)?.[field] ?? 0) > 0,
+  );
+  if (!isTime || healthAtEnd[field] === 0 || !isInScope) return null;
+  const [lack] = faults.flatMap((fault) => healedEarly(fault, limit, trial) ?? []);
+  return lack === undefined ? null : unlessGenerated(lack, trial);
+}
+
+/** Returns null unless the end of the load healed a fault before its own end and before the limit. */
+function healedEarly(fault: FaultInForce, limit: Micros, trial: Trial): Lack | null {
   const lasted = fault.to - fault.from;
-  const needed = Math.min(fault.length ?? Infinity, limitOf(condition));
+  const needed = Math.min(fault.length ?? Infinity, limit);
   if (fault.to < trial.clientWork.loadEnd || lasted >= needed) return null;
-  if (lasted >= HARM_SHOWS_WITHIN && !isHarmedAt(fault.to, condition, trial)) return null;
   return {
     reason: `the end of the load healed ${fault.fault} after ${briefly(lasted)}, before its harm was over`,
     remedy: longerLoad({ scenario: trial.scenario }, fault.from + needed),
   };
 }
 
-function isHarmedAt(time: Micros, { of, scope }: Timed, { outcome }: Trial): boolean {
+function outagesFor({ of, scope }: Timed, { outcome }: Trial): Span[] {
   const isInScope = (...names: string[]): boolean => scope === undefined || names.includes(scope);
   const outages = outcome.outages.filter(
     (outage) =>
@@ -192,5 +222,5 @@ function isHarmedAt(time: Micros, { of, scope }: Timed, { outcome }: Trial): boo
   const ofMembers = (outcome.memberOutages ?? []).filter(
     ({ group }) => of === "unavailable" && isInScope(group),
   );
-  return [...outages, ...ofMembers].some(({ from, to }) => from < time && time <= to);
+  return [...outages, ...ofMembers];
 }

@@ -221,6 +221,37 @@ it("measures a send with acks=0 until its bytes have left", () => {
   expect(broken("p99>1s", limited("1MB/s"))).toBeNull();
 });
 
+describe("a fault that the end of the load heals", () => {
+  const topics = [{ name: "orders", config: { "min.insync.replicas": 2 } }];
+
+  it.each([
+    ["unavailable>5s", { partition: "leader(orders-0)", peers: "zookeeper", at: "4s" }, "default"],
+    ["under-min-isr>20s", { kill: "followers(orders-0)", at: "1s", for: "1m" }],
+    ["no-quorum>20s", { kill: "zookeeper", at: "5s", for: "1m" }],
+  ])("leaves %s untested", (condition, fault, timeouts = "fast") => {
+    const untested = untestedConditions([condition], run({ topics, timeouts, faults: [fault] }));
+    expect(reasons(untested)).toContain("before its harm was over");
+  });
+
+  it("tests a limit on a state that has ended by itself", () => {
+    const result = run({ topics, faults: [{ kill: "leader(orders-0)", at: "1s" }] });
+    expect(untestedConditions(["offline>20s", "under-min-isr>20s"], result)).toEqual([]);
+  });
+});
+
+it.each([
+  [{ transfers: { count: 1, rate: 2, topic: "pay" } }],
+  [{ streams: { from: "orders", to: "pay" } }],
+])("a limit on latency is untested for the topic that only %j writes to", (writer) => {
+  const result = run({
+    topics: TWO_TOPICS.topics,
+    producers: [TWO_TOPICS.producers[0]],
+    ...writer,
+  });
+  expect(reasons(untestedConditions(["p99>5s"], result))).toContain("none of them writes to pay");
+  expect(untestedConditions(["orders:p99>5s"], result)).toEqual([]);
+});
+
 describe("a member of a group", () => {
   it.each(["auto", "async"])("has an outage while it cannot commit (%s)", (commit) => {
     const result = run({

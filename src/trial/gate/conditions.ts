@@ -13,7 +13,7 @@ import { outcomesIn } from "../failure/scope.ts";
 import { unsentByUser } from "../outcome/health/load.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
-import { blindSpot, overfullSocket } from "./blind-spots.ts";
+import { blindSpot, healedWhileUnhealthy, overfullSocket } from "./blind-spots.ts";
 import { type Lack, missingClients } from "./missing-clients.ts";
 
 type Trial = Omit<TrialResult, "history">;
@@ -38,6 +38,7 @@ export function untestedConditions(
     const empty = nothingMeasured(condition, result);
     if (empty !== null)
       return { ...(missingClients(condition, result.scenario) ?? empty), isOnceEnough: true };
+    if (condition.of === "health") return healedWhileUnhealthy(condition, result);
     if (condition.of === "duplicate") return equalRecords(result);
     if (condition.of === "failed-send") return overfullSocket(condition, result);
     if (condition.of === "unavailable")
@@ -46,7 +47,8 @@ export function untestedConditions(
       return (
         blindSpot(condition, result) ??
         overfullSocket(condition, result) ??
-        skippedRecords(condition, result)
+        skippedRecords(condition, result) ??
+        unmeasuredTopic(condition, result)
       );
     return null;
   });
@@ -107,6 +109,21 @@ function nothingMeasured(condition: FailOn, { outcome, znodes }: Trial): Lack | 
         reason: `no consumer read a topic with records${where}`,
         remedy: "Add a consumer for a topic that a producer writes to",
       };
+}
+
+/** A limit holds for each topic, but only the scenario's `producers` measure latency. */
+function unmeasuredTopic({ scope }: FailOn, { outcome, scenario }: Trial): Lack | null {
+  if (scope !== undefined) return null;
+  const topics = (outcome.scopes ?? []).filter(
+    ({ kind, name }) => kind === "topic" && scenario.topics.some((topic) => topic.name === name),
+  );
+  const unmeasured = topics.find(({ figures }) => figures.acknowledged > 0 && !figures.load);
+  const measured = topics.find(({ figures }) => figures.load);
+  if (unmeasured === undefined || measured === undefined) return null;
+  return {
+    reason: `only producers measure latency, and none of them writes to ${unmeasured.name}`,
+    remedy: `Limit the condition to a topic by putting its name first, as in "${measured.name}:"`,
+  };
 }
 
 /** The records that `maxOpen` skips are those that would have waited longest. */

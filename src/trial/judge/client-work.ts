@@ -49,7 +49,9 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
     (name) => !ofRecords.some(({ client }) => client === name),
   );
   const faults = faultsInForce(parts, end, silent);
-  return { faults, writers: [...ofRecords, ...ofZnodes], loadEnd: load.to };
+  const healedAt = Math.max(load.to, ...faults.map(({ to }) => to));
+  const healthAtEnd = parts.health.summary({ from: healedAt - 1, to: healedAt });
+  return { faults, writers: [...ofRecords, ...ofZnodes], loadEnd: load.to, healthAtEnd };
 }
 
 /** `silent` has the producers that never sent a record. */
@@ -58,8 +60,11 @@ function faultsInForce(
   traceEnd: Micros,
   silent: readonly string[],
 ): FaultInForce[] {
-  if (options.plan != null) return [];
-  return writtenFaults(options.scenario).flatMap(({ entry }) =>
+  const written =
+    options.plan == null
+      ? writtenFaults(options.scenario).map(({ entry }) => entry)
+      : (options.isPlanWritten && options.plan.faults) || [];
+  return written.flatMap((entry) =>
     (injector.progressOf(entry)?.applied ?? []).map(({ fault, at, end, targets }) => {
       const to = end ?? traceEnd;
       const isOnClients = targets.every((name) => world.nodeNamed(name)?.group === "client");
@@ -72,6 +77,7 @@ function faultsInForce(
         from: at,
         to,
         length: fault.duration,
+        isPartition: fault.kind === "partition",
         targets,
         isOnClients,
         absent,

@@ -56,7 +56,27 @@ export function faultsAndActions({ options, phases, injector, operator }: Assemb
     };
     return requirementOf(action, { reason: problem.sentence, remedy: remedies[problem.kind] });
   });
-  return [...faults, ...actions];
+  return [...faults, ...pickedFaults(resolved, injector, healedAt - loadFrom), ...actions];
+}
+
+/** A fault that the seed picks from the user's list may miss, but must at least be due during the load. */
+function pickedFaults(
+  resolved: ResolvedScenario,
+  injector: Assembly["injector"],
+  load: Micros,
+): Requirement[] {
+  const { scenario, written, isShipped } = resolved;
+  if (isShipped) return [];
+  return scenario.faults.flatMap((fault, i) => {
+    if (written?.faults[i] !== null || fault.target === "none") return [];
+    const needed = { kind: "fault", name: `faults[${i}]` } as const;
+    if (fault.at < load || injector.progressOf(fault)?.applied.length) return met(needed);
+    return untested(needed, {
+      reason: `${formatFault(fault)} never fired: the load had already ended`,
+      remedy: longerLoad(resolved, fault.at + (fault.duration ?? 0)),
+      isOnceEnough: true,
+    });
+  });
 }
 
 function requirementOf({ needed }: Written<unknown>, missed: Missed | null): Requirement {

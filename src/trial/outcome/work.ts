@@ -1,5 +1,7 @@
 /** When the writers of a trial had work, and when they needed it. */
+
 import type { Span } from "../../observe/spans.ts";
+import type { Health } from "../../observe/state/health.ts";
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
 
 /** Sends that are at most this far apart are one span of work, whatever the limit is. */
@@ -11,6 +13,8 @@ export interface ClientWork {
   readonly writers: readonly WriterWork[];
   /** When the load ended. */
   readonly loadEnd: Micros;
+  /** The health in the last microsecond of the faults. */
+  readonly healthAtEnd: Health;
 }
 
 /** One time that a written fault was in force. */
@@ -21,6 +25,8 @@ export interface FaultInForce {
   readonly to: Micros;
   /** How long it was meant to last, or null if it has no end of its own. */
   readonly length: Micros | null;
+  /** True for a partition, whose harm may begin only when a session expires. */
+  readonly isPartition: boolean;
   /** The names of the nodes that it hit. */
   readonly targets: readonly string[];
   /** True if it hit only clients. */
