@@ -107,7 +107,7 @@ describe("the kafkajs driver", () => {
   ])("has its outage explained by a fault on its messages: %s", (fault, cause) => {
     const faults = `faults: [{ ${fault}, type: Produce.response, at: 2s, for: 4s }]`;
     const { outcome } = tampered("skip", `duration: 8s\nproducers: [{ rate: 5 }]\n${faults}`);
-    expect(outcome.outages[0]?.causes[0]?.reason).toContain(cause);
+    expect(outcome.outages[0]?.spans[0]?.causes[0]?.reason).toContain(cause);
   });
 
   it.each(["slow", "failing"])("commits again before its ID is taken over: %s", (fault) => {

@@ -209,9 +209,17 @@ export function withVariations(
   return all;
 }
 
-/** Leaves out the variations that would override a setting of the workload's own clients. */
-export function yieldingTo(workload: Workload, generated: KafkaSettings): KafkaSettings {
+/**
+ * Leaves out the variations that would override a setting of the workload's own clients, or that a client
+ * library may lack.
+ */
+export function yieldingTo(
+  workload: Workload,
+  generated: KafkaSettings,
+  hasLibrary: boolean,
+): KafkaSettings {
   const own = clientSettingsOf(workload).map(([name]) => name);
+  if (hasLibrary) own.push("max.in.flight.requests.per.connection");
   const overriding = variations.get(generated)?.filter((name) => own.includes(name)) ?? [];
   if (overriding.length === 0) return generated;
   return Object.fromEntries(

@@ -35,7 +35,7 @@ export function trialProperty(
   checkPropertyOptions(options);
   if (typeof predicate !== "function")
     throw new TypeError("trialProperty: expected a predicate function");
-  const trials = new Trials(arbitraries);
+  const trials = new Trials(arbitraries, options.clients !== undefined);
   const search = new PropertySearch(trials, predicate, options, host);
   const property = fc.property(
     trials,

@@ -54,10 +54,12 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
   readonly #derivations = new WeakMap<GeneratedTrial, Derivation>();
   readonly #contexts = new WeakMap<GeneratedTrial, Node>();
   readonly #tried = new WeakMap<GeneratedTrial, SituationsTried>();
+  readonly #hasLibrary: boolean;
   #attempts = 0;
 
-  constructor(arbitraries: TrialArbitraries) {
+  constructor(arbitraries: TrialArbitraries, hasLibrary = false) {
     super();
+    this.#hasLibrary = hasLibrary;
     const isAlone = isEnsemble(arbitraries?.cluster);
     const defaults = {
       // They shrink in this order.
@@ -240,7 +242,10 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
       withReachableOffset(fault, trial),
     );
     const unset = thresholds.filter(([name]) => writtenValue(trial.settings, name) === undefined);
-    const settings = withVariations(yieldingTo(trial.workload, trial.settings), unset);
+    const settings = withVariations(
+      yieldingTo(trial.workload, trial.settings, this.#hasLibrary),
+      unset,
+    );
     const { end } = context;
     const workload = end === undefined ? trial.workload : endingAt(trial.workload, end);
     // A malformed part is reported when the trial runs.

@@ -22,10 +22,11 @@ function git(...words: string[]): string {
 }
 
 beforeAll(async () => {
-  const run = "run leader-crash --variant acknowledge-before-commit --set duration=5s --seed";
-  for (let seed = 1; ; seed++) {
-    if ((await folder.trial(...run.split(" "), `${seed}`)).code === 1) break;
-  }
+  const run = "run leader-crash --variant acknowledge-before-commit --set duration=12s --seed";
+  let code = 0;
+  for (let seed = 1; code === 0; seed++)
+    ({ code } = await folder.trial(...run.split(" "), `${seed}`));
+  expect(code).toBe(1);
   git("init", "--quiet");
   folder.write("trial.mjs", PROGRAM);
   for (const [i, state] of ["good", "good", "good", "broken", "bad", "bad", "bad"].entries()) {
