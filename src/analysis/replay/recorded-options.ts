@@ -11,8 +11,7 @@ import type { FailureFile } from "./failure-file.ts";
 /** The caller adds real Kafka and external clients, if the file has them. */
 export function recordedOptions(file: FailureFile): TrialOptions {
   const { scenario, drawn, seed, variant, plan, isShipped, untested = [], warnings = [] } = file;
-  const settings = untested.filter(({ kind }) => kind === "setting");
-  const notes = [...notesOfRequirements(settings), ...notesOfWarnings(warnings, RECORDED)];
+  const notes = [...notesOfRequirements(untested), ...notesOfWarnings(warnings, RECORDED)];
   return {
     scenario: { scenario, drawn, notes, ...(isShipped && { isShipped }) },
     seed,

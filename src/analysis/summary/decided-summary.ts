@@ -1,6 +1,7 @@
 /** Makes a summary show the decision on the user's question. Every screen, file and page goes through this. */
 import { type Decision, NO_LOSS_TO_BUGS } from "../../trial/gate/decide.ts";
 import { grouped } from "../../util/numbers.ts";
+import { summedAlike } from "./alike.ts";
 import type { SummaryRow } from "./row.ts";
 import type { Summary } from "./summary.ts";
 
@@ -77,7 +78,7 @@ function before(rows: readonly SummaryRow[], added: readonly SummaryRow[]): Summ
 }
 
 function fewOf(all: readonly string[]): string[] {
-  const lines = [...new Set(all)];
+  const lines = summedAlike([...new Set(all)]);
   if (lines.length <= LISTED) return lines;
   return [
     ...lines.slice(0, LISTED - 1),

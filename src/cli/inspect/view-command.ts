@@ -41,6 +41,7 @@ import { viewCallFile } from "../replay/replay-calls.ts";
 import {
   type NamedTrial,
   type NamingOptions,
+  printUntested,
   printWarnings,
   rejectScenarioFlags,
   trialFileName,
@@ -77,8 +78,18 @@ export interface Viewed {
   readonly finding?: TrialFinding;
 }
 
-function warningsIn(recording?: Recording): readonly string[] {
-  return recording?.summary.rows.find(({ role }) => role === "warning")?.lines ?? [];
+/** For a trial whose summary is not printed. */
+function printCaveats({ summary, trial }: Recording, start: string, io: Io): void {
+  const warnings = summary.rows.find(({ role }) => role === "warning")?.lines ?? [];
+  const reasons = trial.requirements.flatMap((one) => (one.state === "untested" ? one.reason : []));
+  printWarnings(
+    warnings.map((text) => start + text),
+    io,
+  );
+  printUntested(
+    reasons.map((text) => start + text),
+    io,
+  );
 }
 
 export async function viewCommandLine(
@@ -108,10 +119,7 @@ export async function viewCommandLine(
       options.compare === undefined
         ? undefined
         : record(await findOther(argument, options.compare, options, io));
-    printWarnings(
-      warningsIn(other).map((one) => `${options.compare}: ${one}`),
-      io,
-    );
+    if (other !== undefined) printCaveats(other, `${options.compare}: `, io);
     text = reportHtml({
       title: reportTitle(recording),
       recording,
@@ -123,7 +131,7 @@ export async function viewCommandLine(
   if (options.json === true) {
     const { verdict, fingerprint, seed } = trial;
     const status = recording.summary.hasFailed ? "failed" : trial.status;
-    printWarnings(warningsIn(recording), io);
+    printCaveats(recording, "", io);
     io.out(`${JSON.stringify({ file: name, bytes, status, verdict, fingerprint, seed })}\n`);
   } else {
     io.err(

@@ -58,10 +58,7 @@ export async function judgeReplay(
 ): Promise<ReplayVerdict> {
   const { file, result, conditions, hasFailed } = replay;
   const failures = failedConditions(conditions, result);
-  const untested = [
-    ...requirementsOf(conditions, result).filter(({ state }) => state === "untested"),
-    ...(file.untested ?? []).filter(({ kind }) => kind !== "setting"),
-  ];
+  const untested = requirementsOf(conditions, result).filter(({ state }) => state === "untested");
   const verdictOn = (
     summary: Summary,
     variations: Variations | null = null,

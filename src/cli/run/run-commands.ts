@@ -232,9 +232,9 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .option("--json", JSON_HELP)
     .addOption(junitOption("write the results as JUnit XML"))
     .action(async (file: string, options: ReplayOptions) => {
-      const { variations, budget, workers } = options;
+      const { variations, budget } = options;
       if (variations === "0")
-        rejectOtherFlags({ budget, workers }, [], "cannot be combined with --variations 0");
+        rejectOtherFlags({ budget }, [], "cannot be combined with --variations 0");
       if (isFolder(resolve(io.cwd, file))) {
         const { replayFolder } = await import("../replay/replay-folder.ts");
         return end(await replayFolder(file, options, io));

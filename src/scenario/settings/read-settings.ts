@@ -15,7 +15,7 @@ import {
 } from "../../model/kafka/config.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
 import { isBetween, isPick } from "../random/draw.ts";
-import type { Aspect } from "../requirement.ts";
+import type { Aspect, Needed } from "../requirement.ts";
 import { ASSIGNORS, assignorNames } from "./clients/assignors.ts";
 import { CHOOSES } from "./control-plane.ts";
 import type { Alias, SettingOwner } from "./names/aliases.ts";
@@ -41,6 +41,8 @@ export interface SettingNote extends Consequence {
 
 /** What a note means for a result. Without `bearsOn`, its `warning` can change any answer. */
 export interface Consequence {
+  /** Set if a failure file has kept another kind of requirement than a setting in this form. */
+  readonly kind?: Needed["kind"];
   /** The questions whose answer it can change. If there are none, the setting is met. */
   readonly bearsOn?: readonly Aspect[];
   /** The one change that would let a trial test it. */

@@ -11,11 +11,11 @@ export function untestedSettings(notes: readonly SettingNote[]): UntestedRequire
   const found = notes.flatMap((note) => {
     const bearsOn = bearingOfNote(note);
     if (bearsOn.length === 0) return [];
-    const { name, place, warning, isOnceEnough } = note;
+    const { kind = "setting", name, place, warning, isOnceEnough } = note;
     const reason = warning ?? `${place === undefined ? "" : `${place}: `}${name} is not simulated`;
     return untested(
       // Many notes have the name of their kind, so the reason tells them apart.
-      { kind: "setting", name: reason },
+      { kind, name: reason },
       {
         reason,
         remedy: remedyOf(note),
@@ -44,8 +44,8 @@ export function settingRemarks(notes: readonly SettingNote[]): string[] {
 
 /** The inverse of `untestedSettings`, for the requirements that a failure file keeps. */
 export function notesOfRequirements(requirements: readonly UntestedRequirement[]): SettingNote[] {
-  return requirements.map(({ name, reason, remedy, bearsOn = ASPECTS }) =>
-    warningNote(name, reason, { remedy, bearsOn }),
+  return requirements.map(({ kind, name, reason, remedy, bearsOn = ASPECTS }) =>
+    warningNote(name, reason, { kind, remedy, bearsOn }),
   );
 }
 
