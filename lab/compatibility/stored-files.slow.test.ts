@@ -27,7 +27,8 @@ async function json(...words: string[]) {
 
 describe("journals", () => {
   test.each([
-    [["files/journal.ndjson"], 5],
+    // Its campaign did not finish.
+    [["files/journal.ndjson"], 5, 2],
     [["e450b7f3/journal.ndjson"], 8],
     [["92f3d104/shard-1.ndjson", "92f3d104/shard-2.ndjson"], 4],
     [["92f3d104/swarm.ndjson"], 3],
@@ -38,10 +39,10 @@ describe("journals", () => {
     [["5d95ce3b/journal.ndjson"], 3],
     [["c6742e60/journal.ndjson"], 3],
     [["0e58c9090/journal.ndjson"], 3],
-  ])("%j merge into a summary of %i trials", async (names, trials) => {
+  ])("%j merge into a summary of %i trials", async (names, trials, code = 0) => {
     const paths = names.map(fixture);
-    expect(await json("merge", ...paths)).toMatchObject({ code: 0, trials, held: trials });
-    expect(await folder.trial("merge", ...paths, "--verbose")).toMatchObject({ code: 0, err: "" });
+    expect(await json("merge", ...paths)).toMatchObject({ code, trials, held: trials });
+    expect(await folder.trial("merge", ...paths, "--verbose")).toMatchObject({ code, err: "" });
   });
 
   test.each([
@@ -118,7 +119,9 @@ describe("failure files and histories", () => {
   ])("%s opens whole", (name) => {
     const text = read(name);
     const reread = library.formatFailureFile(library.parseFailureFile(text, name));
-    const renamed = text.replaceAll('"says":', '"description":').replaceAll('"saw":', '"observed":');
+    const renamed = text
+      .replaceAll('"says":', '"description":')
+      .replaceAll('"saw":', '"observed":');
     expect(JSON.parse(reread)).toMatchObject(JSON.parse(renamed));
   });
 
@@ -135,15 +138,20 @@ describe("failure files and histories", () => {
   test("a variant's failure replays, and its digest still shows whether it was edited", async () => {
     cpSync(fixture("9590d62a/variant"), folder.path, { recursive: true });
     const same = { sameVerdict: true, sameVariant: true };
-    expect(await json("replay", "failure.json")).toMatchObject({ code: 1, replay: same });
+    expect(await json("replay", "failure.json", "--run-code")).toMatchObject({
+      code: 1,
+      replay: same,
+    });
     const name = "commit-on-majority.ts";
     folder.write(name, read(`9590d62a/variant/${name}`).replace("/ 2", "/ 1"));
-    expect(await json("replay", "failure.json")).toMatchObject({ replay: { sameVariant: false } });
+    expect(await json("replay", "failure.json", "--run-code")).toMatchObject({
+      replay: { sameVariant: false },
+    });
   });
 
   test("shrinking runs the copy of a predicate", async () => {
     cpSync(fixture("9590d62a/predicate"), folder.path, { recursive: true });
-    const { out } = await folder.trial("shrink", "failure.json", "--json");
+    const { out } = await folder.trial("shrink", "failure.json", "--run-code", "--json");
     const { finding, opsBefore, opsAfter } = JSON.parse(out);
     expect(finding.observed).toMatch(/The predicate returned false/);
     // The predicate allows one lost record, so both sends have to stay.
@@ -152,9 +160,15 @@ describe("failure files and histories", () => {
 
   test("a replay runs the copy of a predicate from 1.3.0", async () => {
     cpSync(fixture("0e58c9090/predicate"), folder.path, { recursive: true });
-    expect(await json("replay", "failure.json")).toMatchObject({ code: 1 });
+    expect(await json("replay", "failure.json", "--run-code")).toMatchObject({ code: 1 });
     // The predicate asks for fewer than two acknowledged records, which no trial with this load has.
-    const { code, out } = await folder.trial("replay", "failure.json", "--set", "linger.ms=1");
+    const { code, out } = await folder.trial(
+      "replay",
+      "failure.json",
+      "--run-code",
+      "--set",
+      "linger.ms=1",
+    );
     expect([code, out]).toEqual([1, expect.stringContaining("predicate")]);
   });
 
@@ -178,13 +192,13 @@ describe("failure files and histories", () => {
   test.skipIf(missing !== "").each(["client-library", "native-program"])(
     "a failure with a %s replays",
     async (name) => {
-      const replayed = await json("replay", fixture(`c79291e0/${name}.json`));
+      const replayed = await json("replay", fixture(`c79291e0/${name}.json`), "--run-code");
       expect(replayed).toMatchObject({ code: 1, replay: { sameVerdict: true } });
     },
   );
 
   test.skipIf(isMissing("postgres"))("a failure with a real database replays", async () => {
-    const replayed = await json("replay", fixture("f60f75c6/real-database.json"));
+    const replayed = await json("replay", fixture("f60f75c6/real-database.json"), "--run-code");
     expect(replayed).toMatchObject({ code: 1, replay: { sameVerdict: true } });
   });
 
@@ -210,21 +224,21 @@ describe("failure files and histories", () => {
     symlinkSync(join(import.meta.dirname, "../../node_modules"), join(project, "node_modules"));
 
     folder.write("project/store/inside.json", JSON.stringify(file));
-    expect(await json("replay", "project/store/inside.json")).toMatchObject(seen);
+    expect(await json("replay", "project/store/inside.json", "--run-code")).toMatchObject(seen);
     folder.write("outside.json", JSON.stringify({ ...file, directory: project }));
-    expect(await json("replay", "outside.json")).toMatchObject(seen);
+    expect(await json("replay", "outside.json", "--run-code")).toMatchObject(seen);
     // A file of this build never runs the code of another checkout, however it names it.
     const scenario = { ...file.scenario, hostView: "fixed" };
     const recent = JSON.stringify({ ...file, scenario, directory: project });
     for (const text of [recent, recent.replaceAll('"app/', `"${project}/app/`)]) {
       folder.write("recent.json", text);
-      expect(await folder.trial("replay", "recent.json")).toMatchObject({
+      expect(await folder.trial("replay", "recent.json", "--run-code")).toMatchObject({
         code: 64,
         err: expect.stringContaining("cannot find app/shop.js"),
       });
     }
     folder.write("lost.json", JSON.stringify(file));
-    const lost = await folder.trial("replay", "lost.json");
+    const lost = await folder.trial("replay", "lost.json", "--run-code");
     expect(lost).toMatchObject({
       code: 64,
       err: expect.stringContaining("cannot find app/shop.js"),

@@ -61,7 +61,7 @@ describe("a failed expectation", () => {
     const lossy = expectTrial("acks-1-loss");
     expect(() => lossy.toBeOutside("C-8")).toThrow("under C-8, but got C-4");
     expect(() => lossy.toViolate("lost-write")).toThrow("its findings were waived: acks-1 (C-4)");
-    expect(() => lossy.toPass()).toThrow("the status is expected");
+    expect(() => lossy.toPass()).toThrow("the status must be PASSED, but is EXPECTED");
     expect(() => lossy.toStayAvailable("1s")).toThrow(
       /no outage longer than 1s.*could not (write|read) \w+-\d/,
     );

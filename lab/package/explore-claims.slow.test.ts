@@ -82,7 +82,7 @@ describe("a variant", () => {
   it("has its untested decisions in the headline", async () => {
     const flag = variantIn(folder, "partly", "flush: () => true, joinIsr: (_, kafka) => kafka()");
     expect(headlineOf((await explore(`${flag} --faults 0`)).screen)).toMatch(
-      /^HOLDS .* your joinIsr untested$/,
+      /^INCONCLUSIVE your joinIsr never decided differently/,
     );
   });
 
@@ -195,7 +195,8 @@ it.each([2, ...soakOnly(3)])(
 );
 
 it.each([
-  ["--also power-off", 0],
+  ["--also power-off", 1],
+  ["--also power-off --allow-known-bugs", 0],
   ["--also wipe-disk --fail-on loss --set timeouts=fast", 1],
 ])("with %s, a missed restart is in the headline, and exits with %i", async (flags, expected) => {
   const { code, screen } = await explore(`--faults 1 ${flags}`);

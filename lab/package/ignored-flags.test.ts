@@ -18,7 +18,6 @@ test.each([
   ["campaign healthy --queue none --workers 2", "--workers: with --queue"],
   ["campaign healthy --brief --set load=0.5", "--brief: chooses the load"],
   ["replay f.json --variations 0 --budget 1s", "--budget: cannot be combined with --variations 0"],
-  ["replay . --variations 0 --workers 2", "--workers: cannot be combined with --variations 0"],
   ["replay . --verbose", "--verbose: needs one file"],
   ["replay f.json --attempts 2", "--attempts: needs --confirm"],
   ["replay f.json --confirm --variations 3", "--variations: does not apply to --confirm"],

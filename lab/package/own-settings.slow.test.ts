@@ -145,7 +145,8 @@ test("untested settings reach failure files, replays, campaign JSON and resumed 
   const warning = "own.properties:1: remote.log.storage.system.enable is not simulated";
   const settings = "remote.log.storage.system.enable=true";
   await trial("run outage.yaml --seed 1 --out kept.json", settings);
-  expect((await folder.trial("replay", "kept.json")).out).toContain(warning);
+  const screenOf = async (...words) => (await folder.trial(...words)).out.replace(/\s+/g, " ");
+  expect(await screenOf("replay", "kept.json")).toContain(warning);
   const campaign = "campaign jepsen-2013 --seeds 7 --workers 0 --variant acknowledge-before-commit";
   const json = JSON.parse((await trial(`${campaign} --json`, settings)).out);
   expect(json.untested).toMatchObject([{ reason: warning }]);
@@ -154,7 +155,7 @@ test("untested settings reach failure files, replays, campaign JSON and resumed 
   await folder.interrupted(
     ..."campaign outage.yaml --seeds 1..4 --workers 0 --config own.properties".split(" "),
   );
-  expect((await folder.trial("campaign", "--resume", "--workers", "0")).out).toContain(warning);
+  expect(await screenOf("campaign", "--resume", "--workers", "0")).toContain(warning);
 });
 
 test.each([

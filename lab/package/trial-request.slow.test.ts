@@ -20,7 +20,7 @@ producers: [{ rate: 10 }]
 `;
 const UNSIMULATED = "remote.log.storage.system.enable";
 const WITH_UNSIMULATED = `${SCENARIO}cluster: { config: { min.insync.replicas: 2, ${UNSIMULATED}: true } }`;
-const WITH_LATE_FAULT = `${WITH_UNSIMULATED}\nfaults: [{ kill: b1, at: 20s }]`;
+const WITH_MISSED_FAULT = `${WITH_UNSIMULATED}\nfaults: [{ kill: b1, when: high-watermark(orders-0) reaches 9000 }]`;
 const WARNING = `${UNSIMULATED} is not simulated`;
 const FLAGS = "--kafka 4.4 --config server.properties --set acks=1";
 const TOO_LARGE = "records need more than";
@@ -70,7 +70,7 @@ describe.each(Object.keys(COMMANDS) as Command[])("%s", (command) => {
 
   if (command !== "serve")
     test("warns about a fault that never fired", async () => {
-      folder.write("small.yaml", WITH_LATE_FAULT);
+      folder.write("small.yaml", WITH_MISSED_FAULT);
       expect((await ask(command, "--kafka 4.4")).text).toContain("never fired");
     });
 
@@ -184,14 +184,14 @@ describe.each([
 ])("%s", (line) => {
   beforeEach(async () => {
     await ask("run", "--out plain.json");
-    folder.write("small.yaml", WITH_LATE_FAULT);
+    folder.write("small.yaml", WITH_MISSED_FAULT);
     await ask("run", "--out f.json");
   });
 
   test("gives each of the file's warnings once", async () => {
     const { out, err } = await folder.trial(...line.split(" "));
     const text = (out + err).replace(/\s+/g, " ");
-    expect([WARNING, "never fired:"].map((one) => text.split(one).length - 1)).toEqual([1, 1]);
+    expect([WARNING, "never fired"].map((one) => text.split(one).length - 1)).toEqual([1, 1]);
   });
 
   test("warns about the memory limit", async () => {
@@ -206,9 +206,15 @@ describe.each([
   });
 });
 
-test.each(["duration=100d", "converge=1s"])("audit warns that it ignores %s", async (setting) => {
-  const { out } = await folder.trial("audit", "server.properties", "--dry-run", "--set", setting);
-  expect(out).toContain(`--set ${setting.split("=")[0]} has no effect`);
+test.each(["duration=100d", "converge=1s"])("audit rejects %s", async (setting) => {
+  const { code, err } = await folder.trial(
+    "audit",
+    "server.properties",
+    "--dry-run",
+    "--set",
+    setting,
+  );
+  expect([code, err]).toEqual([64, expect.stringContaining("each incident has its own")]);
 });
 
 test("odds leaves the user's files next to a failure file alone", async () => {

@@ -53,7 +53,12 @@ function scenarioOf(base, factor) {
       [fault]: base.target,
       at: `${7 * i + 2}s`,
       for: "3s",
-    })).concat(times(base.idleFaults * factor.faults, (i) => ({ kill: "b1", at: `${100 + i}s` }))),
+    })).concat(
+      times(base.idleFaults * factor.faults, (i) => ({
+        kill: "b1",
+        when: `high-watermark(t0-0) reaches ${9000 + i}`,
+      })),
+    ),
   };
 }
 
@@ -110,7 +115,10 @@ function newsOf({ outcome, harmedRecords, knownBugs, violations, warnings, why }
 }
 
 function expectAllNews({ screen, news }) {
-  const text = screen.replace("\n\n", " | ").replace(/\s+/g, " ");
+  // If something is untested, the trial's own headline is in the row `Result`.
+  const own = /^ {2}Result .*(\n {3,}.*)*/m.exec(screen)?.[0] ?? "";
+  const headline = screen.startsWith("INCONCLUSIVE") ? own : "";
+  const text = screen.replace("\n\n", () => `${headline} | `).replace(/\s+/g, " ");
   for (const [name, isShown] of news) expect(isShown(text), `${name} in\n${screen}`).toBe(true);
 }
 

@@ -1,4 +1,5 @@
 /** Tests `replay --confirm` without a JVM. Trials on the model stand in for those on real Kafka. */
+
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -9,6 +10,7 @@ import { runTrial } from "../../../entries/trials.ts";
 import { assertChecksHeld } from "../../../src/api/assert-checks.ts";
 import { assertProperty } from "../../../src/api/fast-check/assert-property.ts";
 import { clusters, settings, trialProperty, workloads } from "../../../src/api/fast-check/index.ts";
+import { CodeGate } from "../../../src/campaign/code/code-gate.ts";
 import { outputOf } from "../../../src/cli/output.ts";
 import { confirmFailure } from "./confirm-failure.ts";
 
@@ -32,7 +34,11 @@ faults: ${JSON.stringify(FAULTS)}`,
 /** `figures` replace those of each trial's outcome. */
 async function confirm(path, figures = {}, changes = {}) {
   const printed = { out: "", err: "" };
+  const gate = new CodeGate(folder.extensions, folder.path, (text) => (printed.err += text));
+  // Some tests edit the copy of a predicate.
+  gate.policy = "all";
   const io = {
+    gate,
     cwd: folder.path,
     extensions: folder.extensions,
     color: false,
