@@ -33,9 +33,9 @@ test("a saved snapshot reads as the cluster did, and a scenario runs on it", asy
   );
   expect(live).toEqual(expect.arrayContaining(["kafka=4.1", "cluster.racks=a,b,a,b"]));
   expect(await settingsOf("c.json")).toEqual(live);
-  const { code, out } = await folder.trial(
-    ..."run healthy --seed 1 --config c.json --set duration=3s".split(" "),
-  );
+  const run = "run healthy --seed 1 --config c.json --set duration=3s".split(" ");
+  const [{ remedy }] = JSON.parse((await folder.trial(...run, "--json")).out).untested;
+  const { code, out } = await folder.trial(...run, "--set", /--set (\S+),/.exec(remedy)[1]);
   expect([code, out]).toEqual([0, expect.stringMatching(/Kafka 4\.1.*4 brokers/s)]);
 });
 

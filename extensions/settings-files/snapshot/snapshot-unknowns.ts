@@ -102,5 +102,7 @@ function addUnknownSettings(
       { keys: [key] },
       null,
       `${text}. If they have Kafka's default, use --set ${key}=false`,
+      undefined,
+      { remedy: `Add --set ${key}=false, or the controllers' own value` },
     );
 }

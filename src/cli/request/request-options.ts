@@ -21,7 +21,12 @@ import {
   realRelease,
   wantedKafka,
 } from "./real-option.ts";
-import { flagOverrides, readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
+import {
+  flagOverrides,
+  readSettingsOptions,
+  type SettingsOptions,
+  withoutSettled,
+} from "./settings-option.ts";
 
 export interface RequestOptions extends SettingsOptions, RealOptions {
   readonly variant?: string;
@@ -55,7 +60,7 @@ export function readRequest(
   if (isReal && variant !== null) {
     throw new UsageError(`--variant ${variant}: changes the model, so it cannot run on real Kafka`);
   }
-  const { notes } = files;
+  const notes = withoutSettled(files.notes, flagOverrides(options));
   if (!isReal) return { variant, overrides: given, notes, kafka: null, given };
   const real = { ...options, kafka: realRelease(options, sources, [...system, ...given], io) };
   const overrides = [...files.overrides, ...flagOverrides(forRealCode(real))];

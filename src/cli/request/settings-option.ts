@@ -2,6 +2,7 @@
 
 import { missingExtension } from "../../campaign/extension.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import type { GivenSettings, RolloutRequest } from "./extension.ts";
@@ -32,7 +33,18 @@ export function readSettingsOptions(
   const request = { config, cwd, flags, hasMode: mode !== undefined, isReal, rollout };
   const reader = extensions.find((extension) => extension.readSettingsFiles);
   const files = reader?.readSettingsFiles?.(request) ?? missingExtension("--config");
-  return { ...files, overrides: [...files.overrides, ...flags] };
+  const notes = withoutSettled(files.notes, flags);
+  return { ...files, notes, overrides: [...files.overrides, ...flags] };
+}
+
+/** Leaves out the notes about unknown values that these flags state, by their path or as a broker's setting. */
+export function withoutSettled(
+  notes: readonly SettingNote[],
+  flags: readonly Override[],
+): SettingNote[] {
+  const isStated = (path: string): boolean =>
+    flags.some(({ key }) => path === key || path === `cluster.config.${key}`);
+  return notes.filter(({ unknown }) => !unknown?.keys.length || !unknown.keys.every(isStated));
 }
 
 /** The overrides of all flags except `--config`. Throws UsageError. */
