@@ -67,7 +67,7 @@ test("an unsafe reading that accepts no write does not show that nothing can be 
   };
   const impactsWith = async (factor) =>
     new Map([[INCIDENTS[0], await impact(INCIDENTS[0].name, factor, 2, broker)]]);
-  const audit = { system: { guesses: [] }, impacts: await impactsWith(3) };
+  const audit = { system: { guesses: [{ readings: {} }] }, impacts: await impactsWith(3) };
   const ifUnsafe = await impactsWith(1);
   expect(ifUnsafe.get(INCIDENTS[0]).worst.trial.outcome.acknowledged).toBe(0);
   expect(gateOf([{ of: "loss" }], audit).isOpen).toBe(false);

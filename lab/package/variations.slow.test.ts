@@ -90,11 +90,12 @@ async function trial(handler, ...argv) {
 }
 
 function replayInNewProcess(file) {
-  const command = [join(ROOT, "bin/trial.js"), "replay", file, "--json"];
+  const command = [join(ROOT, "bin/trial.js"), "replay", file, "--json", "--run-code"];
   return JSON.parse(spawnSync(process.execPath, command, { encoding: "utf8" }).stdout);
 }
 
-const REPLAY = ["replay", "failure.json", "--workers", "0", "--budget", "10m"];
+/** The test edits the file, so it is no longer trusted. */
+const REPLAY = ["replay", "failure.json", "--workers", "0", "--budget", "10m", "--run-code"];
 
 // A fix needs all of its variations to pass, so the gate tries only one fix.
 const WITH_FIX = subset(Object.keys(BUGS), (_, i) => i === 0);

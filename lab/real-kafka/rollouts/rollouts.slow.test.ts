@@ -34,7 +34,9 @@ function run(line: string, seed = 1) {
   return {
     ...result,
     exitCode: status,
-    unfired: (result.notes ?? []).filter((one) => one.includes("never fired")),
+    unfired: result.untested
+      .map(({ reason }) => reason)
+      .filter((one) => one.includes("never fired")),
   };
 }
 
@@ -58,8 +60,11 @@ describe.skipIf(lacksTool)("real Kafka", { timeout: 1_500_000 }, () => {
   });
 
   test("keeps an older release's levels until a step raises them, and then producers use them", () => {
-    const { status, unfired, steps } = run("raised-features.yaml");
-    expect([status, unfired]).toEqual(["passed", [expect.stringContaining("step after starts")]]);
+    const { trialStatus, unfired, steps } = run("raised-features.yaml");
+    expect([trialStatus, unfired]).toEqual([
+      "passed",
+      [expect.stringContaining("step after starts")],
+    ]);
     const [after, restart] = steps.slice(-2);
     expect(after.acknowledged).toBeGreaterThan(0);
     expect(restart.to - restart.from).toBeGreaterThan(4_000_000);
