@@ -39,7 +39,8 @@ it.each(RUNS)(
   async ({ name, words, isSuspected, product = "KAFKA" }) => {
     const folder = new TestFolder();
     const { code, out } = await folder.trial(...words.split(" ")).finally(() => folder.remove());
-    expect(code).toBe(0);
+    // A bug fails the command only if it loses records.
+    expect(code).toBe(/^ {2}Fails /m.test(out) ? 1 : 0);
     expect(out).toMatch(new RegExp(`^${isSuspected ? "SUSPECTED" : "KNOWN"} ${product} BUG`));
     // The bug stands next to the harm that it caused, and otherwise in a row of its own.
     const rows = out.slice(out.indexOf("\n\n"), out.indexOf("  Bug report")).replace(/\s+/g, " ");

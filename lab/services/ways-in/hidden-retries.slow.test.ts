@@ -47,7 +47,7 @@ test.each(fc.sample(fc.record({ calls: CALLS }), { numRuns: sized(25, 200), unbi
         wireOnly: { equalRecords, assumedRetries: count("rejected") },
       },
     });
-    const shown = JSON.stringify(summarize(result).rows);
+    const shown = JSON.stringify(summarize(result, true).rows);
     expect(shown.includes("taken for its retry")).toBe(count("rejected") > 0);
     expect(headlineOf(result)).not.toMatch(equalRecords > 0 ? /duplicated|reordered/ : /reordered/);
   },
