@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 
 const cwd = join(import.meta.dirname, "..");
 const grep = (pattern, ...paths) =>
-  execFileSync("git", ["grep", "-InP", pattern, "--", ...paths], { cwd, encoding: "utf8" })
+  execFileSync("git", ["grep", "-InP", "-e", pattern, "--", ...paths], { cwd, encoding: "utf8" })
     .trim()
     .split("\n");
 

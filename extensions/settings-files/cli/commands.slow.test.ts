@@ -45,7 +45,10 @@ test("a search's settings come from a settings file, with Kafka's defaults for t
     "server.properties",
     "unclean.leader.election.enable=true\nlog.retention.ms=60000\n",
   );
-  const { answers, screen } = await exploreIn(folder, "--config server.properties --faults 0");
+  const { answers, screen } = await exploreIn(
+    folder,
+    "--config server.properties --faults 0 --verbose",
+  );
   const expected = { "unclean.leader.election.enable": true, "min.insync.replicas": 1 };
   expect(answers[0].settings).toMatchObject(expected);
   expect(screen).toMatch(/not varied.*log\.retention\.ms/);

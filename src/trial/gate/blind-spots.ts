@@ -181,8 +181,7 @@ function cutShort(fault: FaultInForce, condition: Timed, trial: Trial): Lack | n
   if (outages.some(({ from, to }) => from < fault.to && fault.to <= to)) return lack;
   const isOver = outages.some(({ from, to }) => from < fault.to && fault.from < to);
   const session = brokerSessionMsOf(trial.scenario) * MILLISECOND;
-  const showsWithin =
-    fault.isPartition && !fault.isOnClients && !isOver ? session : HARM_SHOWS_WITHIN;
+  const showsWithin = fault.isCut && !fault.isOnClients && !isOver ? session : HARM_SHOWS_WITHIN;
   return fault.to - fault.from < showsWithin ? lack : null;
 }
 

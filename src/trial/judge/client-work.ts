@@ -1,5 +1,6 @@
 /** Finds when the writers of a trial had work, which a condition on outages or latency needs. */
 
+import { KINDS } from "../../faults/plan.ts";
 import { formatFault } from "../../faults/written.ts";
 import { clipped, joined, type Span, without } from "../../observe/spans.ts";
 import { producerNames } from "../../scenario/facts.ts";
@@ -67,6 +68,7 @@ function faultsInForce(
   return written.flatMap((entry) =>
     (injector.progressOf(entry)?.applied ?? []).map(({ fault, at, end, targets }) => {
       const to = end ?? traceEnd;
+      const { obstacle } = KINDS[fault.kind];
       const isOnClients = targets.every((name) => world.nodeNamed(name)?.group === "client");
       const isAbsent = (name: string): boolean =>
         silent.includes(name) ||
@@ -77,7 +79,7 @@ function faultsInForce(
         from: at,
         to,
         length: fault.duration,
-        isPartition: fault.kind === "partition",
+        isCut: obstacle !== undefined && obstacle.of !== "machine" && !obstacle.isMild,
         targets,
         isOnClients,
         absent,

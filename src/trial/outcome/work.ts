@@ -25,8 +25,8 @@ export interface FaultInForce {
   readonly to: Micros;
   /** How long it was meant to last, or null if it has no end of its own. */
   readonly length: Micros | null;
-  /** True for a partition, whose harm may begin only when a session expires. */
-  readonly isPartition: boolean;
+  /** True if it blocks messages, so that its harm may begin only when a session expires. */
+  readonly isCut: boolean;
   /** The names of the nodes that it hit. */
   readonly targets: readonly string[];
   /** True if it hit only clients. */
