@@ -9,7 +9,7 @@ import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { readFailureFile } from "../files/read-failure.ts";
 import { recheckProperty } from "../twins/property-recheck.ts";
-import { VARIANT_FILES } from "../variants/variant-files.ts";
+import { locateVariant, VARIANT_FILES } from "../variants/variant-files.ts";
 import { TOOL } from "../version.ts";
 import { CodeGate, CodeWithheld, withheldChecks } from "./code-gate.ts";
 import { codeOfScenarios } from "./scenario-code.ts";
@@ -46,10 +46,11 @@ function open(fields, gate, use) {
 }
 
 test("a variant is named before it is loaded", () => {
-  open(
+  const { variant } = open(
     { variant: plant("named.mjs", '{ name: "planted", flush: (_, kafka) => kafka() }') },
     gateOf(false),
   );
+  locateVariant(variant);
   expect(events.slice(0, 2)).toEqual([
     expect.stringMatching(/^note: f.json runs the variant .*named.mjs\n$/),
     "ran",
@@ -68,7 +69,7 @@ test("a closed gate rejects a variant, even one that does not exist, but not a p
 });
 
 test("a variant that the caller replaces is neither named nor loaded", () => {
-  open({ variant: plant("replaced.mjs", "{}") }, gateOf(false), { ignores: ["variant"] });
+  const { variant } = open({ variant: plant("replaced.mjs", "{}") }, gateOf(false), { ignores: ["variant"] });
   expect(events).toEqual([]);
 });
 
