@@ -178,13 +178,15 @@ it("leaves a replica selector of the user's own untested", () => {
   ]);
 });
 
-it.each([{ consumers: [{ config: { "client.rack": 1 } }] }, { consumers: [{ config: { "client.rack": "z" } }] }])(
-  "only notes that %j has no effect, because it has none on Kafka either",
-  (fields) => {
-    expect(resolved(fields).notes).toMatchObject([{ warning: expect.stringContaining("client.rack") }]);
-    expect(run({ ...fields, duration: "1s" }).requirements).toEqual([]);
-  },
-);
+it.each([
+  { consumers: [{ config: { "client.rack": 1 } }] },
+  { consumers: [{ config: { "client.rack": "z" } }] },
+])("only notes that %j has no effect, because it has none on Kafka either", (fields) => {
+  expect(resolved(fields).notes).toMatchObject([
+    { warning: expect.stringContaining("client.rack") },
+  ]);
+  expect(run({ ...fields, duration: "1s" }).requirements).toEqual([]);
+});
 
 it.each([
   { cluster: { config: { "replication.quota.window.num": "many" } } },

@@ -69,7 +69,9 @@ test("a closed gate rejects a variant, even one that does not exist, but not a p
 });
 
 test("a variant that the caller replaces is neither named nor loaded", () => {
-  const { variant } = open({ variant: plant("replaced.mjs", "{}") }, gateOf(false), { ignores: ["variant"] });
+  open({ variant: plant("replaced.mjs", "{}") }, gateOf(false), {
+    ignores: ["variant"],
+  });
   expect(events).toEqual([]);
 });
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { HARM_NAMES } from "../outcome/harm-names.ts";
 import { HEALTH } from "../failure/health.ts";
+import { HARM_NAMES } from "../outcome/harm-names.ts";
 import { whyUntestable } from "./before-run.ts";
 
 const CONDITIONS = ["known-bug", ...HARM_NAMES, ...Object.keys(HEALTH)];
@@ -23,6 +23,8 @@ test.each([
   const resolved = resolveScenario(file, "1");
   for (const name of CONDITIONS) {
     const condition = name === "lag" ? "lag>1" : name;
-    expect(whyUntestable([condition], resolved), name).toHaveLength(Number(rejected.includes(name)));
+    expect(whyUntestable([condition], resolved), name).toHaveLength(
+      Number(rejected.includes(name)),
+    );
   }
 });
