@@ -112,13 +112,13 @@ export interface FailureKind {
   readonly needs: FailureNeeds | null;
 }
 
-const OTHER_CODE = "the changed classes were rebuilt while the campaign ran";
-
 export class CampaignSummary {
   trials = 0;
   held = 0;
   violated = 0;
   unknown = 0;
+  /** True if the changed classes of Kafka differed between trials. */
+  wasRebuilt = false;
   errors = 0;
   nondeterministic = 0;
   /** Trials that were run twice and compared. */
@@ -291,8 +291,8 @@ export class CampaignSummary {
     }
     for (const remark of trial.remarks ?? [])
       this.#count(this.remarks, `${remark.kind} ${remark.text}`, remark, trial);
-    const isOtherCode = this.change?.add(trial.executed) === false;
-    for (const warning of new Set([...trial.warnings, ...(isOtherCode ? [OTHER_CODE] : [])]))
+    if (this.change?.add(trial.executed) === false) this.wasRebuilt = true;
+    for (const warning of new Set(trial.warnings))
       this.#count(this.warnings, warning, { warning }, trial);
   }
 

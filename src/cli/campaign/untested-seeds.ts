@@ -10,14 +10,24 @@ const STOPS = {
   bail: { reason: "the campaign was stopped by --bail", remedy: "Remove --bail" },
 };
 
+const REBUILT = {
+  reason: "the changed classes were rebuilt while the campaign ran",
+  remedy: "Run the campaign again after the build has finished",
+};
+
 /** A campaign is complete when its seeds or its budget have run out. */
-export function untestedSeeds({ end, notRerun }: CampaignSummary): UntestedRequirement[] {
+export function untestedSeeds({
+  end,
+  notRerun,
+  wasRebuilt,
+}: CampaignSummary): UntestedRequirement[] {
   const stop = end?.reason ?? "running";
   const withheld = notRerun.filter(({ isWithheld }) => isWithheld);
   return [
     ...(stop === "running" || stop === "interrupted" || stop === "bail"
       ? [untested(SEEDS, STOPS[stop])]
       : []),
+    ...(wasRebuilt ? [untested(SEEDS, REBUILT)] : []),
     ...withheld.map(({ file, reason }) =>
       untested(
         { kind: "check", name: file },
