@@ -6,7 +6,6 @@ duration: 16500ms
 converge: 1m
 checkRecovery: true
 cluster:
-  formerTiming: true
   zookeeper: 1
   brokers: 3
   config:

@@ -12,7 +12,6 @@ description: >-
 timeouts: fast
 duration: 8s
 cluster:
-  formerTiming: true
   zookeeper: 1
   brokers: 3
 topics:

@@ -4,8 +4,6 @@ description: >-
   A consumer keeps reading after the log was replaced (C-46).
 timeouts: fast
 duration: 30s
-cluster:
-  formerTiming: true
 topics:
   - name: orders
     partitions: 2

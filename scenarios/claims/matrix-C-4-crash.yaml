@@ -4,8 +4,6 @@ description: >-
   Crashes lose an acknowledged record (C-4). Shrunk from acks=1, rf=3, min=3, clean elections.
 timeouts: fast
 duration: 11.5s
-cluster:
-  formerTiming: true
 topics:
   - name: orders
     replicas: [ [ 1, 2, 3 ] ]

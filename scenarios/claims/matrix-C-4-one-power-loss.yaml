@@ -6,7 +6,6 @@ description: >-
 timeouts: fast
 duration: 2s
 cluster:
-  formerTiming: true
   zookeeper: 1
   brokers: 2
 topics:

@@ -5,7 +5,6 @@ description: >-
 timeouts: fast
 duration: 4.5s
 cluster:
-  formerTiming: true
   zookeeper: 1
   brokers: 2
 topics:

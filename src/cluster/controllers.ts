@@ -19,10 +19,6 @@ export interface ControllersOptions {
   readonly voters?: number | undefined;
   /** True if the first brokers, which must be the next nodes added, are also the controllers. */
   readonly combined?: boolean | undefined;
-  /** The scenario's `cluster.formerRestarts`. */
-  readonly formerRestarts?: boolean | undefined;
-  /** The scenario's `cluster.formerTiming`. */
-  readonly formerTiming?: boolean | undefined;
   readonly config: BrokerConfig;
   readonly replaced: ReplacedByVariant;
 }
@@ -35,23 +31,14 @@ export class Controllers {
   readonly nodes: readonly SimNode[];
 
   constructor(world: World, options: ControllersOptions) {
-    const {
-      count,
-      voters = count,
-      combined = false,
-      formerRestarts = false,
-      formerTiming,
-      config,
-      replaced,
-    } = options;
+    const { count, voters = count, combined = false, config, replaced } = options;
     this.#combined = combined && count > 0;
     const first = world.nodes.length;
     const all = Array.from({ length: count }, (_, i) => {
       return { id: controllerId(i + 1), node: first + i };
     });
     this.#firstVoters = all.slice(0, voters).map(({ id }) => id);
-    this.#quorum =
-      count === 0 ? null : { clusterId: "cluster", voters: all, formerRestarts, formerTiming };
+    this.#quorum = count === 0 ? null : { clusterId: "cluster", voters: all };
     if (count > 0) supervise(world);
     this.nodes = this.#combined
       ? []
@@ -70,8 +57,8 @@ export class Controllers {
   }
 
   #known(id: number) {
-    const { clusterId, voters, formerTiming } = this.#quorum as Quorum;
-    return { id, clusterId, voters, formerTiming, firstVoters: this.#firstVoters };
+    const { clusterId, voters } = this.#quorum as Quorum;
+    return { id, clusterId, voters, firstVoters: this.#firstVoters };
   }
 
   /** The id of the controller that shares a process with the broker at index `place`, or null. */
@@ -89,12 +76,7 @@ export class Controllers {
   processOf(place: number, broker: Omit<BrokerOptions, "quorum">, isNew: boolean): ProcessFactory {
     const id = this.#within(place);
     const { config, replaced } = broker;
-    if (id !== null)
-      return kafkaCombined(
-        { ...this.#known(id), config, replaced },
-        broker,
-        this.#quorum?.formerRestarts,
-      );
+    if (id !== null) return kafkaCombined({ ...this.#known(id), config, replaced }, broker);
     return kafkaBroker(
       this.#quorum === null ? broker : { ...broker, quorum: { ...this.#quorum, isNew } },
     );

@@ -29,13 +29,11 @@ export function modelBackend(
   const ensemble = Array.from({ length: cluster.zookeeper }, (_, node) => ({ id: node + 1, node }));
   const config = brokerConfigOf(spec);
   const zooKeepers = addZooKeepers(world, spec, ensemble, replaced);
-  const { controllers: count = 0, voters, combined, formerRestarts } = cluster;
+  const { controllers: count = 0, voters, combined } = cluster;
   const controllers = new Controllers(world, {
     count,
     voters,
     combined,
-    formerRestarts,
-    formerTiming: cluster.formerTiming,
     config,
     replaced,
   });
@@ -59,8 +57,6 @@ export function modelBackend(
             config: own,
             zookeeperServers: ensemble.map(({ node }) => node),
             addresses,
-            formerRestarts,
-            formerTiming: cluster.formerTiming,
             replaced: replacedIn(context, own, replaced),
           },
           isSpare,

@@ -132,7 +132,6 @@ export interface EndpointNetwork {
   readonly rules: readonly ActiveRule[];
   readonly held: Set<HeldMessage>;
   readonly tcp: TcpTimers;
-  readonly hasFormerLoss: boolean;
   retransmissions: number;
   readonly ruleRandom: RandomStream;
   link(from: number, to: number): Link;

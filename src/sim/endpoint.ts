@@ -259,13 +259,7 @@ export class Endpoint
     const control = isControlPacket(message);
     const bytes = link.bytesPerSecond > 0 && !control ? this.service.sizeOf(message) : 0;
     const earliest = this.#arrival(bytes) + late;
-    const { tcp, hasFormerLoss } = this.#network;
-    const penalty = link.lossPerMille > 0 ? link.drawLossPenalty(tcp) : 0;
-    if (hasFormerLoss && penalty === tcp.dataGiveUp) {
-      this.#hindered("lost", 0);
-      this.reset();
-      return;
-    }
+    const penalty = link.lossPerMille > 0 ? link.drawLossPenalty(this.#network.tcp) : 0;
     if (penalty > 0) this.#beginDelay(sequence, penalty);
     const arrivesAt = Math.max(earliest + penalty, this.#lastArrival);
     this.#lastArrival = arrivesAt;
@@ -280,7 +274,6 @@ export class Endpoint
     this.#hindered("lost", penalty);
     this.#stalled.sendAgain(sequence, now + penalty, now);
     this.#network.retransmissions++;
-    if (this.#network.hasFormerLoss) return;
     this.#delayed ??= new DelayedMessages(this.#network.tcp, this.#lastArrival);
     this.link.delayed.add(this);
   }

@@ -69,8 +69,6 @@ export class Network implements EndpointNetwork {
   tcp: TcpTimers = tcpTimers();
   /** Clients divide their fixed pauses between attempts to connect by this. */
   reconnectSpeedup = 1;
-  /** Repeats the packet loss of release 0.1.0, whose retransmissions kept the rate of the first attempt. */
-  hasFormerLoss = false;
   /** The number of messages that packet loss has delayed. */
   retransmissions = 0;
   readonly ruleRandom: RandomStream;

@@ -9,7 +9,6 @@ import { Liveness } from "../cluster/liveness.ts";
 import { modelBackend } from "../cluster/model-backend.ts";
 import { FaultInjector } from "../faults/injector.ts";
 import type { NemesisDraw } from "../faults/nemesis.ts";
-import { withFormerClients } from "../model/clients/former-clients.ts";
 import type { ClusterView } from "../observe/state/cluster-view.ts";
 import { HealthWatch } from "../observe/state/health.ts";
 import type { Roles } from "../observe/state/roles.ts";
@@ -155,7 +154,6 @@ export class Assembly {
     this.view = view;
     this.roles = roles;
     placeInZones(world, scenario);
-    world.network.hasFormerLoss = scenario.cluster.formerPacketLoss === true;
     const speedup = scaleOf("default") / scaleOf(scenario.timeouts);
     if (scenario.scaleTcp) world.network.tcp = tcpTimers(speedup);
     if (scenario.scaleReconnects) world.network.reconnectSpeedup = speedup;
@@ -221,9 +219,7 @@ export class Assembly {
     const parts = {
       cluster,
       scenario,
-      replaced: scenario.cluster.formerClients
-        ? withFormerClients(cluster.replaced)
-        : cluster.replaced,
+      replaced: cluster.replaced,
       recorder: this.recorder,
       control,
       resumption: new Resumption(),

@@ -5,7 +5,7 @@ import { MILLISECOND, type Micros } from "../sim/index.ts";
 
 /** Call this before the boot. The result says how long after it a follower may still not be fetching. */
 export function watchFirstFetches(cluster: Cluster, scenario: Scenario): () => Micros {
-  if (cluster.brokers.length < 2 || scenario.cluster.formerTiming) return () => 0;
+  if (cluster.brokers.length < 2) return () => 0;
   // A real leader syncs a new topic's files, so it is always later than its followers.
   let hasRejected = cluster.real !== undefined;
   cluster.world.observers.onStep("FollowerRejected", () => {

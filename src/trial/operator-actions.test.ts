@@ -171,13 +171,11 @@ describe("a plan", () => {
       expect(settings.throttleOn(4, "follower", of)?.bytesPerSecond).toBe(900_000);
   });
 
-  it.each([
-    [false, 500_000],
-    [true, undefined],
-  ])("throttles another topic's move in progress, unless formerMoves (%s)", (formerMoves, rate) => {
+  it("throttles another topic's move in progress", () => {
+    const rate = 500_000;
     const { settings } = run({
       mode: "kraft",
-      cluster: { brokers: 5, formerMoves },
+      cluster: { brokers: 5 },
       topics: [topic("orders", 1, [1]), topic("pay", 1, [3])],
       faults: [{ capacity: "b4", direction: "in", bytesPerSecond: 5000, at: "0s", for: "4s" }],
       producers: [{ rate: 8, padding: 5000 }],

@@ -134,7 +134,7 @@ export function adminWorkload(options: AdminWorkloadOptions): ProcessFactory {
       clientId: "operator",
       addresses: options.addresses,
       config: options.config,
-      mostSeeking: options.formerMoves ? Infinity : MOST_SEEKING,
+      mostSeeking: MOST_SEEKING,
     });
     // An operator that was killed during an operation runs it again.
     const interrupted = new Set([...options.unfinished.values()].flatMap((alike) => [...alike]));

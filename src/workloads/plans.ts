@@ -21,12 +21,8 @@ type TimedMove = Move & Timed;
 type Shared<Key> = () => Flow<ReadonlyMap<Key, string>>;
 
 export interface PlanOptions {
-  /** All of the operator's operations. */
-  readonly operations: readonly Timed[];
   /** A topic's partition count, or 0 if it does not exist or is marked for deletion. */
   readonly livePartitions: (topic: string) => number;
-  /** The scenario's `cluster.formerMoves`. */
-  readonly formerMoves: boolean;
 }
 
 export class Plans {
@@ -51,10 +47,7 @@ export class Plans {
 
   /** Returns null once the controller has accepted the move, or else the name of an error. */
   *start(move: TimedMove): Flow<string | null> {
-    if (!this.#requests.has(move)) {
-      if (this.#options.formerMoves) this.#prepareAlone(move);
-      else this.#prepare(this.#due.get(move.at) ?? []);
-    }
+    if (!this.#requests.has(move)) this.#prepare(this.#due.get(move.at) ?? []);
     return (yield* (this.#requests.get(move) as Shared<Move>)()).get(move) ?? null;
   }
 
@@ -67,32 +60,11 @@ export class Plans {
     for (const [part, moves] of groupBy(due.filter(isMove), partOf)) {
       const bytesPerSecond = throttleOfPlan(moves);
       if (bytesPerSecond !== undefined)
-        throttles.set(
-          part,
-          this.#throttle({ moves, listed: moves, bytesPerSecond, isWithinTopics: false }),
-        );
+        throttles.set(part, this.#throttle({ moves, bytesPerSecond }));
     }
     for (const run of runsOf(due)) {
       for (const [part, moves] of groupBy(run, partOf)) this.#request(moves, throttles.get(part));
     }
-  }
-
-  /** In release 1.2.0, each move set the throttle of its own topic again. */
-  #prepareAlone(move: TimedMove): void {
-    const { at, of, throttle: bytesPerSecond } = move;
-    if (bytesPerSecond === undefined) {
-      this.#request([move], undefined);
-      return;
-    }
-    const listed = this.#options.operations
-      .filter(isMove)
-      .filter(
-        (other) => other.at === at && other.of.topic === of.topic && other.throttle !== undefined,
-      );
-    this.#request(
-      [move],
-      this.#throttle({ moves: [move], listed, bytesPerSecond, isWithinTopics: true }),
-    );
   }
 
   #throttle(throttling: Throttling): Shared<string> {

@@ -86,8 +86,6 @@ export interface ProduceOptions {
   readonly topics: readonly { readonly name: string; readonly partitions: number }[];
   /** Records per second of virtual time. */
   readonly rate: number;
-  /** The scenario's `cluster.formerTiming`. */
-  readonly formerTiming?: boolean | undefined;
   /** The delay before the first record. `at` is when it ends, and persists across restarts. */
   readonly start: { readonly delay: Micros; at: Micros | null };
   /** The number of distinct keys. 0 sends records without keys, round-robin. */
@@ -264,7 +262,7 @@ class ProduceProcess {
   /** The period is rounded down to whole microseconds, so the producer rests when it is a record ahead. */
   #nextInterval(): Micros {
     const period = this.#period;
-    if (!this.#options.formerTiming) this.#ahead += SECOND / this.#options.rate - period;
+    this.#ahead += SECOND / this.#options.rate - period;
     if (this.#ahead < period) return period;
     this.#ahead -= period;
     return 2 * period;

@@ -22,11 +22,7 @@ interface Copying {
 export interface Throttling {
   /** The moves that wait for the throttle. */
   readonly moves: readonly Move[];
-  /** The moves that it lists, besides those in progress. */
-  readonly listed: readonly Move[];
   readonly bytesPerSecond: number;
-  /** True if it leaves out the moves in progress in other topics, as release 1.2.0 did. */
-  readonly isWithinTopics: boolean;
 }
 
 /**
@@ -36,13 +32,11 @@ export interface Throttling {
 export function* throttleMoves(
   context: ProcessContext,
   admin: Admin,
-  { moves, listed, bytesPerSecond, isWithinTopics }: Throttling,
+  { moves, bytesPerSecond }: Throttling,
 ): Flow<ReadonlyMap<string, string>> {
-  const planned = groupBy(listed, ({ of }) => of.topic);
+  const planned = groupBy(moves, ({ of }) => of.topic);
   const described = yield* admin.describeTopics([...planned.keys()]);
-  const running = (yield* admin.listPartitionReassignments()).filter(
-    ({ topic }) => !isWithinTopics || planned.has(topic),
-  );
+  const running = yield* admin.listPartitionReassignments();
   const copies = copiesByTopic(described, running, planned);
   const errors = new Map(
     yield* admin.alterTopicConfigs(

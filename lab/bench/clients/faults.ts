@@ -5,7 +5,6 @@ import { type Cell, cellsOf } from "../../services/client-harms/cells.ts";
 import {
   type Difference,
   differencesFrom,
-  FORMER_MODEL,
   HARM_NAMES,
   type Harms,
   harmsOf,
@@ -32,7 +31,7 @@ function javaHarmsOf({ text, seed }: Cell): Harms {
 
 function compareCell(cell: Cell): Row {
   const java = javaHarmsOf(cell);
-  const differences = differencesFrom(java, cell, process.env["FORMER"] ? FORMER_MODEL : []);
+  const differences = differencesFrom(java, cell);
   if (differences.length > 0)
     console.log(`${cell.kind}, ${cell.cluster}, seed ${cell.seed}: ${cell.choices}`);
   for (const { harm, model } of differences)

@@ -11,7 +11,7 @@
  * - `recheck`: two seeds of each row of that table and every trial that did not hold, compared with ROWS.
  * - `oracle [SCENARIO...]`: five seeds on the real Java client, next to twenty on its model (oracle.ts).
  * - `faults [KIND...]`: each single fault on four clusters, with Java's clients and the model's (faults.ts).
- *   ROWS keeps Java's results for the next run, and FORMER=1 sets `cluster.formerClients`.
+ *   ROWS keeps Java's results for the next run.
  *
  * Without a part, it runs the first four. It exits with 1 if a line starts with FAILED.
  */

@@ -4,7 +4,6 @@ timeouts: fast
 duration: 11s
 converge: 1m
 cluster:
-  formerTiming: true
   config:
     auto.create.topics.enable: false
     offsets.topic.num.partitions: 5

@@ -6,8 +6,6 @@ duration: 4s
 converge: 1m
 checkRecovery: true
 cluster:
-  formerMoves: true
-  formerTiming: true
   zookeeper: 1
   brokers: 4
 topics:

@@ -4,7 +4,6 @@ timeouts: fast
 duration: 10s
 converge: 1m
 cluster:
-  formerTiming: true
   zookeeper: 0
   controllers: 5
   brokers: 5

@@ -4,7 +4,6 @@ timeouts: fast
 kafka: "4.4"
 duration: 28s
 cluster:
-  formerTiming: true
   zookeeper: 0
   controllers: 3
   brokers: 4

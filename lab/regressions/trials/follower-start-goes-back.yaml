@@ -4,7 +4,6 @@ timeouts: fast
 duration: 20s
 converge: 1m
 cluster:
-  formerTiming: true
   config:
     kraft.version: 1
     metadata.log.max.record.bytes.between.snapshots: 20971520

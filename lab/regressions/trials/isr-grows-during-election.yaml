@@ -4,7 +4,6 @@ timeouts: fast
 duration: 25s
 converge: 1m
 cluster:
-  formerTiming: true
   zookeeper: 5
   brokers: 4
   config:

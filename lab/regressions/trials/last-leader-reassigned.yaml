@@ -5,7 +5,6 @@ kafka: "4.4"
 duration: 30s
 converge: 2m
 cluster:
-  formerTiming: true
   zookeeper: 0
   controllers: 1
   brokers: 5

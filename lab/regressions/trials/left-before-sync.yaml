@@ -4,7 +4,6 @@ timeouts: fast
 duration: 12s
 converge: 1m
 cluster:
-  formerTiming: true
   brokers: 4
   config:
     kraft.version: 1

@@ -5,7 +5,6 @@ kafka: "4.4"
 duration: 10s
 converge: 1m
 cluster:
-  formerTiming: true
   zookeeper: 0
   controllers: 5
   brokers: 5

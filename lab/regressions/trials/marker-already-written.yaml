@@ -7,7 +7,6 @@ duration: 16s
 converge: 3m
 checkRecovery: true
 cluster:
-  formerTiming: true
   zookeeper: 1
   config:
     feature.verifiesTransactions: true

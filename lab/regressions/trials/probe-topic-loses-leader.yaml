@@ -6,7 +6,6 @@ duration: 3s
 converge: 1m
 checkRecovery: true
 cluster:
-  formerTiming: true
   zookeeper: 0
   controllers: 1
   config:

@@ -3,7 +3,6 @@ description: The replica that rejected a consumer's position is removed.
 kafka: "4.4"
 converge: 6m
 cluster:
-  formerTiming: true
   zookeeper: 0
   controllers: 5
   brokers: 5

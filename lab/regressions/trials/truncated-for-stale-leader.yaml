@@ -5,7 +5,6 @@ kafka: "4.4"
 duration: 12s
 converge: 1m
 cluster:
-  formerTiming: true
   zookeeper: 0
   controllers: 3
   brokers: 5

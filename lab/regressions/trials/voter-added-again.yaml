@@ -4,7 +4,6 @@ timeouts: fast
 duration: 6s
 converge: 1m
 cluster:
-  formerTiming: true
   zookeeper: 0
   controllers: 3
   config:

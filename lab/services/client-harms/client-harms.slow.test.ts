@@ -5,7 +5,7 @@ import { RandomStream } from "../../../src/sim/index.ts";
 import { withFresh } from "../../../src/util/testing/samples.ts";
 import { isAccepted } from "../../recount/scenarios.ts";
 import { cellsOf } from "./cells.ts";
-import { differencesFrom, FORMER_MODEL, harmsOf, JAVA } from "./compare.ts";
+import { differencesFrom, harmsOf, JAVA } from "./compare.ts";
 
 const CELLS = [...cellsOf("1")];
 
@@ -56,7 +56,5 @@ describe.skipIf(missing !== "")("the model's clients come to the same harm as Ja
     const trial = { seed: "1", text: `kafka: 4.4\ntimeouts: fast\nduration: 15s\n${setup}` };
     const java = harmsOf(trial, JAVA);
     expect(differencesFrom(java, trial)).toEqual([]);
-    const former = differencesFrom(java, trial, FORMER_MODEL);
-    expect(former.map((difference) => difference.harm)).toEqual(["read outage"]);
   });
 });

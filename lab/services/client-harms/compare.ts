@@ -51,7 +51,6 @@ export interface Difference {
 }
 
 export const JAVA: readonly Override[] = [{ key: "clients", value: "java" }];
-export const FORMER_MODEL: readonly Override[] = [{ key: "cluster.formerClients", value: "true" }];
 const MODEL_TRIALS = 6;
 
 /** Throws if the clients cannot run. */
@@ -66,14 +65,10 @@ export function harmsOf({ text, seed }: Generated, overrides: readonly Override[
  * Returns the harms in which Java is outside the model's range. The same seed gives the two clients
  * different timings, so the model gets further seeds while a difference remains.
  */
-export function differencesFrom(
-  java: Harms,
-  { text, seed }: Generated,
-  overrides: readonly Override[] = [],
-): Difference[] {
+export function differencesFrom(java: Harms, { text, seed }: Generated): Difference[] {
   const trials: Harms[] = [];
   for (;;) {
-    trials.push(harmsOf({ text, seed: String(Number(seed) + trials.length) }, overrides));
+    trials.push(harmsOf({ text, seed: String(Number(seed) + trials.length) }, []));
     const differences = HARM_NAMES.map((harm) => ({
       harm,
       java: java[harm],

@@ -10,7 +10,7 @@ import * as z from "zod";
 import { isCustomCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { type JvmStart, type KafkaChanges, realKafkaOf } from "../../cluster/backend.ts";
-import { effectsOf, type FaultPlan } from "../../faults/plan.ts";
+import type { FaultPlan } from "../../faults/plan.ts";
 import { faultPlanSchema, planToJson } from "../../faults/schema.ts";
 import { VARIANTS } from "../../model/variants/registry.ts";
 import { mapSchemaFiles } from "../../scenario/applications/record-schemas.ts";
@@ -101,14 +101,6 @@ export interface FailureFile extends KafkaChanges {
   readonly isShipped?: true;
   /** Set if ZooKeeper ran without `cluster.atomicZooKeeperFiles`, which older files imply. */
   readonly fuzzySnapshots?: true;
-  /** Set if the clients ran without `cluster.formerClients`, which older files imply. */
-  readonly clientStalls?: true;
-  /** Set if the model's brokers ran without `cluster.formerRestarts`, which older files imply. */
-  readonly restartsAsKafka?: true;
-  /** Set if the trial ran without `cluster.formerTiming`, which older files imply. */
-  readonly timingAsKafka?: true;
-  /** Set if the operator ran moves without `cluster.formerMoves`, which older files imply. */
-  readonly movesAsPlans?: true;
   /** The result's `lateLoad`. Without it, a replay ends the load as release 1.0.0 did. */
   readonly lateLoad?: true;
   /** What external clients sent. Only format version 2 has it. */
@@ -216,10 +208,6 @@ export const failureFileSchema = z.strictObject({
   scenarioDigest: z.string().optional(),
   isShipped: z.literal(true).optional(),
   fuzzySnapshots: z.literal(true).optional(),
-  clientStalls: z.literal(true).optional(),
-  restartsAsKafka: z.literal(true).optional(),
-  timingAsKafka: z.literal(true).optional(),
-  movesAsPlans: z.literal(true).optional(),
   lateLoad: z.literal(true).optional(),
   startDate: z.int().min(0).optional(),
   real: z.string().min(1).optional(),
@@ -317,10 +305,6 @@ export function failureFile(
     ...(startDate === undefined ? {} : { startDate }),
     ...(scenario.cluster.zookeeper > 0 &&
       !scenario.cluster.atomicZooKeeperFiles && { fuzzySnapshots: true }),
-    ...(!scenario.cluster.formerClients && { clientStalls: true }),
-    ...(result.real === undefined && !scenario.cluster.formerRestarts && { restartsAsKafka: true }),
-    ...(!scenario.cluster.formerTiming && { timingAsKafka: true }),
-    ...(hasMoves(scenario) && !scenario.cluster.formerMoves && { movesAsPlans: true }),
     ...(result.lateLoad && { lateLoad: true }),
     ...realKafkaOf(result),
     ...(dependencies ? { dependencies } : {}),
@@ -343,46 +327,6 @@ function withFormerZooKeeper(file: FailureFile): FailureFile {
   const cluster = isModel
     ? { atomicZooKeeperFiles: true, ...written }
     : { ...written, zookeeperConfig: { ...written.zookeeperConfig, snapCount: FORMER_SNAP_COUNT } };
-  return { ...file, scenario: { ...file.scenario, cluster } };
-}
-
-/** In earlier releases, the model's clients lacked some of the ways in which Java's stall. */
-function withClientsOfRelease(file: FailureFile): FailureFile {
-  if (file.clientStalls) return file;
-  const cluster = { formerClients: true, ...file.scenario.cluster };
-  return { ...file, scenario: { ...file.scenario, cluster } };
-}
-
-/** In earlier releases, the model's brokers differed from Kafka's just after a restart. */
-function withRestartsOfRelease(file: FailureFile): FailureFile {
-  if (file.restartsAsKafka || file.real !== undefined) return file;
-  const cluster = { formerRestarts: true, ...file.scenario.cluster };
-  return { ...file, scenario: { ...file.scenario, cluster } };
-}
-
-/** In earlier releases, the model's failovers were quicker, a boot could be shorter, and rates were rounded. */
-function withTimingOfRelease(file: FailureFile): FailureFile {
-  if (file.timingAsKafka) return file;
-  const cluster = { formerTiming: true, ...file.scenario.cluster };
-  return { ...file, scenario: { ...file.scenario, cluster } };
-}
-
-function hasMoves({ admin }: Scenario): boolean {
-  return admin.some(({ reassign }) => reassign !== undefined);
-}
-
-/** In earlier releases, the operator sent each move separately. */
-function withMovesOfRelease(file: FailureFile): FailureFile {
-  if (file.movesAsPlans || !hasMoves(file.scenario)) return file;
-  const cluster = { formerMoves: true, ...file.scenario.cluster };
-  return { ...file, scenario: { ...file.scenario, cluster } };
-}
-
-/** In earlier releases, packet loss outlasted its fault. */
-function withLossOfRelease(file: FailureFile): FailureFile {
-  const hasLoss = file.plan.faults.some((fault) => effectsOf(fault).link?.lostPerMille);
-  if (!hasLoss || file.tool.version !== "0.1.0") return file;
-  const cluster = { formerPacketLoss: true, ...file.scenario.cluster };
   return { ...file, scenario: { ...file.scenario, cluster } };
 }
 
@@ -463,7 +407,7 @@ export function* failureFileParts({ inputs, ...file }: FailureFile): Generator<s
 export function parseFailureFile(text: string, name: string): FailureFile {
   const value = parseJson(text, name);
   checkFormat(value, name);
-  const result = failureFileSchema.safeParse(value);
+  const result = failureFileSchema.safeParse(withoutSwitches(value));
   if (!result.success) throw problemOf(result.error.issues[0] as Issue, value, name);
   const { variant } = result.data;
   if (variant !== null && !(variant in VARIANTS) && !isVariantPath(variant)) {
@@ -475,18 +419,24 @@ export function parseFailureFile(text: string, name: string): FailureFile {
       `no variant "${variant}".${suggestion(variant, variants)}`,
     );
   }
-  const file = [
-    withCurrentBugNames,
-    withEmbeddedDefault,
-    withFormerZooKeeper,
-    withLossOfRelease,
-    withClientsOfRelease,
-    withRestartsOfRelease,
-    withTimingOfRelease,
-    withMovesOfRelease,
-  ].reduce((older, migrate) => migrate(older), result.data as FailureFile);
+  const file = [withCurrentBugNames, withEmbeddedDefault, withFormerZooKeeper].reduce(
+    (older, migrate) => migrate(older),
+    result.data as FailureFile,
+  );
   // Files of earlier releases name neither, because they had no choice.
   return { ...file, scenario: withIsolation(file.scenario, "real", "credentials") };
+}
+
+const SWITCHES =
+  /^(former(Timing|Restarts|Clients|Moves|PacketLoss)|clientStalls|(restarts|timing)AsKafka|movesAsPlans)$/;
+
+/** Drops the switches with which earlier releases chose their model, and the markers of those switches. */
+function withoutSwitches(file: { readonly [key: string]: unknown }): object {
+  const without = (fields: object): object =>
+    Object.fromEntries(Object.entries(fields).filter(([key]) => !SWITCHES.test(key)));
+  const scenario = file["scenario"] as { readonly cluster?: object } | null | undefined;
+  if (!scenario?.cluster) return without(file);
+  return { ...without(file), scenario: { ...scenario, cluster: without(scenario.cluster) } };
 }
 
 function parseJson(text: string, name: string): { readonly [key: string]: unknown } {

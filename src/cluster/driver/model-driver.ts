@@ -42,12 +42,10 @@ export class ModelDriver extends ClusterDriver {
     spec: ClusterSpec,
     options: { seed: string; variant?: string | null; startDate?: number },
   ) {
-    // Users' stories and command sequences have stored outputs, which a slower failover would change.
-    const cluster = { formerTiming: true, ...spec.cluster };
     super(new LiveFacts(spec), {
       ...options,
       checked: true,
-      backend: (world, replaced) => modelBackend(world, { ...spec, cluster }, replaced),
+      backend: (world, replaced) => modelBackend(world, spec, replaced),
     });
   }
 

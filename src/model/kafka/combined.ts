@@ -9,14 +9,13 @@ import { type ControllerOptions, QuorumController } from "./quorum-controller/qu
 export function kafkaCombined(
   controller: ControllerOptions,
   broker: BrokerOptions,
-  formerRestarts: boolean = false,
 ): ProcessFactory {
   return startingFromDisk((context) => {
     const shared = new QuorumController(new DiskThreads(context), controller);
     const { clusterId, voters } = controller;
     return kafkaBroker({
       ...broker,
-      quorum: { clusterId, voters, shared, formerRestarts, formerTiming: broker.formerTiming },
+      quorum: { clusterId, voters, shared },
       stopped: () => shared.shutdown(),
     })(context);
   });

@@ -37,8 +37,6 @@ export interface Addresses {
 
 /** The metadata cache, filled by the control plane only [CTL-99, MET-4]. */
 export interface MetadataView {
-  /** The scenario's `cluster.formerRestarts`. */
-  readonly formerRestarts?: boolean;
   isAlive(brokerId: number): boolean;
   /** Null if the broker has no rack, or is not alive. */
   rackOf(brokerId: number): string | null;

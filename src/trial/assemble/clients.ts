@@ -241,7 +241,6 @@ export function operatorOptions(
     deleted: new Set(),
     livePartitions: (topic) =>
       view.deletions.has(topic) ? 0 : (view.topics.get(topic)?.length ?? 0),
-    formerMoves: scenario.cluster.formerMoves === true,
     unfinished: new Map(),
     begun: new Set(),
     clock: { from: null },
@@ -321,7 +320,6 @@ export function addProducers(parts: ClientParts): Producers {
           topics: topicsOf(parts, group.topics),
           script: parts.script,
           rate: group.rate,
-          formerTiming: scenario.cluster.formerTiming,
           start: { delay: parseDuration(group.start ?? "0s") as number, at: null },
           keys: group.keys,
           partitioner: parts.drivers === undefined ? group.partitioner : undefined,

@@ -157,8 +157,8 @@ export function missedInputs({ options, phases, injector, operator }: FinishedTr
 
 /** Describes the faults and actions that did less than they say, whether or not a pass needs them. */
 export function inputNotes(trial: FinishedTrial & { readonly watch: ClusterWatch }): string[] {
-  const { scenario, drawn } = trial.options.scenario;
-  const hasPlans = !isGenerated(drawn, "admin") && !scenario.cluster.formerMoves;
+  const { drawn } = trial.options.scenario;
+  const hasPlans = !isGenerated(drawn, "admin");
   return [...missedInputs(trial), ...(hasPlans ? planNotes(trial.watch.actions.requests) : [])];
 }
 

@@ -36,14 +36,11 @@ const SHOWN: { readonly [id in OfTransactions]: readonly [scenario: string, seed
   "transactional-commits-unfenced": ["stream-application", 8],
 };
 
-/** The timing under which the seeds were found. */
-const OVERRIDES = [{ key: "cluster.formerTiming", value: "true" }];
-
 const UNMODIFIED = new Map<string, string>();
 
 it.each(Object.entries(SHOWN))("%s is caught in %s", (variant, [name, number]) => {
   const seed = String(number);
-  const scenario = resolveScenario(parseSource(claimSource(name)), seed, OVERRIDES);
+  const scenario = resolveScenario(parseSource(claimSource(name)), seed);
   const { violations } = runTrial({ scenario, seed, variant });
   const caught = new Set(violations.map(({ check }) => check));
   const { caughtBy } = TRANSACTIONS_VARIANTS[variant as OfTransactions];

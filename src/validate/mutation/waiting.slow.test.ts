@@ -29,11 +29,7 @@ const SHOWN = {
 
 /** Unrelated model changes can shift the seed, so try a range. */
 const SEEDS = 60;
-/** The seeds were found under this timing. */
-const OVERRIDES = [
-  { key: "focus", value: "none" },
-  { key: "cluster.formerTiming", value: "true" },
-];
+const OVERRIDES = [{ key: "focus", value: "none" }];
 
 it.each(Object.entries(SHOWN))("%s is caught, from seed %i on", (variant, first) => {
   const file = parseSource(findScenario("swarm", process.cwd()));

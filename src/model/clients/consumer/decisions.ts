@@ -65,12 +65,6 @@ export const CONSUMER = {
   /** True if the member rejoins when a heartbeat shows that it was removed [GRP-86]. */
   rejoinsWhenRemoved: (): boolean => true,
 
-  /** True if a classic member's poll waits for a missing coordinator before it does anything else. */
-  awaitsCoordinator: (): boolean => true,
-
-  /** True if `request.timeout.ms` also applies to the requests that follow a JoinGroup [CLI-1]. */
-  timesOutAfterJoin: (): boolean => true,
-
   /** True if the member rediscovers a coordinator that has moved or is unreachable [GRP-2]. */
   looksForCoordinator: (): boolean => true,
 

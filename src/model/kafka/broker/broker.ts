@@ -50,10 +50,6 @@ export interface BrokerOptions {
   readonly addresses: Addresses;
   /** The decisions that a variant replaces. */
   readonly replaced: Replaced<KafkaDecisions>;
-  /** The scenario's `cluster.formerRestarts`. */
-  readonly formerRestarts?: boolean | undefined;
-  /** The scenario's `cluster.formerTiming`. */
-  readonly formerTiming?: boolean | undefined;
   /** Called instead of exiting the process, if the process has something else to stop. */
   readonly stopped?: () => void;
 }
@@ -114,7 +110,6 @@ class Broker implements Process {
       recoverLogs: () => this.#recover(logs),
       decisions,
       rack: options.rack,
-      formerRestarts: options.formerRestarts,
       settings,
       logs,
       topicConfigs,
@@ -129,7 +124,6 @@ class Broker implements Process {
       topicConfigs,
       isrChanger,
       brokerEpoch,
-      formerTiming: options.formerTiming,
     });
     this.#dataPlane = replicas;
     this.#groups = new GroupCoordinator({ ...shared, decisions: decisions.groups, replicas });

@@ -65,8 +65,6 @@ export interface ControlPlaneParts {
   readonly metadata: MetadataCache;
   readonly topicConfigs: KnownTopicConfigs;
   readonly channelTo: (broker: number) => BrokerChannel;
-  /** The scenario's `cluster.formerRestarts`. */
-  readonly formerRestarts?: boolean | undefined;
 }
 
 /** The parts of the broker that the control plane drives. */

@@ -47,8 +47,6 @@ export class MetadataCache implements MetadataView {
    * brokers are known.
    */
   registered: ReadonlyMap<number, RegisteredBroker> | null = null;
-  /** The scenario's `cluster.formerRestarts`. */
-  formerRestarts = false;
   readonly #updated: (cache: CachedMetadata) => void;
 
   constructor(updated: (cache: CachedMetadata) => void) {
@@ -99,7 +97,7 @@ export class MetadataCache implements MetadataView {
    */
   mayJoin(brokerId: number, brokerEpoch: number, hasFetched: boolean): boolean {
     if (this.registered === null) return this.#alive.has(brokerId);
-    if (!hasFetched && !this.formerRestarts) return false;
+    if (!hasFetched) return false;
     const broker = this.registered.get(brokerId);
     if (broker === undefined || broker.fenced || broker.inControlledShutdown) return false;
     return brokerEpoch === -1 || brokerEpoch === broker.epoch;

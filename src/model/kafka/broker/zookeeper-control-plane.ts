@@ -202,7 +202,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
         if (yield* this.#registration.register()) break;
         // A broker that cannot register shuts down in order, which syncs its logs.
         const { disk } = this.#context;
-        if (!this.#parts.formerRestarts && !disk.lying) disk.writeBack();
+        if (!disk.lying) disk.writeBack();
       } catch (error) {
         if (!(error instanceof ZooKeeperFailure)) throw error;
       }

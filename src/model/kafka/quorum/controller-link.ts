@@ -42,8 +42,6 @@ interface PendingRequest {
 export class ControllerLink implements ConnectionHandler<ControllerFrame> {
   readonly #context: ProcessContext;
   readonly #node: number;
-  /** The scenario's `cluster.formerTiming`. */
-  readonly #formerTiming: boolean;
   readonly #clock: Timer;
   readonly #connect: Timer;
   #connection: Connection<ControllerFrame> | null = null;
@@ -53,9 +51,8 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
   /** The earliest time for the next connection attempt. */
   #notBefore = 0;
 
-  constructor(context: ProcessContext, node: number, formerTiming: boolean = false) {
+  constructor(context: ProcessContext, node: number) {
     this.#context = context;
-    this.#formerTiming = formerTiming;
     this.#node = node;
     this.#clock = context.timer(() => this.#checkDeadlines());
     this.#connect = context.timer(() => this.#open());
@@ -154,7 +151,7 @@ export class ControllerLink implements ConnectionHandler<ControllerFrame> {
     const earliest = Math.min(...this.#requests.map(({ deadline }) => deadline));
     const wait = earliest - this.#context.now();
     if (wait > 0) this.#clock.set(wait);
-    else if (this.#connection === null && !this.#formerTiming) this.#failRequests();
+    else if (this.#connection === null) this.#failRequests();
     else this.#lost();
   }
 }

@@ -32,10 +32,10 @@ export interface Transport {
   linkTo(node: number): Link;
 }
 
-export function overNetwork(context: ProcessContext, formerTiming?: boolean): Transport {
+export function overNetwork(context: ProcessContext): Transport {
   return {
     repetitionPauseMs: REPETITION_PAUSE,
-    linkTo: (node) => new ControllerLink(context, node, formerTiming),
+    linkTo: (node) => new ControllerLink(context, node),
   };
 }
 

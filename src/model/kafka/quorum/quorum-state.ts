@@ -33,10 +33,6 @@ export interface QuorumOptions {
   readonly firstVoters?: readonly number[];
   /** True for a broker that joins a running cluster. */
   readonly isNew?: boolean;
-  /** The scenario's `cluster.formerRestarts`. */
-  readonly formerRestarts?: boolean;
-  /** The scenario's `cluster.formerTiming`. */
-  readonly formerTiming?: boolean | undefined;
   readonly clusterId: string;
   readonly config: BrokerConfig;
   readonly decisions: QuorumDecisions;
@@ -204,7 +200,7 @@ export class QuorumState {
       this.#resign([]);
     } else this.#lead(epoch);
     assertRestored(this, stored.epoch);
-    if (this.role.name === "follower" && this.isNewDisk && !this.options.formerRestarts)
+    if (this.role.name === "follower" && this.isNewDisk)
       this.role.lacksAddress = !this.voterIds.includes(leaderId);
     if (!this.isController) return;
     this.options.context.observeStep<ElectionStateLoaded>({

@@ -88,7 +88,7 @@ export class RaftNode {
     this.#peers = new Peers({
       context,
       voters,
-      transport: options.transport ?? overNetwork(context, options.formerTiming),
+      transport: options.transport ?? overNetwork(context),
       requestTimeoutMs: config["controller.quorum.request.timeout.ms"],
       retryBackoffMs: config["controller.quorum.retry.backoff.ms"],
       enter: (work) => this.#enter(work),

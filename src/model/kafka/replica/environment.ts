@@ -18,6 +18,4 @@ export interface ReplicaManagerOptions {
   /** The broker's own epoch; -1 until it is registered. */
   readonly brokerEpoch: () => number;
   readonly decisions: ReplicaDecisions;
-  /** The scenario's `cluster.formerTiming`. */
-  readonly formerTiming?: boolean | undefined;
 }

@@ -34,8 +34,8 @@ export class EpochSyncs {
 
   /** Queues the sync of a new leader epoch. Returns the time from which followers are served. */
   add(leaderEpoch: number): Micros {
-    const { context, decisions, formerTiming } = this.#options;
-    if (leaderEpoch === 0 || formerTiming) return 0;
+    const { context, decisions } = this.#options;
+    if (leaderEpoch === 0) return 0;
     const start = context.now() + this.remaining;
     this.#busyUntil = start + SYNCS_PER_CHECKPOINT * context.disk.syncLatency;
     return decisions.rejectsFetchDuringSync() ? this.#busyUntil : start;

@@ -164,9 +164,9 @@ export class Partition implements HighWatermarkQuestion {
 
   /** No follower can reach it, so it commits its records only if it is the whole ISR. */
   #leadUnregistered(): void {
-    const { context, metadata } = this.#options;
+    const { context } = this.#options;
     reportStep(this.log, { kind: "LeadsUnregistered", isr: this.isr });
-    if (this.isr.length === 1 && !metadata.formerRestarts) this.#raiseHighWatermark(context.now());
+    if (this.isr.length === 1) this.#raiseHighWatermark(context.now());
   }
 
   /** Called when the broker has registered. */

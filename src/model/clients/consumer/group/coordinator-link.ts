@@ -180,7 +180,6 @@ export class CoordinatorLink {
       responded(response);
     };
     this.#network.request(coordinator, api, body, settle, timeoutMs);
-    if (!this.#decisions.timesOutAfterJoin()) return;
     deadline.set(timeoutMs * MILLISECOND);
     this.#deadlines.add(deadline);
   }

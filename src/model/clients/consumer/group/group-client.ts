@@ -80,8 +80,7 @@ export class GroupClient {
    */
   get blocksPoll(): boolean {
     if (!this.#link.isMissing || !this.#topics.subscribed) return false;
-    const { subscription, decisions } = this.#parts;
-    return subscription.partitions.length > 0 && decisions.awaitsCoordinator();
+    return this.#parts.subscription.partitions.length > 0;
   }
 
   get generation(): number {
@@ -133,8 +132,7 @@ export class GroupClient {
    * unless a position is about to move to a new leader, which depends on the result.
    */
   #seekCoordinator(): void {
-    const { subscription, decisions } = this.#parts;
-    if (decisions.awaitsCoordinator() && subscription.hasNewLeader) this.#link.checkConnection();
+    if (this.#parts.subscription.hasNewLeader) this.#link.checkConnection();
     if (this.blocksPoll) this.#link.ready();
   }
 

@@ -35,7 +35,6 @@ export class ControllerForwarder {
   readonly #raft: RaftNode;
   readonly #voters: readonly Voter[];
   readonly #timeoutMs: number;
-  readonly #formerTiming: boolean | undefined;
   readonly #links = new Map<number, ControllerLink>();
   readonly #retry: Timer;
   readonly #queue: Waiting[] = [];
@@ -47,9 +46,7 @@ export class ControllerForwarder {
     raft: RaftNode,
     voters: readonly Voter[],
     timeoutMs: number,
-    formerTiming?: boolean,
   ) {
-    this.#formerTiming = formerTiming;
     this.#context = context;
     this.#raft = raft;
     this.#voters = voters;
@@ -110,7 +107,7 @@ export class ControllerForwarder {
     if (link === undefined) {
       const voter = this.#voters.find(({ id }) => id === leaderId);
       if (voter === undefined) return null;
-      link = new ControllerLink(this.#context, voter.node, this.#formerTiming);
+      link = new ControllerLink(this.#context, voter.node);
       this.#links.set(leaderId, link);
     }
     return link;
