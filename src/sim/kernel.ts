@@ -35,6 +35,8 @@ export interface Kernel {
   readonly checked: boolean;
   /** Whether a failed process assertion ends the run. */
   readonly asserts: boolean;
+  /** Decides how far the timers of each node's first process have run. At 0, they have just started. */
+  readonly phase: number;
   observe(observation: Observation, node: number): void;
   observeStep(step: Observation, node: number): void;
 }

@@ -21,7 +21,7 @@ import { Completion, type Flow, FlowRun } from "./flow.ts";
 import { EventKind, type Kernel, type Task } from "./kernel.ts";
 import type { ConnectionMisrouted, Network } from "./network.ts";
 import type { Observation } from "./observation.ts";
-import type { RandomStream } from "./random.ts";
+import { RandomStream } from "./random.ts";
 import type { Micros } from "./time.ts";
 import { Timer } from "./timer.ts";
 
@@ -66,6 +66,8 @@ interface Waiting {
   readonly data: unknown;
   readonly since: Micros;
 }
+
+const PHASE_STEPS = 10_000;
 
 /** The prefix of the names of the random streams that a machine's processes get. */
 export const streamsOfProcesses = (machine: string): string => `process/${machine}/`;
@@ -175,6 +177,18 @@ export class ProcessContext {
     const timer = new Timer(this, callback);
     timer.set(delay);
     return timer;
+  }
+
+  /**
+   * Returns the delay until the first run of a periodic task, which is `delay` after a restart. A node's first
+   * process stands for one that has been up for long, so it may be anywhere in the task's period.
+   */
+  firstDelay(task: string, delay: Micros, period: Micros = delay): Micros {
+    const { phase } = this.kernel;
+    if (phase === 0 || this.incarnation > 1) return delay;
+    const share = new RandomStream(`${this.name}/${task}`, String(phase)).below(PHASE_STEPS);
+    const elapsed = Math.floor((period / PHASE_STEPS) * share);
+    return delay - elapsed + (elapsed < delay ? 0 : period);
   }
 
   /** Accepts connections to `service` at this node until the process ends. */

@@ -52,6 +52,7 @@ import type { TopicIncarnations } from "./outcome/records/topic-incarnations.ts"
 import type { OutsideClients } from "./outside-clients.ts";
 import { OwnRuntime } from "./own-parts.ts";
 import type { Participant } from "./participant.ts";
+import { phaseOfSeed } from "./phase.ts";
 import type { TrialPhase } from "./result.ts";
 import { FinalReads } from "./settle/final-reads.ts";
 import { expectGroups } from "./settle/group-liveness.ts";
@@ -127,7 +128,10 @@ export class Assembly {
   constructor(options: AssemblyOptions, planned: readonly PlannedTrial[], runAlone: RunAlone) {
     this.options = options;
     if (options.plan != null) checkPlan(options.plan);
-    this.scenario = options.scenario.scenario;
+    const given = options.scenario.scenario;
+    // The result keeps the phase, because the times of its plan depend on it.
+    const phase = given.phase ?? phaseOfSeed(worldSeed(options.seed, given));
+    this.scenario = { ...given, phase };
     const { scenario } = this;
 
     const startDate = options.startDate ?? defaultStartDate(options);
@@ -145,6 +149,7 @@ export class Assembly {
       checked: options.checked,
       limits: options.limits,
       startDate,
+      phase,
       backend: (world, replaced) => (options.cluster ?? modelBackend)(world, scenario, replaced),
       checks: options.invariants === false ? undefined : { facts: this.facts, report },
     });

@@ -424,7 +424,9 @@ export function parseFailureFile(text: string, name: string): FailureFile {
     result.data as FailureFile,
   );
   // Files of earlier releases name neither, because they had no choice.
-  return { ...file, scenario: withIsolation(file.scenario, "real", "credentials") };
+  const scenario = withIsolation(file.scenario, "real", "credentials");
+  // Their load started as soon as the cluster had booted.
+  return { ...file, scenario: { ...scenario, phase: scenario.phase ?? 0 } };
 }
 
 const SWITCHES =

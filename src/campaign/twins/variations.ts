@@ -70,6 +70,7 @@ export function* variationsOf(
   const { scenario, seed, variant, plan } = file;
   const base = { scenario, seed, variant, startDate: recordedStartDate(file) };
   const random = new RandomStream("variations", seed);
+  const { phase: _phase, ...anyPhase } = scenario;
   const reseeded = (turn: number): Twin => ({ ...base, seed: `${seed}-${turn + 1}` });
   const moved = (turn: number): Twin => {
     const most = SHIFTS[turn % SHIFTS.length] as number;
@@ -107,7 +108,11 @@ export function* variationsOf(
   const loaded = (turn: number): Twin => ({ ...afresh(turn), scenario: withSteadyLoad(scenario) });
   // With another seed, a nemesis would choose other faults.
   const isWritten = scenario.nemesis === undefined && scenario.faults.length > 0;
-  const afresh = (turn: number): Twin => (isWritten ? reseeded(turn) : { ...reseeded(turn), plan });
+  // The times of a plan hold only for its own phase.
+  const afresh = (turn: number): Twin => ({
+    ...reseeded(turn),
+    ...(isWritten ? { scenario: anyPhase } : { plan }),
+  });
   const ways = [
     ...(plan.faults.some(({ target }) => steps.has(target))
       ? [0, 1].map((half) => (turn: number) => atSteps(2 * turn + half))

@@ -91,6 +91,8 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     this.#reconnectTimer = context.timer(() => this.#connect());
     this.#observeState();
     this.#connect();
+    const firstPing = context.firstDelay("ping", this.#pingInterval);
+    if (firstPing < this.#pingInterval) context.after(firstPing, () => this.#ping());
   }
 
   get state(): SessionState {
@@ -247,11 +249,14 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
       this.#timer.set(this.#connectTimeout - silence);
       return;
     }
-    if (now - this.#lastSent >= this.#pingInterval) {
-      this.#lastSent = now;
-      this.#connection?.send({ type: "request", cxid: PING_CXID, operation: { op: "ping" } });
-    }
+    if (now - this.#lastSent >= this.#pingInterval) this.#ping();
     this.#armTimer(now);
+  }
+
+  #ping(): void {
+    if (this.#state !== "connected") return;
+    this.#lastSent = this.#context.now();
+    this.#connection?.send({ type: "request", cxid: PING_CXID, operation: { op: "ping" } });
   }
 
   #armTimer(now: Micros): void {

@@ -186,6 +186,11 @@ function build(wrap: Wrap, forFile: boolean) {
         .describe(
           "Shortens the pause before a ZooKeeper client of the model reconnects, in proportion to `timeouts`. Without it, the pause takes up to a second, so the failure of one server can end a shortened session",
         ),
+      phase: wrap(z.number().min(0).lt(1))
+        .optional()
+        .describe(
+          "Where the load starts within the cluster's heartbeats and periodic tasks, from 0 to below 1. At 0, the cluster has just booted. By default the seed decides, so set it only to keep one timing under every seed",
+        ),
       mode: wrap(z.enum(CONTROL_PLANES))
         .optional()
         .describe(

@@ -7,6 +7,7 @@
 
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
+import type { Micros } from "../../../sim/index.ts";
 import {
   Completion,
   type Flow,
@@ -354,7 +355,9 @@ export class Controller {
       yield* takeOver(this.#runtime, this.#parts);
       this.#observe("ControllerTookOver");
       if (this.#options.config["auto.leader.rebalance.enable"]) {
-        this.#balance.set(FIRST_BALANCE_DELAY);
+        // A later controller starts the task when it is elected.
+        const period = epoch === 1 ? this.#balancePeriod : 0;
+        this.#balance.set(this.#process.firstDelay("leader-balance", FIRST_BALANCE_DELAY, period));
       }
     } catch (error) {
       if (error instanceof ControllerMoved) yield* this.#maybeResign();
@@ -398,6 +401,10 @@ export class Controller {
 
   #enqueueBalance(): void {
     this.#enqueue("AutoPreferredReplicaLeaderElection", () => balanceLeaders(this.#runtime));
-    this.#balance.set(seconds(this.#options.config["leader.imbalance.check.interval.seconds"]));
+    this.#balance.set(this.#balancePeriod);
+  }
+
+  get #balancePeriod(): Micros {
+    return seconds(this.#options.config["leader.imbalance.check.interval.seconds"]);
   }
 }

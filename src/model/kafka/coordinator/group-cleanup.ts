@@ -7,6 +7,7 @@ import type {
   OffsetDeleteRequest,
   OffsetDeleteResponse,
 } from "../../../protocol/messages/groups.ts";
+import type { Micros } from "../../../sim/index.ts";
 import { MILLISECOND, type Timer } from "../../../sim/index.ts";
 import { CONSUMER_PROTOCOL } from "../../protocol/consumer-protocol.ts";
 import { assertGroupsExpired, assertMayRemove, assertTopicForgotten } from "./assertions.ts";
@@ -31,15 +32,18 @@ export class GroupCleanup {
     this.#timer = parts.context.timer(() => {
       for (const group of table.all) this.#clean(group, this.#expired(group), "expired");
       assertGroupsExpired(parts, table.all);
-      this.start();
+      this.#timer.set(this.#period);
     });
   }
 
   /** Starts the expiration timer unless it is already running. */
   start(): void {
     if (this.#timer.armed) return;
-    const interval = this.#parts.config["offsets.retention.check.interval.ms"];
-    this.#timer.set(interval * MILLISECOND);
+    this.#timer.set(this.#parts.context.firstDelay("group-expiration", this.#period));
+  }
+
+  get #period(): Micros {
+    return this.#parts.config["offsets.retention.check.interval.ms"] * MILLISECOND;
   }
 
   stop(): void {

@@ -9,7 +9,7 @@
  */
 
 import { lastOffset } from "../../../protocol/records.ts";
-import type { ProcessContext, Timer } from "../../../sim/index.ts";
+import type { Micros, ProcessContext, Timer } from "../../../sim/index.ts";
 import type { TracedBatch } from "../../protocol/traced.ts";
 
 import { type BrokerConfig, isCompacted } from "../config.ts";
@@ -74,7 +74,7 @@ export class LogCleaner {
     this.#backoffMs = config["log.cleaner.backoff.ms"];
     this.#host = host;
     this.#timer = this.#context.timer(() => this.#next());
-    this.#rest();
+    this.#timer.set(this.#context.firstDelay("log-cleaner", this.#backoff));
   }
 
   stop(): void {
@@ -82,8 +82,12 @@ export class LogCleaner {
   }
 
   /** A backoff of 0 is a busy loop in Kafka. Here it polls once per millisecond. */
+  get #backoff(): Micros {
+    return Math.max(this.#backoffMs, 1) * 1000;
+  }
+
   #rest(): void {
-    this.#timer.set(Math.max(this.#backoffMs, 1) * 1000);
+    this.#timer.set(this.#backoff);
   }
 
   #eachOwn(visit: (log: Log) => void): void {

@@ -331,11 +331,14 @@ export class LogManager {
 
   /** A task with a zero or unlimited interval runs once. */
   #every(intervalMs: number, firstMs: number, task: (directory: LogDirectory) => void): void {
+    const isPeriodic = intervalMs > 0 && intervalMs < NO_LIMIT;
     const timer = this.#context.timer(() => {
       this.#each(task);
-      if (intervalMs > 0 && intervalMs < NO_LIMIT) timer.set(intervalMs * 1000);
+      if (isPeriodic) timer.set(intervalMs * 1000);
     });
-    timer.set(firstMs * 1000);
+    // No task starts later than on a broker that has just started.
+    const period = isPeriodic ? Math.min(intervalMs, firstMs) * 1000 : 0;
+    timer.set(this.#context.firstDelay(`log-task-${this.#tasks.length}`, firstMs * 1000, period));
     this.#tasks.push(timer);
   }
 

@@ -10,6 +10,7 @@ import type { RequestBody } from "../../../protocol/apis.ts";
 import { BROKER_RESOURCE } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { QuorumReplica } from "../../../protocol/messages/quorum.ts";
+import type { Micros } from "../../../sim/index.ts";
 import { MILLISECOND, SECOND, type Timer } from "../../../sim/index.ts";
 import type {
   ControllerApi,
@@ -68,6 +69,8 @@ export class ActiveController {
   readonly #unclean: Timer;
   #waiting: Waiting[] = [];
   #over = false;
+  /** True while the cluster's first controller becomes active. */
+  #isFirst = false;
   /** The controller resigned because of its own fault. */
   #isFaulty = false;
 
@@ -97,9 +100,11 @@ export class ActiveController {
     const brokers = [...this.#image.brokers.values()];
     const unfenced = brokers.filter(({ fenced }) => !fenced).map(({ id }) => id);
     this.#term.context.observeStep<ControllerActivated>({ kind: "ControllerActivated", unfenced });
+    this.#isFirst = !this.#image.features.has("metadata.version");
     this.#event(() => {
-      if (!this.#image.features.has("metadata.version")) this.#write(this.#firstRecords());
+      if (this.#isFirst) this.#write(this.#firstRecords());
     });
+    this.#isFirst = false;
     this.#armNoOp();
   }
 
@@ -278,13 +283,18 @@ export class ActiveController {
   }
 
   #armElections(): void {
-    const { config, decisions } = this.#term;
+    const { config, context, decisions } = this.#term;
     const always = decisions.electsPeriodically();
+    // A later controller starts its tasks when it is elected.
+    const delay = (task: string, period: Micros): Micros =>
+      always && this.#isFirst ? context.firstDelay(task, period) : period;
     if (config["auto.leader.rebalance.enable"] && !this.#balance.armed) {
       const interval = config["leader.imbalance.check.interval.seconds"];
-      if (always || this.#partitions.isUnbalanced) this.#balance.set(interval * SECOND);
+      if (always || this.#partitions.isUnbalanced)
+        this.#balance.set(delay("leader-balance", interval * SECOND));
     }
     if (this.#unclean.armed || !(always || this.#partitions.isLeaderless)) return;
-    this.#unclean.set(config["unclean.leader.election.interval.ms"] * MILLISECOND);
+    const interval = config["unclean.leader.election.interval.ms"];
+    this.#unclean.set(delay("unclean-election", interval * MILLISECOND));
   }
 }

@@ -30,7 +30,7 @@ import type {
   ProduceRequest,
   ProduceResponse,
 } from "../../../protocol/messages/data.ts";
-import { DiskError, type Timer } from "../../../sim/index.ts";
+import { DiskError, type Micros, type Timer } from "../../../sim/index.ts";
 import type { DataPlane } from "../contracts.ts";
 import type { Appender } from "../log/appender.ts";
 import type { LogHome } from "../log/log-identity.ts";
@@ -104,7 +104,7 @@ export class ReplicaManager implements DataPlane {
     this.#isrTimer = options.context.timer(() => this.#checkIsrs());
     this.#checkpointTimer = options.context.timer(() => this.#checkpoint());
     options.logs.onDirectoryFailed = (home) => this.#directoryFailed(home);
-    this.#armIsrTimer();
+    this.#isrTimer.set(options.context.firstDelay("isr-expiration", this.#isrPeriod));
   }
 
   get logDirOffline(): boolean {
@@ -123,7 +123,7 @@ export class ReplicaManager implements DataPlane {
   // --- controller requests -----------------------------------------------------------------------
 
   becomeLeaderOrFollower(request: LeaderAndIsrRequest): LeaderAndIsrResponse {
-    if (!this.#checkpointTimer.armed && !this.#shuttingDown) this.#armCheckpointTimer();
+    this.#startCheckpoints();
     const leaders: RoleChange[] = [];
     const followers: RoleChange[] = [];
     const admitted = request.topicStates.map(({ topicName, topicId, partitionStates }) =>
@@ -145,7 +145,7 @@ export class ReplicaManager implements DataPlane {
 
   /** Applies every change to a partition, including those within the current leader epoch [MET-5]. */
   applyMetadata(roles: readonly MetadataRole[]): void {
-    if (!this.#checkpointTimer.armed && !this.#shuttingDown) this.#armCheckpointTimer();
+    this.#startCheckpoints();
     const leaders: RoleChange[] = [];
     const followers: RoleChange[] = [];
     for (const { topic, topicId, state, isUnregistered = false } of roles) {
@@ -370,9 +370,9 @@ export class ReplicaManager implements DataPlane {
 
   // --- periodic tasks, shutdown and failure ------------------------------------------------------
 
-  #armIsrTimer(): void {
+  get #isrPeriod(): Micros {
     const { config, decisions } = this.#options;
-    this.#isrTimer.set(decisions.lagCheckPeriodMs(config["replica.lag.time.max.ms"]) * 1000);
+    return decisions.lagCheckPeriodMs(config["replica.lag.time.max.ms"]) * 1000;
   }
 
   /** Shrinks the ISRs of the partitions that this broker leads [REP-52]. */
@@ -380,18 +380,25 @@ export class ReplicaManager implements DataPlane {
     const now = this.#options.context.now();
     for (const partition of this.#table.all) partition.maybeShrink(now);
     this.#queue.run();
-    this.#armIsrTimer();
+    this.#isrTimer.set(this.#isrPeriod);
   }
 
-  #armCheckpointTimer(): void {
-    const { config } = this.#options;
-    this.#checkpointTimer.set(config["replica.high.watermark.checkpoint.interval.ms"] * 1000);
+  get #checkpointPeriod(): Micros {
+    return this.#options.config["replica.high.watermark.checkpoint.interval.ms"] * 1000;
+  }
+
+  #startCheckpoints(): void {
+    if (this.#checkpointTimer.armed || this.#shuttingDown) return;
+    const { context } = this.#options;
+    this.#checkpointTimer.set(
+      context.firstDelay("highwatermark-checkpoint", this.#checkpointPeriod),
+    );
   }
 
   #checkpoint(): void {
     const { logs, decisions } = this.#options;
     if (decisions.checkpointsHighWatermarks()) logs.checkpointHighWatermarks();
-    if (!this.logDirOffline) this.#armCheckpointTimer();
+    if (!this.logDirOffline) this.#checkpointTimer.set(this.#checkpointPeriod);
   }
 
   prepareShutdown(): void {

@@ -1,7 +1,7 @@
 /** Aborts timed-out transactions and expires unused transactional ids [TXN-30, TXN-31]. */
 
 import { ErrorCode } from "../../../../protocol/errors.ts";
-import type { Timer } from "../../../../sim/index.ts";
+import type { Micros, Timer } from "../../../../sim/index.ts";
 import type { TransactionsScanned } from "../../duty-steps.ts";
 import type { TransactionTimeoutChecked } from "../steps.ts";
 import { assertIdsExpired, assertMayExpire } from "./assertions.ts";
@@ -35,8 +35,9 @@ export class TransactionExpiry {
   /** Starts the timers when the broker first becomes a coordinator. */
   start(): void {
     if (this.#timeouts.armed) return;
-    this.#armTimeouts();
-    this.#armExpiry();
+    const { context } = this.#parts;
+    this.#timeouts.set(context.firstDelay("transaction-abort", this.#timeoutPeriod));
+    this.#expiry.set(context.firstDelay("transactional-id-expiration", this.#expiryPeriod));
   }
 
   stop(): void {
@@ -44,14 +45,14 @@ export class TransactionExpiry {
     this.#expiry.cancel();
   }
 
-  #armTimeouts(): void {
+  get #timeoutPeriod(): Micros {
     const key = "transaction.abort.timed.out.transaction.cleanup.interval.ms";
-    this.#timeouts.set(this.#parts.config[key] * 1000);
+    return this.#parts.config[key] * 1000;
   }
 
-  #armExpiry(): void {
+  get #expiryPeriod(): Micros {
     const key = "transaction.remove.expired.transaction.cleanup.interval.ms";
-    this.#expiry.set(this.#parts.config[key] * 1000);
+    return this.#parts.config[key] * 1000;
   }
 
   /** Uses this broker's clock, although another coordinator may have set the start time. */
@@ -74,7 +75,7 @@ export class TransactionExpiry {
       if (isAborted) this.#ending.fence(home, transaction, () => {});
     }
     context.observeStep<TransactionsScanned>({ kind: "TransactionsScanned" });
-    if (decisions.checksTimeoutsAgain()) this.#armTimeouts();
+    if (decisions.checksTimeoutsAgain()) this.#timeouts.set(this.#timeoutPeriod);
   }
 
   #removeExpired(): void {
@@ -90,7 +91,7 @@ export class TransactionExpiry {
       this.#remove(home, transaction);
     }
     assertIdsExpired(this.#parts.context, kept, expiration);
-    this.#armExpiry();
+    this.#expiry.set(this.#expiryPeriod);
   }
 
   #remove(home: OwnedPartition, transaction: Transaction): void {
