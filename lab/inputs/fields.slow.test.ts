@@ -41,7 +41,7 @@ const ELSEWHERE =
 
 /** The fields that need a real program. The tests in `extensions/services` run those. */
 const OF_PROGRAMS: { readonly [section: string]: string } = {
-  "": "checks compare compare.ignore compare.redis compare.strict effects hostView masks nemesis.load",
+  "": "checks compare compare.ignore compare.redis compare.strict effects hostView nemesis.load",
   "clients.": "library version patch cold module command env producer consumer",
   "apps.0.":
     "module command name note count env envFile aliases ports args dependsOn restartPolicy restart maxRestart ready idle load",

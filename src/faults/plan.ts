@@ -25,4 +25,9 @@ export interface FaultPlan {
   readonly faults: readonly Fault[];
   /** How long the load lasted, if the scenario has no `duration` and its faults or actions needed more time. */
   readonly loadDuration?: Micros;
+  /**
+   * Set if the boot before these faults may have had another length than today's. A trial then moves them, so
+   * that they strike at the same point of the load. `awaitedFetches` says if that boot waited for followers.
+   */
+  readonly otherBoot?: { readonly awaitedFetches: boolean };
 }

@@ -190,7 +190,7 @@ export class Assembly {
     this.own = new OwnRuntime(options.own ?? {}, { ...parts, roles: this.roles, report });
     const trialParts = this.#trialParts(parts.script, report);
     this.participants = this.#participants(trialParts, joined, producers);
-    this.nemesis = options.plan == null ? this.#sampleNemesis() : null;
+    this.nemesis = options.plan == null ? this.sampleNemesis() : null;
     this.overlap = OverlapProof.of(this);
   }
 
@@ -235,10 +235,7 @@ export class Assembly {
       script,
       encodersOf: additions.find(({ encodersOf }) => encodersOf)?.encodersOf,
       drivers: additions.find(({ clients }) => clients)?.clients,
-      lastTransfers:
-        options.endsUnsettled && !scenario.clients
-          ? undefined
-          : LastTransfers.of(world, scenario, control, () => this.lateLoad.owesCommit()),
+      lastTransfers: LastTransfers.of(world, scenario, control, () => this.lateLoad.owesCommit()),
     };
     return { parts, additions };
   }
@@ -263,7 +260,7 @@ export class Assembly {
     };
   }
 
-  #sampleNemesis(): NemesisDraw | null {
+  sampleNemesis(): NemesisDraw | null {
     const { scenario, world, cluster, participants } = this;
     const clients = [...this.workloads, ...participants.flatMap(({ targets = [] }) => targets)];
     return nemesisOf(scenario, world, cluster, clients, this.duration);

@@ -74,13 +74,13 @@ faults:
   expect([violations, loads]).toEqual([[], [hasGap]]);
 });
 
-test("a failure file from before fuzzy snapshots replays without them", () => {
-  const current = run(ensemble("", SNAPSHOTS));
-  const former = run(ensemble("", `${SNAPSHOTS}, atomicZooKeeperFiles: true`));
-  const file = failureFile(current, { version: "0", build: "test" });
-  const replay = (stored) =>
-    runTrial(recordedOptions(parseFailureFile(JSON.stringify(stored), "failure.json"))).fingerprint;
-  expect(former.fingerprint).not.toBe(current.fingerprint);
-  expect(replay(file)).toBe(current.fingerprint);
-  expect(replay({ ...file, fuzzySnapshots: undefined })).toBe(former.fingerprint);
+test("a failure file replays with atomic files only if its scenario asks for them", () => {
+  const fuzzy = run(ensemble("", SNAPSHOTS));
+  const atomic = run(ensemble("", `${SNAPSHOTS}, atomicZooKeeperFiles: true`));
+  expect(atomic.fingerprint).not.toBe(fuzzy.fingerprint);
+  for (const result of [fuzzy, atomic]) {
+    const text = JSON.stringify(failureFile(result, { version: "0", build: "test" }));
+    const replayed = runTrial(recordedOptions(parseFailureFile(text, "failure.json")));
+    expect(replayed.fingerprint).toBe(result.fingerprint);
+  }
 });

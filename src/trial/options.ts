@@ -46,13 +46,6 @@ export interface OptionsOf<Trial> {
   readonly lastPhase?: "chaos" | "final reads";
   /** Idle time between settling and the final reads, in microseconds. It should change no count. */
   readonly idleBeforeFinalReads?: number;
-  /**
-   * Ends the trial as the first five releases did, to repeat a fingerprint that they recorded. Its counts
-   * may be wrong.
-   */
-  readonly endsUnsettled?: boolean;
-  /** Ends the load as release 1.0.0 did, to repeat a trial whose result did not have `lateLoad`. */
-  readonly withoutLateLoad?: boolean;
   /** Replaces the model with another cluster backend. */
   readonly cluster?: (
     world: World,

@@ -14,7 +14,7 @@ export interface PatchComparison {
 }
 
 export function withoutPatch<Kafka extends Partial<RealKafka>>(kafka: Kafka): Kafka {
-  const { patch: _patch, base: _base, sameStart: _sameStart, ...rest } = kafka;
+  const { patch: _patch, base: _base, ...rest } = kafka;
   return rest as Kafka;
 }
 

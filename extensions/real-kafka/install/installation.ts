@@ -45,6 +45,8 @@ const SECOND_LOGGER = /^log4j-core-/;
 const WRITE_ERRORS = ["EACCES", "EPERM", "EROFS", "ENOSPC", "EDQUOT", "ENOTDIR"];
 
 export interface InstallOptions {
+  /** For benchmarks. Changed classes run faster, but a seed is another trial than without them. */
+  readonly compilesChanges?: true;
   /** How JVMs should start. If they cannot start warm, `say` explains why and they start cold. */
   readonly start: JvmStart;
   /** If true, it is an error if JVMs cannot start as requested. */
@@ -108,8 +110,9 @@ async function install(kafka: string, options: InstallOptions): Promise<Installa
     if (image !== undefined) {
       const warm = { ...code, jvmOptions, image };
       if (classes === null) return warm;
-      if (redefined !== undefined && changes.sameStart) return { ...warm, reportsProbes: true };
-      return { ...warm, otherTrial: classes.obstacle ?? "an earlier release recorded it" };
+      if (redefined !== undefined && !options.compilesChanges)
+        return { ...warm, reportsProbes: true };
+      return { ...warm, otherTrial: classes.obstacle ?? "its changed classes were compiled" };
     }
   }
   // The archive is shared, so it is made without the user's options.
@@ -136,14 +139,14 @@ export async function imageOf(
   options: InstallOptions,
   redefined?: string,
 ): Promise<Installation["image"]> {
-  const { say, progress, changes } = options;
+  const { say, progress, compilesChanges } = options;
   const { version, jvmOptions = [] } = installation;
   const task = `warming up a JVM with Kafka ${[version, ...jvmOptions].join(" ")} (once)`;
   try {
     const progressOf = (percent: number): void => progress?.(task, percent);
     const image = await warmImage(installation, { say, progress: progressOf });
     if (redefined === undefined) return image;
-    if (changes?.sameStart) return sameStartImage(image, redefined, say);
+    if (!compilesChanges) return sameStartImage(image, redefined, say);
     return redefinedImage(installation, image, redefined, say);
   } catch (error) {
     return withoutImage(error, options);

@@ -109,7 +109,7 @@ export function imageOptions({ logging, jvmOptions = [] }: Code, classPath: stri
  * Returns a copy of an image in which the jar's classes have been redefined. A redefinition visits all loaded
  * classes, which would cost each node more than its startup. It also discards their compiled code, so for
  * several classes a short warm-up pays off. Unlike with `sameStartImage`, each seed becomes another trial, so
- * this serves only the files of earlier releases and the benchmarks of mutants. Throws NoImage.
+ * this serves only the benchmarks of mutants. Throws NoImage.
  */
 export function redefinedImage(
   kafka: Installation,

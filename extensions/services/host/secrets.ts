@@ -16,8 +16,6 @@ export interface SecretValues {
   readonly credentials?: MaskedTexts;
   /** By variable: every form of its value, including those that are not masked. */
   readonly forms?: ReadonlyMap<string, readonly string[]>;
-  /** True if client, group and transactional IDs are masked too. */
-  readonly masksIds?: boolean;
   /** A request for the values that could not be read, or null. */
   readonly lack: string | null;
 }
@@ -30,14 +28,14 @@ export class Secrets {
   readonly records: ReversibleMasks;
   /** Masks HTTP traffic and Redis commands. */
   readonly traffic: ReversibleMasks;
-  /** Null if the IDs in Kafka's requests are not masked. */
+  /** Masks the IDs in Kafka's requests. Null if there is nothing to mask. */
   readonly ids: ReversibleMasks | null;
   readonly #values: SecretValues["values"];
   readonly #forms: SecretValues["forms"];
   readonly #masks: Masks;
   readonly #credentials: Masks;
 
-  constructor({ values, masked, credentials = masked, forms, masksIds }: SecretValues) {
+  constructor({ values, masked, credentials = masked, forms }: SecretValues) {
     this.#values = values;
     this.#forms = forms;
     this.#masks = new Masks(masked);
@@ -45,7 +43,7 @@ export class Secrets {
     this.hasMasks = masked.size > 0;
     this.records = new ReversibleMasks(this.#masks);
     this.traffic = new ReversibleMasks(this.#masks);
-    this.ids = masksIds && this.hasMasks ? new ReversibleMasks(this.#masks) : null;
+    this.ids = this.hasMasks ? new ReversibleMasks(this.#masks) : null;
   }
 
   reveal<T>(value: T): T {

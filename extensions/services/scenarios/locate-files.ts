@@ -9,6 +9,7 @@ import { mapSecretFiles } from "../../../src/scenario/applications/secret-refere
 import { commandFolder } from "../../../src/scenario/facts.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
+import { isOlder } from "../../../src/util/versions.ts";
 import { isModule } from "../node/source.ts";
 import { lackOfSecrets } from "../secrets/read-secrets.ts";
 
@@ -19,9 +20,9 @@ function mapPaths(scenario: Scenario, change: (path: string) => string): Scenari
   return mapSecretFiles(mapScenarioPaths(scenario, change), change);
 }
 
-/** Releases up to c79291e0 wrote neither field, so these are the values that their files get. */
-const isOfEarlierRelease = ({ scenario }: FailureFile): boolean =>
-  scenario.hostView !== "fixed" && scenario.masks !== "values";
+/** Releases up to c79291e0 named no view of the host, so their files get the real one. */
+const isOfEarlierRelease = ({ scenario, tool }: FailureFile): boolean =>
+  scenario.hostView !== "fixed" && isOlder(tool.version, "1.0.0");
 
 /** An absolute path into the recorded checkout would lead there from every other one. */
 function withRelativePaths(file: FailureFile): FailureFile {

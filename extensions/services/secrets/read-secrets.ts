@@ -142,7 +142,7 @@ function spelledOut(scenario: Scenario): string {
 }
 
 export function readSecrets(scenario: Scenario): SecretValues {
-  const { apps, masks = "values" } = scenario;
+  const { apps } = scenario;
   const references = resolveReferences(scenario);
   const referred = references.map((one) => ({ ...one, value: one.value ?? "" }));
   const envFiles = new Set([
@@ -156,7 +156,6 @@ export function readSecrets(scenario: Scenario): SecretValues {
   );
   const values = new Map(referred.map((one) => [formatReference(one), one.value]));
   const lack = apps.some(({ envFile }) => envFile) ? NOT_READ : lackAmong(references);
-  if (masks === "credentials") return { values, lack, masked: credentials };
   const all = numbered([...referred, ...loaded]).reverse();
   const spelled = spelledOut(scenario);
   const masked = masksOf(all, ({ name, value }) =>
@@ -170,5 +169,5 @@ export function readSecrets(scenario: Scenario): SecretValues {
     const own = partsOf(value).flatMap((part) => [part, ...encodingsOf(part)]);
     getOrCreate(forms, name, () => []).push(...own);
   }
-  return { values, lack, masked, credentials, forms, masksIds: true };
+  return { values, lack, masked, credentials, forms };
 }

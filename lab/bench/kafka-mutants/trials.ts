@@ -29,6 +29,7 @@ export async function trialRunner(
     start: "warm",
     isRequired: true,
     changes: { patch },
+    compilesChanges: true,
     say: console.error,
     progress: progressLines(console.error),
   });

@@ -37,9 +37,8 @@ import type { OutsideFinding, TrialResult, Verdict } from "../../trial/result.ts
 import { STATUSES } from "../../trial/status.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { suggestion } from "../../util/nearest.ts";
-import { withRenamedFields } from "./former-fields.ts";
+import { migrateFailureFile } from "./migration.ts";
 import { inputSchema, toHex } from "./recorded-inputs.ts";
-import { withCurrentBugNames } from "./renamed.ts";
 
 /** The value of `format` in every failure file. */
 export const FAILURE_FORMAT = "kafka-trial failure";
@@ -99,10 +98,8 @@ export interface FailureFile extends KafkaChanges {
   readonly scenarioDigest?: string;
   /** Set for a shipped scenario, whose settings yield to those of `--config`. */
   readonly isShipped?: true;
-  /** Set if ZooKeeper ran without `cluster.atomicZooKeeperFiles`, which older files imply. */
-  readonly fuzzySnapshots?: true;
-  /** The result's `lateLoad`. Without it, a replay ends the load as release 1.0.0 did. */
-  readonly lateLoad?: true;
+  /** Set by the reader if an earlier release's model ran the trial, so that a replay may go differently. */
+  readonly isOfEarlierModel?: true;
   /** What external clients sent. Only format version 2 has it. */
   readonly inputs?: readonly OutsideInput[];
   /** The wall clock at the start, in milliseconds since 1970. The default is 0. */
@@ -125,19 +122,6 @@ export interface FailureFile extends KafkaChanges {
   readonly failOn?: readonly string[];
   /** The scenario's `expect:`, if the trial held but did not meet it. A replay fails until it does. */
   readonly expected?: Expected;
-}
-
-const byEitherName = <Shape extends z.ZodType<object>>(shape: Shape) =>
-  z.preprocess(withRenamedFields, shape);
-
-/** In earlier releases, the load did not wait for applications, and their restart delay did not grow. */
-function withFormerSupervision(scenario: unknown): unknown {
-  const { apps } = (scenario ?? {}) as { readonly apps?: unknown };
-  if (!Array.isArray(apps)) return scenario;
-  return {
-    ...(scenario as object),
-    apps: apps.map((app) => ({ ready: "0s", maxRestart: app?.restart, ...app })),
-  };
 }
 
 const findingShape = {
@@ -175,17 +159,14 @@ export const failureFileSchema = z.strictObject({
   why: z.string().nullable(),
   fingerprint: z.string().regex(/^[0-9a-f]{16}$/, "expected sixteen hex digits"),
   events: z.int().min(0),
-  violations: z.array(byEitherName(z.strictObject(findingShape))),
+  violations: z.array(z.strictObject(findingShape)),
   outside: z.array(
-    byEitherName(
-      z.strictObject({
-        ...findingShape,
-        clause: z.string(),
-        because: z.string(),
-        // Files of the first release have no waiver name.
-        waiver: z.string().default(""),
-      }),
-    ),
+    z.strictObject({
+      ...findingShape,
+      clause: z.string(),
+      because: z.string(),
+      waiver: z.string(),
+    }),
   ),
   untested: z
     .array(
@@ -203,18 +184,18 @@ export const failureFileSchema = z.strictObject({
   warnings: z.array(z.string()).optional(),
   overrides: z.array(z.strictObject({ key: z.string(), value: z.string() })),
   drawn: z.array(z.strictObject({ path: z.string(), value: z.unknown() })),
-  plan: faultPlanSchema,
-  scenario: z.preprocess(withFormerSupervision, byEitherName(scenarioSchema)),
+  plan: faultPlanSchema.extend({
+    otherBoot: z.strictObject({ awaitedFetches: z.boolean() }).optional(),
+  }),
+  scenario: scenarioSchema,
   scenarioDigest: z.string().optional(),
   isShipped: z.literal(true).optional(),
-  fuzzySnapshots: z.literal(true).optional(),
-  lateLoad: z.literal(true).optional(),
+  isOfEarlierModel: z.literal(true).optional(),
   startDate: z.int().min(0).optional(),
   real: z.string().min(1).optional(),
   jvmStart: z.enum(["warm", "cold"]).optional(),
   patch: z.string().min(1).optional(),
   base: z.string().min(1).optional(),
-  sameStart: z.boolean().optional(),
   assertions: z.boolean().optional(),
   zookeeper: z.string().optional(),
   jvmOptions: z.array(z.string()).optional(),
@@ -300,12 +281,9 @@ export function failureFile(
     overrides: overrides.map(({ key, value }) => ({ key, value })),
     drawn: result.drawn,
     plan: planToJson(result.plan),
-    scenario: withIsolation(withPinnedEngines(result), "fixed", "values"),
+    scenario: withHostView(withPinnedEngines(result)),
     ...(namesFiles && directory !== undefined ? { directory } : {}),
     ...(startDate === undefined ? {} : { startDate }),
-    ...(scenario.cluster.zookeeper > 0 &&
-      !scenario.cluster.atomicZooKeeperFiles && { fuzzySnapshots: true }),
-    ...(result.lateLoad && { lateLoad: true }),
     ...realKafkaOf(result),
     ...(dependencies ? { dependencies } : {}),
     ...(failedAt && { failedAt: failedAt.description }),
@@ -315,30 +293,12 @@ export function failureFile(
   };
 }
 
-/** The `snapCount` that warm ZooKeeper servers of earlier releases kept from their warm-up. */
-const FORMER_SNAP_COUNT = 100;
-
-/** In earlier releases, the model of ZooKeeper had only atomic files, and warm servers ignored a setting. */
-function withFormerZooKeeper(file: FailureFile): FailureFile {
-  const written = file.scenario.cluster;
-  const isModel = file.real === undefined;
-  if (file.fuzzySnapshots || written.zookeeper === 0 || (!isModel && file.jvmStart !== "warm"))
-    return file;
-  const cluster = isModel
-    ? { atomicZooKeeperFiles: true, ...written }
-    : { ...written, zookeeperConfig: { ...written.zookeeperConfig, snapCount: FORMER_SNAP_COUNT } };
-  return { ...file, scenario: { ...file.scenario, cluster } };
-}
-
-/** Names the view of the host and the masks in a scenario that runs programs, unless it has them. */
-function withIsolation(
-  scenario: Scenario,
-  hostView: Scenario["hostView"],
-  masks: Scenario["masks"],
-): Scenario {
-  const { apps, checks, clients } = scenario;
-  if (apps.length + checks.length === 0 && clients === undefined) return scenario;
-  return { ...scenario, hostView: scenario.hostView ?? hostView, masks: scenario.masks ?? masks };
+/** Names the view of the host in a scenario that runs programs. A file without one saw the real host. */
+function withHostView(scenario: Scenario): Scenario {
+  const { apps, checks, clients, hostView = "fixed" } = scenario;
+  return apps.length + checks.length === 0 && clients === undefined
+    ? scenario
+    : { ...scenario, hostView };
 }
 
 /** Pins each service to the engine that ran it, and a real one to its exact version. */
@@ -353,14 +313,6 @@ function withPinnedEngines({ scenario, services: engines }: TrialResult): Scenar
     };
   });
   return { ...scenario, services };
-}
-
-/** Files of earlier releases name no engine, because there were only the embedded ones. */
-function withEmbeddedDefault(file: FailureFile): FailureFile {
-  const { scenario } = file;
-  if (scenario.services.every(({ engine }) => engine !== undefined)) return file;
-  const services = scenario.services.map((one) => ({ ...one, engine: one.engine ?? "embedded" }));
-  return { ...file, scenario: { ...scenario, services } };
 }
 
 /** Returns the scenario with `change` applied to the paths of its applications, driver, checks and init scripts. */
@@ -405,9 +357,10 @@ export function* failureFileParts({ inputs, ...file }: FailureFile): Generator<s
 
 /** Parses a failure file. `name` is used in messages. Throws ScenarioError if the text is invalid. */
 export function parseFailureFile(text: string, name: string): FailureFile {
-  const value = parseJson(text, name);
-  checkFormat(value, name);
-  const result = failureFileSchema.safeParse(withoutSwitches(value));
+  const stored = parseJson(text, name);
+  checkFormat(stored, name);
+  const value = migrateFailureFile(stored);
+  const result = failureFileSchema.safeParse(value);
   if (!result.success) throw problemOf(result.error.issues[0] as Issue, value, name);
   const { variant } = result.data;
   if (variant !== null && !(variant in VARIANTS) && !isVariantPath(variant)) {
@@ -419,26 +372,7 @@ export function parseFailureFile(text: string, name: string): FailureFile {
       `no variant "${variant}".${suggestion(variant, variants)}`,
     );
   }
-  const file = [withCurrentBugNames, withEmbeddedDefault, withFormerZooKeeper].reduce(
-    (older, migrate) => migrate(older),
-    result.data as FailureFile,
-  );
-  // Files of earlier releases name neither, because they had no choice.
-  const scenario = withIsolation(file.scenario, "real", "credentials");
-  // Their load started as soon as the cluster had booted.
-  return { ...file, scenario: { ...scenario, phase: scenario.phase ?? 0 } };
-}
-
-const SWITCHES =
-  /^(former(Timing|Restarts|Clients|Moves|PacketLoss)|clientStalls|(restarts|timing)AsKafka|movesAsPlans)$/;
-
-/** Drops the switches with which earlier releases chose their model, and the markers of those switches. */
-function withoutSwitches(file: { readonly [key: string]: unknown }): object {
-  const without = (fields: object): object =>
-    Object.fromEntries(Object.entries(fields).filter(([key]) => !SWITCHES.test(key)));
-  const scenario = file["scenario"] as { readonly cluster?: object } | null | undefined;
-  if (!scenario?.cluster) return without(file);
-  return { ...without(file), scenario: { ...scenario, cluster: without(scenario.cluster) } };
+  return result.data as FailureFile;
 }
 
 function parseJson(text: string, name: string): { readonly [key: string]: unknown } {

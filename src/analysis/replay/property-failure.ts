@@ -6,11 +6,8 @@
 import type { PropertyFailure } from "../../trial/failure/property.ts";
 import type { Summary } from "../summary/summary.ts";
 
-/**
- * `live` is the property's own run. A replay is `identical` to it, `longer` if it only waits longer at the
- * end, or `different` after a change.
- */
-export type Repetition = "live" | "identical" | "longer" | "different";
+/** `live` is the property's own run. A replay is `identical` to it, or `different` after a change. */
+export type Repetition = "live" | "identical" | "different";
 
 /** Puts the property's failure first, because the built-in checks alone may well have passed. */
 export function withPropertyFailure(
@@ -22,9 +19,6 @@ export function withPropertyFailure(
   const notes = {
     live: [],
     identical: [`This result is from the recording. The ${code} itself is not run again.`],
-    longer: [
-      `This result is from the recording, which ended earlier with the same records. The ${code} itself is not run again.`,
-    ],
     different: [
       `This trial differs from the recording, and the ${code} itself is not run again. Rerun the property to see whether it still fails.`,
     ],

@@ -18,6 +18,5 @@ export function recordedOptions(file: FailureFile): TrialOptions {
     variant,
     plan,
     startDate: recordedStartDate(file),
-    withoutLateLoad: file.lateLoad !== true,
   };
 }

@@ -22,7 +22,7 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ["truncated-inside-a-batch", "truncated-inside-batch"],
 ]);
 
-function currentName(stored: string): string {
+export function currentName(stored: string): string {
   return RENAMED.get(stored) ?? stored;
 }
 
@@ -34,19 +34,6 @@ export function withCurrentWaiver<Finding extends { readonly waiver: string }>(
 
 function withCurrentExpectation(expected: Expected): Expected {
   return { ...expected, ...(expected?.outside && { outside: expected.outside.map(currentName) }) };
-}
-
-interface FailureNames {
-  readonly outside: readonly { readonly waiver: string }[];
-  readonly expected?: Expected;
-}
-
-export function withCurrentBugNames<File extends FailureNames>(file: File): File {
-  return {
-    ...file,
-    outside: file.outside.map(withCurrentWaiver),
-    ...(file.expected && { expected: withCurrentExpectation(file.expected) }),
-  };
 }
 
 interface JournalNames {

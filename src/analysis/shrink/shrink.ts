@@ -206,7 +206,8 @@ export class Shrinker {
       ((needsWholeTrial(target) && target.clause === null) || isCustomCheck(outcome.finding)) &&
       !this.#failsWithoutFaults(this.#best.case);
     const { scenario } = request.scenario;
-    const planned = request.plan?.faults.map((fault) => sinceLoad(fault, outcome.loadFrom));
+    const plan = request.plan?.otherBoot ? outcome.trial.injector.recorded() : request.plan;
+    const planned = plan?.faults.map((fault) => sinceLoad(fault, outcome.loadFrom));
     this.#original = {
       ...scenario,
       faults: planned ?? (scenario.nemesis ? [...this.#originalFaults] : scenario.faults),

@@ -8,6 +8,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { withRenamedFields } from "../../analysis/replay/former-fields.ts";
+import { withoutSwitches } from "../../analysis/replay/migration.ts";
 import { withCurrentHeaderNames, withCurrentWaiver } from "../../analysis/replay/renamed.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { type Outside, withKind } from "../../checks/waivers/outside.ts";
@@ -250,8 +251,13 @@ export function readJournalHeader(
     return false;
   });
   const header = first as { readonly kind?: unknown } | null;
-  if (header?.kind === "campaign") return withCurrentHeaderNames(header as WrittenHeader);
-  throw new UsageError(`${option}${argument}: expected the journal of a campaign`);
+  if (header?.kind !== "campaign")
+    throw new UsageError(`${option}${argument}: expected the journal of a campaign`);
+  const written = withCurrentHeaderNames(header as WrittenHeader);
+  return {
+    ...written,
+    ...(written.overrides && { overrides: withoutSwitches(written.overrides) }),
+  };
 }
 
 /**

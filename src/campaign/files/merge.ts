@@ -48,7 +48,6 @@ const SAME = {
   jvmOptions: "its JVM options",
   changedCode: "its changed code (see --patch and --base)",
   firstDifference: "its --first-difference",
-  sameStart: "how its patch was applied, which depends on the release of kafka-trial",
 } as const;
 
 /**

@@ -6,6 +6,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
+import { withoutSwitches } from "../../analysis/replay/migration.ts";
 import { changesOf, type RealKafka } from "../../cluster/backend.ts";
 import { areEquivalent, type Override } from "../../scenario/overrides.ts";
 import { conditionsIn, hasDemands } from "../../trial/failure/requirements.ts";
@@ -107,7 +108,7 @@ function matches(file: Partial<FailureFile>, filter: FailureFilter): boolean {
     (file.variant ?? null) === variant &&
     codeOf(file) === codeOf(kafka ?? {}) &&
     [overrides, kafka ? given : overrides].some((own) =>
-      areEquivalent(own, file.overrides ?? []),
+      areEquivalent(own, withoutSwitches(file.overrides ?? [])),
     ) &&
     (file.verdict !== "held" ||
       !hasDemands(file) ||

@@ -6,7 +6,6 @@ import {
   formatFailureFile,
   parseFailureFile,
 } from "../../analysis/replay/failure-file.ts";
-import { planToJson } from "../../faults/schema.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { type CodeGate, CodeWithheld } from "../code/code-gate.ts";
@@ -59,8 +58,7 @@ export function planReruns(
         ignores: ["variant"],
         own: ownFor(seed),
       });
-      const plan = planToJson(recorded.plan);
-      stored.push({ file, seed, text: formatFailureFile({ ...recorded, plan }) });
+      stored.push({ file, seed, text: formatFailureFile(recorded) });
     } catch (error) {
       if (error instanceof CodeWithheld) {
         gate.close(file);

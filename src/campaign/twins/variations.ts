@@ -6,7 +6,7 @@
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { type Anchor, RecordTimes } from "../../analysis/replay/record-times.ts";
 import type { Twin } from "../../analysis/twins/twin.ts";
-import type { Fault } from "../../faults/plan.ts";
+import type { Fault, FaultPlan } from "../../faults/plan.ts";
 import { APPLICATION_STEPS } from "../../faults/triggers/applications.ts";
 import { watchTrigger } from "../../faults/triggers/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -14,10 +14,13 @@ import { formatStep, parseStep } from "../../scenario/steps/steps.ts";
 import { MILLISECOND, type Micros, parseDuration, RandomStream, SECOND } from "../../sim/index.ts";
 import { recordedStartDate } from "../../trial/assemble/recorded-date.ts";
 import { topicOfKey } from "../../trial/outcome/records/topic-incarnations.ts";
+import type { TrialResult } from "../../trial/result.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 
 /** The triggers that each instance of an application fired. */
 export type Steps = ReadonlyMap<string, readonly string[]>;
+
+export const DEFAULT_VARIATIONS = 20;
 
 /** How far faults move: by a round trip, a batch or a backoff, a fetch's wait, or a heartbeat. */
 const SHIFTS = [2 * MILLISECOND, 50 * MILLISECOND, 500 * MILLISECOND, 3 * SECOND];
@@ -26,6 +29,11 @@ const SHIFTS = [2 * MILLISECOND, 50 * MILLISECOND, 500 * MILLISECOND, 3 * SECOND
 const LEADS = [3 * SECOND, Number.POSITIVE_INFINITY, 50 * MILLISECOND, 500 * MILLISECOND];
 
 const STEADY_LOAD = { rate: 100, records: 2_000 };
+
+/** The file's faults at the times that a replay gave them. */
+export function planAsRun({ plan }: FailureFile, replayed: Pick<TrialResult, "plan">): FaultPlan {
+  return plan.otherBoot === undefined ? plan : { faults: replayed.plan.faults };
+}
 
 /** Runs the trial without its faults, to learn which steps its applications take. */
 export function stepsOf(trial: TrialOptions): Steps {

@@ -6,13 +6,8 @@
  */
 
 import { performance } from "node:perf_hooks";
-import {
-  failureFile,
-  formatFailureFile,
-  parseFailureFile,
-} from "../../analysis/replay/failure-file.ts";
+import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
 import { newerReleaseFor, newerZooKeeperFor } from "../../analysis/replay/newer-release.ts";
-import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
 import { checkRepetition } from "../../analysis/replay/repetition.ts";
 import { formatUnexpectedError } from "../../analysis/summary/format-real.ts";
 import { applicationFlaws } from "../../analysis/summary/headline.ts";
@@ -43,15 +38,8 @@ import { remarksOfTrial } from "../results/remarks.ts";
 import { prepare } from "../trial-request.ts";
 import { compareWithKafka } from "../variants/comparison.ts";
 import { TOOL } from "../version.ts";
-import {
-  type Batch,
-  type HarmShare,
-  isFailure,
-  type Rerun,
-  type SeedTask,
-  type StoredTrial,
-  type TrialSummary,
-} from "./task.ts";
+import { type RerunSummary, type Run, rerunStored } from "./rerun-stored.ts";
+import type { Batch, HarmShare, SeedTask, TrialSummary } from "./task.ts";
 
 /** Options that apply to every trial in the batch, such as the cluster backend. */
 type Otherwise = Partial<TrialOptions> & { readonly extensions?: readonly Extension[] };
@@ -81,7 +69,7 @@ export function runBatch(
     const whole = stored.length === 0 ? batch : { ...batch, verdictOnly: false };
     const run: Run = (optionsOf) =>
       runSeed(name, () => ({ ...optionsOf(), ...otherwise }), whole, task, runCompared);
-    const reruns = stored.map((trial) => rerunStored(trial, run));
+    const reruns = stored.map((trial) => rerunStored(trial, run, otherwise));
     return storedOnly
       ? reruns
       : withPresent(
@@ -89,20 +77,6 @@ export function runBatch(
           run(() => prepared.trialFor(seed)),
         );
   });
-}
-
-type Run = (optionsOf: () => TrialOptions) => TrialSummary;
-type RerunSummary = TrialSummary & { readonly rerun: Rerun };
-
-function rerunStored({ file, text }: StoredTrial, run: Run): RerunSummary {
-  const recorded = parseFailureFile(text, file);
-  const trial = run(() => recordedOptions(recorded));
-  const failedAgain =
-    isFailure(trial) ||
-    trial.requirements.some(({ state }) => state === "failed") ||
-    unmetDemands(recorded, trial).some(({ condition = "" }) => !trial.excused?.includes(condition));
-  const sameFingerprint = trial.fingerprint === recorded.fingerprint;
-  return { ...trial, rerun: { file, failedAgain, sameFingerprint, isExtra: true } };
 }
 
 /** Adds the seed's present trial, which counts only once if it is also a stored one. */

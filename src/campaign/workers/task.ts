@@ -52,6 +52,8 @@ export interface Rerun {
   readonly sameFingerprint: boolean;
   /** False if it is also the present trial of a seed in the range. Otherwise only its file repeats it. */
   readonly isExtra: boolean;
+  /** Set if an earlier model recorded it, and neither it nor a variation fails, although nothing has changed. */
+  readonly isUnrepeatable?: true;
 }
 
 export interface Batch extends TrialRequest, KafkaChanges {

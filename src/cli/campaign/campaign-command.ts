@@ -228,7 +228,8 @@ async function runTrials(
     const file = failureFileOf(session, trial);
     const elapsedMs = io.now() - began;
     store.journal(trial, variant, file, elapsedMs);
-    if (trial.rerun?.failedAgain === false) store.noteQuiet(trial.rerun.file, new Date());
+    if (trial.rerun?.failedAgain === false && !trial.rerun.isUnrepeatable)
+      store.noteQuiet(trial.rerun.file, new Date());
     if (bail === null && isUnmodifiedModel) jobs.found(trial, file);
     count(session, { trial, file }, elapsedMs);
   };

@@ -1,4 +1,5 @@
 /** What a campaign as a whole has left untested: seeds, scenarios and stored failures that did not run. */
+import { NO_LONGER_OCCURS } from "../../analysis/replay/earlier-model.ts";
 import type { CampaignSummary } from "../../campaign/results/summary.ts";
 import { type UntestedRequirement, untested } from "../../scenario/requirement.ts";
 
@@ -19,6 +20,7 @@ const REBUILT = {
 export function untestedSeeds({
   end,
   notRerun,
+  reruns,
   wasRebuilt,
 }: CampaignSummary): UntestedRequirement[] {
   const stop = end?.reason ?? "running";
@@ -37,6 +39,14 @@ export function untestedSeeds({
         },
       ),
     ),
+    ...reruns
+      .filter(({ isUnrepeatable }) => isUnrepeatable)
+      .map(({ file }) =>
+        untested(
+          { kind: "check", name: file },
+          { reason: `${file}: ${NO_LONGER_OCCURS.reason}`, remedy: "Delete that file" },
+        ),
+      ),
   ];
 }
 

@@ -4,7 +4,6 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
-import { repetitionOf } from "../../analysis/replay/recorded-property.ts";
 import { withDecision } from "../../analysis/summary/decided-summary.ts";
 import { type Summary, summarize } from "../../analysis/summary/summary.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
@@ -300,7 +299,11 @@ export function summaryOf(viewed: Viewed, result: Recording["trial"]): Summary {
   const required = { ...demandsOn(question, result), property: file?.property };
   const summary = summarize(result, false, required);
   if (file?.property !== undefined)
-    return withPropertyFailure(summary, file.property, repetitionOf(file, options, result));
+    return withPropertyFailure(
+      summary,
+      file.property,
+      result.fingerprint === file.fingerprint ? "identical" : "different",
+    );
   return withDecision(summary, viewed.decision ?? decideTrial(question, result));
 }
 

@@ -31,6 +31,7 @@ import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import { outputOf } from "../output.ts";
+import { findRecurrence, printNoAnswer } from "../replay/recurring-failure.ts";
 import {
   findingOfHarm,
   type NamedFailure,
@@ -82,6 +83,12 @@ export async function whyCommand(
   io: Io,
 ): Promise<ExitCode> {
   const file = readFailureArgument(argument, options, io);
+  const recurrence = await findRecurrence(file, argument, options, io);
+  if ("path" in recurrence && recurrence.path !== argument)
+    return whyCommand(recurrence.path, options, io);
+  // A harm that the user names need not be the recorded failure.
+  if ("why" in recurrence && typeof options.why !== "string")
+    return printNoAnswer(`${argument}: ${recurrence.why}`, options, io);
   const { viewed, trial } = await readTrial(argument, file, options, io);
   const { say, colors } = outputOf(options, io);
   const { why = true } = options;

@@ -11,7 +11,7 @@ export const NEEDS_REAL_RELEASE = "--kafka: needs the failure file of a trial th
 
 /** Returns the same load and faults on another release, without any recorded patch. Throws UsageError. */
 export function onRelease(file: FailureFile, kafka: string): FailureFile {
-  const { patch: _patch, base: _base, sameStart: _sameStart, scenario, ...recorded } = file;
+  const { patch: _patch, base: _base, scenario, ...recorded } = file;
   if (file.real === undefined) throw new UsageError(NEEDS_REAL_RELEASE);
   if (scenario.rollout !== undefined || scenario.cluster.brokers === 0)
     throw new UsageError("--kafka: does not apply to a rollout, or to a trial without brokers");

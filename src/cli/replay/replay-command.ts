@@ -1,6 +1,7 @@
 /** `trial replay`: repeats the trial in a failure file, and reports whether it still runs the same way. */
 
 import { formatChange } from "../../analysis/replay/changed-scenario.ts";
+import { mayRunOtherCode, OF_EARLIER_MODEL } from "../../analysis/replay/earlier-model.ts";
 import { Exposure } from "../../analysis/replay/exposure.ts";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
@@ -145,6 +146,7 @@ async function replayFailure(
     differences.push(`${file.variant} has changed since the recording, and runs as it is now`);
   const below = [
     field("Replayed", compareWithRecording(file, result)),
+    ...items("Note", file.isOfEarlierModel ? [earlierModelNote(replay)] : []),
     ...items("Changed", differences),
   ];
   const commands = [...replayCommands(path, options), ...newestCommands(result, path, options)];
@@ -186,6 +188,13 @@ function briefLines(
   ];
 }
 
+function earlierModelNote({ file, result }: Replay): string {
+  const caveat = mayRunOtherCode(file, result.dependencies)
+    ? ", so a pass shows a fix only if you have changed your code since"
+    : "";
+  return OF_EARLIER_MODEL + caveat;
+}
+
 function recordingJson(file: FailureFile, result: TrialResult): object {
   return {
     sameFingerprint: result.fingerprint === file.fingerprint,
@@ -194,6 +203,7 @@ function recordingJson(file: FailureFile, result: TrialResult): object {
     recordedFingerprint: file.fingerprint,
     recordedVerdict: file.verdict,
     recordedBy: file.tool,
+    ...(file.isOfEarlierModel && { isOfEarlierModel: true }),
   };
 }
 

@@ -15,6 +15,7 @@ import { LOSS } from "../../explore/partition/harms/record-harms.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import type { FailOn } from "../../trial/failure/conditions.ts";
 import { conditionsIn, hasDemands } from "../../trial/failure/requirements.ts";
+import { isVariantPath } from "../../trial/variant/names.ts";
 import { NEVER_DIFFERED } from "../../trial/variant/report.ts";
 import type { ReplayChanges } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -42,6 +43,10 @@ export interface ReplayRequest {
   readonly hasFailed: boolean;
   /** True if the variant may always agree with Kafka, because it was edited or had no part in the failure. */
   readonly isRepair: boolean;
+  /** True if a release or the variant is not the recorded one, in a way that a replay cannot undo. */
+  readonly hasOtherCode: boolean;
+  /** The variant in the file, before any flag replaced it. */
+  readonly recordedVariant: string | null;
   /** Takes the copy of the recorded property through the gate. */
   readonly admitsCopy: () => boolean;
 }
@@ -53,15 +58,26 @@ export function readReplayVariant(variant: string | undefined, cwd: string): str
 
 /** Throws UsageError or ScenarioError. */
 export function readReplayRequest(path: string, flags: ReplayChanges, io: Io): ReplayRequest {
-  const { kafka, zookeeper, patch, allowKnownBugs } = flags;
-  const given = readReplayVariant(flags.variant, io.cwd);
-  const isReplaced = flags.variant !== undefined;
-  const gate = gateOf(io);
+  const { kafka, zookeeper, patch } = flags;
   const replacedBy = { variant: flags.variant, patch: patch ?? kafka, base: kafka, zookeeper };
   const ignores = (["variant", "patch", "base", "zookeeper"] as const).filter(
     (field) => replacedBy[field] !== undefined,
   );
-  const stored = readFailureFile(path, io.cwd, gate, { ignores, acceptsFewerChecks: true });
+  const stored = readFailureFile(path, io.cwd, gateOf(io), { ignores, acceptsFewerChecks: true });
+  return replayRequestOf(stored, path, flags, io);
+}
+
+/** Like `readReplayRequest`, for a file that is already open. */
+export function replayRequestOf(
+  stored: OpenedFailure,
+  path: string,
+  flags: ReplayChanges,
+  io: Io,
+): ReplayRequest {
+  const { kafka, zookeeper, patch, allowKnownBugs } = flags;
+  const given = readReplayVariant(flags.variant, io.cwd);
+  const isReplaced = flags.variant !== undefined;
+  const gate = gateOf(io);
   if (given !== null && stored.real !== undefined)
     throw new UsageError(`--variant ${given}: changes the model, but ${path} ran on real Kafka`);
   const variant = isReplaced ? given : stored.variant;
@@ -102,6 +118,14 @@ export function readReplayRequest(path: string, flags: ReplayChanges, io: Io): R
     addedConditions: readFailOn(added, allowKnownBugs),
     hasFailed,
     isRepair: hasFailed && (isEdited || needsNoVariant),
+    hasOtherCode:
+      patched.real !== stored.real ||
+      patched.zookeeper !== stored.zookeeper ||
+      patched.patch !== stored.patch ||
+      (stored.variant !== null &&
+        isVariantPath(stored.variant) &&
+        (variant !== stored.variant || isEdited)),
+    recordedVariant: stored.variant,
     admitsCopy: () =>
       gate.admits(path, [propertyCopy(propertyPathOf(path))], "the property was not evaluated"),
   };

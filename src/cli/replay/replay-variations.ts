@@ -6,7 +6,13 @@ import type { RecordTimes } from "../../analysis/replay/record-times.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { rateOf } from "../../campaign/results/odds.ts";
 import type { TwinResult } from "../../campaign/twins/twin-job.ts";
-import { anchorsOf, stepsOf, variationsOf } from "../../campaign/twins/variations.ts";
+import {
+  anchorsOf,
+  DEFAULT_VARIATIONS,
+  planAsRun,
+  stepsOf,
+  variationsOf,
+} from "../../campaign/twins/variations.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
@@ -49,26 +55,33 @@ export interface Variations {
   readonly isInterrupted: boolean;
 }
 
-const DEFAULT_VARIATIONS = 20;
-
 /** Throws UsageError. */
 export function readVariationLimits(options: VariationOptions): VariationLimits {
   const planned = readCount("--variations", options.variations, 0) ?? DEFAULT_VARIATIONS;
   return { ...readTwinLimits(options), planned };
 }
 
-/** Call it for a failure that now passes. Returns null if there is nothing to vary. */
+/**
+ * Call it for a failure that now passes. Returns null if there is nothing to vary. The variation that fails
+ * is stored, unless these are a control.
+ */
 export async function runVariations(
   replay: ReplayRequest & { readonly trial: TrialOptions; readonly result: TrialResult },
   recorded: RecordTimes | null,
   limits: VariationLimits,
   io: Io,
+  { isControl = false } = {},
 ): Promise<Variations | null> {
   const { file, trial, result, conditions: sought } = replay;
   // Recorded clients cannot react to another timing.
   const canVary = file.inputs === undefined && limits.planned > 0;
   if (!canVary || result.fingerprint === file.fingerprint) return null;
-  const twins = variationsOf(file, stepsOf(trial), anchorsOf(trial, recorded));
+  const plan = planAsRun(file, result);
+  const twins = variationsOf(
+    { ...file, plan },
+    stepsOf(trial),
+    anchorsOf({ ...trial, plan }, recorded),
+  );
   const { planned } = limits;
   const tally = { planned, passed: 0, inconclusive: 0 };
   let failure = undefined as TwinResult["failure"];
@@ -94,7 +107,12 @@ export async function runVariations(
           }
         }
       });
-      const failed = failure === undefined ? null : stored(failure, replay, io);
+      const failed =
+        failure === undefined
+          ? null
+          : isControl
+            ? { ...failure, file: null }
+            : stored(failure, replay, io);
       return { ...tally, failed, isInterrupted: failed === null && runner.isInterrupted };
     },
   );

@@ -1,9 +1,9 @@
 /** Decides whether a replayed failure remains, is fixed, or was not tested. */
 
+import { mayRunOtherCode, NO_LONGER_OCCURS } from "../../analysis/replay/earlier-model.ts";
 import { Exposure } from "../../analysis/replay/exposure.ts";
 import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
 import { RecordTimes } from "../../analysis/replay/record-times.ts";
-import { repetitionOf } from "../../analysis/replay/recorded-property.ts";
 import {
   isOfStoredRecords,
   whyDecisionUnreached,
@@ -16,7 +16,11 @@ import { assertChecksHeld } from "../../api/assert-checks.ts";
 import { assertedChecks, recheckProperty } from "../../campaign/twins/property-recheck.ts";
 import { failedConditions, failureUnder } from "../../campaign/twins/twin-job.ts";
 import { locateVariant } from "../../campaign/variants/variant-files.ts";
-import { failed, type Requirement } from "../../scenario/requirement.ts";
+import {
+  failed,
+  type Requirement,
+  untested as untestedRequirement,
+} from "../../scenario/requirement.ts";
 import { type Decision, decide } from "../../trial/gate/decide.ts";
 import { requirementsOf } from "../../trial/gate/question.ts";
 import type { TrialResult, Verdict } from "../../trial/result.ts";
@@ -24,6 +28,7 @@ import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
 import type { Variant } from "../../trial/variant/variant.ts";
 import { firstLineOf } from "../../util/first-line.ts";
+import type { Io } from "../io.ts";
 import type { Output } from "../output.ts";
 import type { ReplayRequest } from "./replay-request.ts";
 import {
@@ -88,7 +93,46 @@ export async function judgeReplay(
   const doubt = variations?.isInterrupted
     ? "it was interrupted"
     : (whyUntested(replay, control) ?? whyTooFew(variations, file.verdict));
-  return verdictOn(doubt === null ? summary : inDoubt(summary, doubt), variations);
+  if (doubt !== null) return verdictOn(inDoubt(summary, doubt), variations);
+  if (!hasFailed || !(await isGoneByItself(replay, control, limits, io)))
+    return verdictOn(summary, variations);
+  return verdictOn(inDoubt(summary, NO_LONGER_OCCURS.reason), variations, [
+    untestedRequirement(FIX, NO_LONGER_OCCURS),
+  ]);
+}
+
+/** True if the trial has the failure that the file is about, or another one. */
+export function failsAgain(replay: Replay): boolean {
+  const { conditions, result } = replay;
+  return (
+    failureUnder(conditions, result) !== null || summaryOf(replay, false).status === "violated"
+  );
+}
+
+/**
+ * Call it if neither the replay nor a variation has failed. For a file of an earlier model, that shows a fix
+ * only if the failure still occurs without the user's changes. An edit of their code cannot be undone here.
+ */
+async function isGoneByItself(
+  replay: Replay,
+  control: Control | null,
+  limits: VariationLimits,
+  io: Io,
+): Promise<boolean> {
+  const { file, trial, result, formerScenario, recordedVariant: variant } = replay;
+  if (!file.isOfEarlierModel || replay.hasOtherCode || mayRunOtherCode(file, result.dependencies))
+    return false;
+  if (replay.changes.length === 0) return true;
+  const asRecorded = { ...(control?.trial ?? trial), variant };
+  const unchanged = {
+    ...replay,
+    file: { ...file, scenario: formerScenario ?? file.scenario, variant },
+    trial: asRecorded,
+    result: control !== null && variant === file.variant ? control.result : runTrial(asRecorded),
+  };
+  if (failsAgain(unchanged)) return false;
+  const variations = await runVariations(unchanged, null, limits, io, { isControl: true });
+  return variations?.failed == null;
 }
 
 /** Variations are a sample. One that proves nothing is left out, unless the recording proved nothing too. */
@@ -119,7 +163,8 @@ function summaryOf(replay: Replay, verbose: boolean): Summary {
   const { file, trial, result, conditions, formerScenario } = replay;
   const { property } = conditions;
   if (property === undefined) return summarize(result, verbose, file);
-  const repetition = formerScenario === null ? repetitionOf(file, trial, result) : "different";
+  const isIdentical = formerScenario === null && result.fingerprint === file.fingerprint;
+  const repetition = isIdentical ? "identical" : "different";
   if (repetition !== "different" || result.verdict !== "held")
     return withPropertyFailure(summarize(result, verbose, file), property.failure, repetition);
   const { failure, isUnknown, isOfHarm, note } = recheckProperty(

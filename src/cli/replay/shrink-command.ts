@@ -24,6 +24,7 @@ import {
 } from "../../analysis/summary/summary.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { joinPath, legalName } from "../../campaign/files/paths.ts";
+import type { OpenedFailure } from "../../campaign/files/read-failure.ts";
 import { folderName, Store } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
@@ -62,6 +63,7 @@ import {
 } from "../request/named-trial.ts";
 import { clusterOptionsOf, realOverrides } from "../request/real-option.ts";
 import { gateOf } from "../stored-code.ts";
+import { findRecurrence, printNoAnswer } from "./recurring-failure.ts";
 import {
   type Choice,
   chooseTarget,
@@ -92,8 +94,15 @@ export async function shrinkCommandLine(
   validateFilters(options);
   const budgetMs = readBudget(options.budget);
   const say = printerOf(io, options.json === true);
-  const { input, choice, kafka, file } = await readInput(argument, options, io);
-  if (typeof choice === "string") return nothing(`${argument}: ${choice}`, options, io);
+  const file = readShrinkable(argument, options, io);
+  const recurrence = await findRecurrence(file, argument, {}, io);
+  if ("path" in recurrence && recurrence.path !== argument)
+    return shrinkCommandLine(recurrence.path, options, io);
+  // A finding that the user names need not be the recorded failure.
+  if ("why" in recurrence && (options.check ?? options.clause) === undefined)
+    return printNoAnswer(`${argument}: ${recurrence.why}`, options, io);
+  const { input, choice, kafka } = await readInput(argument, file, options, io);
+  if (typeof choice === "string") return printNoAnswer(`${argument}: ${choice}`, options, io);
   const { target, keepSettings, note, scope } = choice;
   if (scope !== undefined) say([field("Limits", scope), ""]);
   if (note !== undefined) say([field("Property", note), ""]);
@@ -111,7 +120,7 @@ export async function shrinkCommandLine(
     );
   } catch (error) {
     if (!(error instanceof NotReproduced)) throw error;
-    return nothing(`${argument}: ${error.message} any more: nothing to shrink`, options, io);
+    return printNoAnswer(`${argument}: ${error.message} any more: nothing to shrink`, options, io);
   }
   const isModelOnly = kafka === null && input.scenario.scenario.apps.length === 0;
   const isQuick = isModelOnly && io.now() - began < QUICK_TRIAL_MS;
@@ -136,22 +145,26 @@ export async function shrinkCommandLine(
   return interrupted ? ExitCode.INTERRUPTED : ExitCode.HELD;
 }
 
+/** Returns null if the argument names a scenario. Throws UsageError. */
+function readShrinkable(argument: string, options: NamingOptions, io: Io): OpenedFailure | null {
+  if (readCallFile(argument, io.cwd) !== null) {
+    throw new UsageError(
+      `${argument}: records the calls of a test, which only fast-check can shrink`,
+    );
+  }
+  return readFailureArgument(argument, options, io);
+}
+
 async function readInput(
   argument: string,
+  file: FailureFile | null,
   options: ShrinkCommandOptions,
   io: Io,
 ): Promise<{
   readonly input: Input;
   readonly choice: Choice | string;
   readonly kafka: RealKafka | null;
-  readonly file: FailureFile | null;
 }> {
-  if (readCallFile(argument, io.cwd) !== null) {
-    throw new UsageError(
-      `${argument}: records the calls of a test, which only fast-check can shrink`,
-    );
-  }
-  const file = readFailureArgument(argument, options, io);
   const { trial, backend, kafka } =
     file === null
       ? await readScenarioArgument(argument, options, "that failed", io)
@@ -166,13 +179,7 @@ async function readInput(
     readFailure({ ...input, ...backend }, isNamed ? withoutProperty(file) : file, argument, io),
   );
   const own = typeof choice === "string" ? undefined : choice.own;
-  return { input: { ...input, backend: { ...backend, ...(own && { own }) } }, choice, kafka, file };
-}
-
-function nothing(message: string, { json }: ShrinkCommandOptions, io: Io): ExitCode {
-  io.err(`${message}\n`);
-  if (json === true) io.out(jsonLine({ error: { message } }));
-  return ExitCode.UNKNOWN;
+  return { input: { ...input, backend: { ...backend, ...(own && { own }) } }, choice, kafka };
 }
 
 /** A scenario file with the best result so far, which remains if the command is ended. */

@@ -2,6 +2,7 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { OF_EARLIER_MODEL } from "../../analysis/replay/earlier-model.ts";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { scenarioText } from "../../analysis/shrink/regression.ts";
 import { withheldChecks } from "../../campaign/code/code-gate.ts";
@@ -59,6 +60,8 @@ export function readFailureArgument(
   if (!argument.endsWith(".json")) return null;
   rejectScenarioFlags(options);
   const file = readFailureFile(argument, io.cwd, gateOf(io), use);
+  if (file.isOfEarlierModel)
+    io.err(`note: ${argument}: ${OF_EARLIER_MODEL}, so its trial may go differently now\n`);
   printUntested(file.untested?.map(({ reason }) => reason) ?? file.warnings ?? [], io);
   return file;
 }

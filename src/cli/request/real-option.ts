@@ -65,7 +65,6 @@ export function readChanges(options: RealOptions, { cwd }: Pick<Io, "cwd">): Kaf
   return changesOf({
     patch: patch && resolve(cwd, patch),
     base: base === undefined ? base : readBase(base, cwd),
-    sameStart: patch !== undefined || base !== undefined,
     assertions,
     jvmOptions,
     zookeeper: zookeeper === undefined ? zookeeper : fixable(() => zooKeeperNamed(zookeeper)),

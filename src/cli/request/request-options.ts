@@ -124,7 +124,8 @@ function forEnsembles(
     files.some(({ cluster }) => !isFields(cluster) || cluster["brokers"] !== 0) ||
     overrides.some(({ key }) => key.endsWith("brokers"));
   // The user's own jars and classes may be ZooKeeper's.
-  if (kafka === null || hasBrokers || options.real !== true || kafka.sameStart) return request;
+  const isOwnCode = options.real !== true || (kafka?.patch ?? kafka?.base) !== undefined;
+  if (kafka === null || hasBrokers || isOwnCode) return request;
   return {
     ...request,
     kafka: { zookeeper: ZOOKEEPER_RELEASE, ...kafka, real: ZOOKEEPER_ALONE },

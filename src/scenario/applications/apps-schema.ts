@@ -130,21 +130,7 @@ export function nameOfModule(module: string): string {
   return /^[a-z]/.test(word) ? word.replace(/[-0-9]+$/, "") : "app";
 }
 
-/** The fields that keep the user's machine out of a trial. */
-export function isolationFields() {
-  return { hostView: hostViewSchema(), masks: masksSchema() };
-}
-
-function masksSchema() {
-  return z
-    .enum(["values", "credentials"])
-    .optional()
-    .describe(
-      "What a trial masks in all that it records. With `values`, the default, that is every value from a reference or a `.env` file. With `credentials`, which is how failure files of earlier releases replay, it is only those that look like credentials, and no client or group IDs",
-    );
-}
-
-function hostViewSchema() {
+export function hostViewSchema() {
   return z
     .enum(["fixed", "real"])
     .optional()

@@ -15,7 +15,7 @@ import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
 import { readSize } from "../../util/bytes.ts";
 import { COMMIT_POLICIES, SUBSCRIPTIONS } from "../../workloads/consume-in-group.ts";
 import { ANY_NUMBER_OPEN, PARTITIONERS } from "../../workloads/produce.ts";
-import { appsSchema, checksSchema, isolationFields } from "../applications/apps-schema.ts";
+import { appsSchema, checksSchema, hostViewSchema } from "../applications/apps-schema.ts";
 import { compareSchema, effectsSchema } from "../applications/effects-schema.ts";
 import { httpSchema } from "../applications/http-schema.ts";
 import { recordSchemaFields } from "../applications/record-schemas.ts";
@@ -40,7 +40,6 @@ import { adminSchema, maintenanceSchema } from "./admin-schema.ts";
 import { withUnits } from "./amount-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema } from "./ending-schema.ts";
-import { FORMER_CLUSTER_FIELDS } from "./former-fields.ts";
 import { generationFields } from "./generation-schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { owedSchema } from "./owed-schema.ts";
@@ -272,7 +271,12 @@ function build(wrap: Wrap, forFile: boolean) {
             .default({})
             .describe("The settings of the ZooKeeper servers"),
           ...REAL_CLUSTER_FIELDS,
-          ...FORMER_CLUSTER_FIELDS,
+          atomicZooKeeperFiles: z
+            .boolean()
+            .optional()
+            .describe(
+              "Makes the model's ZooKeeper snapshots instant, and its snapshots, epoch files and log headers durable at once. Real ZooKeeper is worse than that, so this is only for the counterexamples of a search, which has no files",
+            ),
         })
         .prefault({})
         .describe("The servers: the brokers, and either ZooKeeper or KRaft controllers"),
@@ -510,7 +514,7 @@ function build(wrap: Wrap, forFile: boolean) {
       checks: checksSchema(),
       effects: effectsSchema(),
       compare: compareSchema(),
-      ...isolationFields(),
+      hostView: hostViewSchema(),
       notCovered: z
         .array(z.string().min(1))
         .optional()

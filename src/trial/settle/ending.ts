@@ -4,7 +4,7 @@ import { THROTTLED } from "../../checks/causes/replication/throttled.ts";
 import type { Finding } from "../../checks/finding.ts";
 import { convergence, every, notConverged, Stalls } from "../../cluster/convergence.ts";
 import type { Pending } from "../../cluster/liveness.ts";
-import { hasFollowerAhead, pendingMetadata, pendingServers } from "../../cluster/liveness.ts";
+import { hasFollowerAhead, pendingServers } from "../../cluster/liveness.ts";
 import { effectsOf } from "../../faults/plan.ts";
 import type { ClusterSettled } from "../../model/kafka/duty-steps.ts";
 import type { PartitionView } from "../../observe/state/partition-view.ts";
@@ -36,7 +36,6 @@ export class Ending {
   /** The clients that had not recovered when their waits ended. */
   readonly unrecovered: Unrecovered[] = [];
   readonly #parts: Assembly;
-  readonly #settles: boolean;
   readonly #blockingSetting: BlockingSetting;
   #hasConverged = false;
   /** True if the cluster has converged, apart from replicas that a throttle keeps behind. */
@@ -46,8 +45,6 @@ export class Ending {
   constructor(parts: Assembly) {
     this.#parts = parts;
     this.#blockingSetting = watchBlockingSettings(parts.scenario, parts.world);
-    this.#settles = parts.options.endsUnsettled !== true;
-    if (!this.#settles) parts.liveness.pendingServers = pendingMetadata;
   }
 
   run(): void {
@@ -63,8 +60,7 @@ export class Ending {
       run();
       parts.endPhase(name, from);
     }
-    if (this.#settles && this.#hasConverged && parts.cluster.brokers.length > 0)
-      this.#awaitMetadata();
+    if (this.#hasConverged && parts.cluster.brokers.length > 0) this.#awaitMetadata();
     if (!parts.reporter.stopped) parts.cluster.backendChecks?.finish();
   }
 
@@ -104,11 +100,10 @@ export class Ending {
     const isBlocked = this.#parts.lateLoad.watchBlockedWriters();
     const written = (): boolean => reporter.stopped || !isBlocked();
     // Restarts take time, which is not part of the load's duration.
-    this.#parts.clients.control.stopped = this.#settles && written();
+    this.#parts.clients.control.stopped = written();
     this.#parts.restarts.restartBrokers();
     if (!written()) world.runUntilCondition(every(20, written), until);
     this.#parts.clients.control.stopped = true;
-    this.#parts.clients.readers.stopped = !this.#settles;
     for (const participant of participants) participant.stopLoad?.();
   }
 
@@ -122,11 +117,10 @@ export class Ending {
   #converge(): void {
     const { world, scenario, reporter, options } = this.#parts;
     this.#parts.outsideClients?.settle(reporter.isStopped);
-    if (this.#converges() && this.#settles && this.#parts.lateLoad.resumeProducers())
-      this.#converges();
+    if (this.#converges() && this.#parts.lateLoad.resumeProducers()) this.#converges();
     if (reporter.stopped) return;
     this.#awaitWriters();
-    if (this.#settles) this.#awaitTruncations();
+    this.#awaitTruncations();
     this.#awaitReaders();
     this.#liftLimits();
     this.#parts.health.end();
@@ -167,10 +161,9 @@ export class Ending {
 
   #converges(): boolean {
     const { world, cluster, liveness, scenario, reporter, restarts } = this.#parts;
-    // An operation that was delayed past healing may leave another broker in need of a restart.
-    const needsRestarts = (): boolean => this.#settles && restarts.areDue;
     const backlogs = new Backlogs(this.#parts);
-    const isInterrupted = (): boolean => reporter.stopped || needsRestarts() || backlogs.areOverdue;
+    // An operation that was delayed past healing may leave another broker in need of a restart.
+    const isInterrupted = (): boolean => reporter.stopped || restarts.areDue || backlogs.areOverdue;
     let stalls = new Stalls(liveness);
     const wait = (until: Micros = world.now + longestWait(scenario)): Finding | null => {
       const from = world.now;
@@ -183,7 +176,7 @@ export class Ending {
     };
     let missed = wait();
     while (!reporter.stopped && isInterrupted()) {
-      if (needsRestarts()) restarts.restartBrokers();
+      if (restarts.areDue) restarts.restartBrokers();
       if (backlogs.areOverdue) backlogs.giveUp();
       missed = wait();
     }
@@ -256,7 +249,7 @@ export class Ending {
     this.unrecovered.push(...(transfers?.unrecovered ?? []));
     const hasArrived = (): boolean =>
       reporter.stopped || !world.network.isInTransit("Produce.request");
-    if (!this.#settles || !this.#hasConverged || hasArrived()) return;
+    if (!this.#hasConverged || hasArrived()) return;
     const until = world.now + longestWait(scenario);
     world.runUntilCondition(every(100, hasArrived), until);
     const ends = this.#parts.liveness.logEnds();
@@ -278,8 +271,8 @@ export class Ending {
     const { world, clients, reporter, scenario, participants } = this.#parts;
     const { isStopped } = reporter;
     const { busy } = clients.members;
-    const readers = this.#settles ? new CatchingUp(clients, this.#isServing) : null;
-    readers?.wait(isStopped);
+    const readers = new CatchingUp(clients, this.#isServing);
+    readers.wait(isStopped);
     finishStreams(world, busy, isStopped);
     if (this.#checksRecovery && this.#hasConverged) {
       for (const finding of stalledStreams(world, busy, isStopped)) reporter.report(finding);
@@ -289,8 +282,8 @@ export class Ending {
       for (const unread of participant.settle?.(isStopped) ?? [])
         this.unrecovered.push({ ...unread, of: "reads", error: null, reason });
     }
-    if (scenario.streams !== undefined || scenario.apps.length > 0) readers?.wait(isStopped);
-    for (const reader of readers?.unrecovered() ?? [])
+    if (scenario.streams !== undefined || scenario.apps.length > 0) readers.wait(isStopped);
+    for (const reader of readers.unrecovered())
       this.unrecovered.push(withOpenTransactions(this.#withThrottle(reader), this.#parts.cluster));
   }
 
@@ -319,7 +312,7 @@ export class Ending {
     recorder.closed = true;
     liveness.groups?.settle();
     const parts = { ...clients, facts, liveness, run: admin.then };
-    if (this.#settles) this.unrecovered.push(...retryFailedProducers(parts, isStopped));
+    this.unrecovered.push(...retryFailedProducers(parts, isStopped));
     if (!probes) return;
     coverage.probeBegins(this.#parts.cluster.invariants);
     for (const finding of probeRecovery(parts, coverage, isStopped)) reporter.report(finding);

@@ -76,13 +76,11 @@ test.each([
   [{ producers: [{ rate: 5 }] }],
   [{ transfers: { count: 1, aborts: 95 } }],
   [{ cluster: { brokers: 0 }, topics: [], zookeeperClients: { count: 1 } }],
-])("a failure file with %j replays as it was recorded, with or without a late load", (clients) => {
+])("a failure file with %j replays as it was recorded, with its late load", (clients) => {
   const trial = trialOf({ ...clients, faults: [{ pause: "clients", at: "0s" }] });
-  const results = [false, true].map((withoutLateLoad) => runTrial({ ...trial, withoutLateLoad }));
-  expect(results.map(({ lateLoad }) => lateLoad)).toEqual([true, undefined]);
-  for (const result of results) {
+  const result = runTrial(trial);
+  expect(result.lateLoad).toBe(true);
     const text = JSON.stringify(failureFile(result, { version: "1.0.0", build: "test" }));
     const replayed = runTrial(recordedOptions(parseFailureFile(text, "failure.json")));
     expect(replayed.fingerprint).toBe(result.fingerprint);
-  }
 });

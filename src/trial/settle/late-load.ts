@@ -13,7 +13,6 @@ import { takesWrites } from "./recovery-probe.ts";
 import { producerPatience, whyPermanent } from "./stuck.ts";
 
 interface Parts extends Pick<ClientParts, "scenario" | "recorder"> {
-  readonly options: { readonly withoutLateLoad?: boolean };
   readonly world: World;
   readonly facts: ClusterFacts;
   readonly injector: FaultInjector;
@@ -26,7 +25,7 @@ interface Parts extends Pick<ClientParts, "scenario" | "recorder"> {
 
 export class LateLoad implements Participant {
   readonly #parts: Parts;
-  /** True if the load continued where release 1.0.0 ended it. */
+  /** True if the load continued after healing for one kind of client, or after listed faults. */
   #isExtended = false;
 
   constructor(parts: Parts) {
@@ -124,8 +123,8 @@ export class LateLoad implements Participant {
   }
 
   get #applies(): boolean {
-    const { scenario, options, injector, own } = this.#parts;
-    if (options.withoutLateLoad || scenario.healAfter !== undefined) return false;
+    const { scenario, injector, own } = this.#parts;
+    if (scenario.healAfter !== undefined) return false;
     return scenario.nemesis !== undefined || injector.applied.length > 0 || own.hasAppliedFault;
   }
 

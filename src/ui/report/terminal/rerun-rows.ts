@@ -27,7 +27,9 @@ export function rerunRows({ reruns, notRerun }: CampaignSummary, verbose: boolea
     {
       label: "Unproven",
       lines: remark(
-        reruns.filter(({ failedAgain, sameFingerprint }) => !failedAgain && !sameFingerprint),
+        reruns.filter(
+          (rerun) => !rerun.failedAgain && !rerun.sameFingerprint && !rerun.isUnrepeatable,
+        ),
         " passed with another fingerprint, so the bug may only have moved. A replay also tries other timings",
       ),
     },

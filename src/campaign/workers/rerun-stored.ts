@@ -1,0 +1,65 @@
+/** Runs a stored failure again in a campaign, and says what became of it. */
+
+import { mayRunOtherCode } from "../../analysis/replay/earlier-model.ts";
+import { type FailureFile, parseFailureFile } from "../../analysis/replay/failure-file.ts";
+import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
+import { twinOptions } from "../../analysis/twins/twin.ts";
+import { hasDemands, unmetDemands } from "../../trial/failure/requirements.ts";
+import { runTrial, type TrialOptions } from "../../trial/trial.ts";
+import { DEFAULT_VARIATIONS, planAsRun, variationsOf } from "../twins/variations.ts";
+import { variantDigest } from "../variants/variant-files.ts";
+import { isFailure, type Rerun, type StoredTrial, type TrialSummary } from "./task.ts";
+
+export type Run = (optionsOf: () => TrialOptions) => TrialSummary;
+export type RerunSummary = TrialSummary & { readonly rerun: Rerun };
+
+/** `run` adds `backend` to a trial by itself. */
+export function rerunStored(
+  { file, text }: StoredTrial,
+  run: Run,
+  backend: Partial<TrialOptions>,
+): RerunSummary {
+  const recorded = parseFailureFile(text, file);
+  const trial = run(() => recordedOptions(recorded));
+  const failedAgain = isFailure(trial) || missesDemand(recorded, trial);
+  const sameFingerprint = trial.fingerprint === recorded.fingerprint;
+  const rerun = { file, failedAgain, sameFingerprint, isExtra: true };
+  if (failedAgain || !onlyModelHasChanged(recorded)) return { ...trial, rerun };
+  const varied = failingVariation(recorded, run, backend);
+  return varied === null
+    ? { ...trial, rerun: { ...rerun, isUnrepeatable: true } }
+    : { ...varied, rerun: { ...rerun, failedAgain: true } };
+}
+
+function missesDemand(recorded: FailureFile, trial: TrialSummary): boolean {
+  return (
+    trial.requirements.some(({ state }) => state === "failed") ||
+    unmetDemands(recorded, trial).some(({ condition = "" }) => !trial.excused?.includes(condition))
+  );
+}
+
+/** A trial that passed when it was recorded, or was only inconclusive, has no failure to look for. */
+function onlyModelHasChanged(file: FailureFile): boolean {
+  return (
+    file.isOfEarlierModel === true &&
+    (file.verdict === "violated" || hasDemands(file)) &&
+    !mayRunOtherCode(file) &&
+    variantDigest(file.variant) === file.variantDigest
+  );
+}
+
+function failingVariation(
+  file: FailureFile,
+  run: Run,
+  backend: Partial<TrialOptions>,
+): TrialSummary | null {
+  // A summary lacks the plan.
+  const plan = planAsRun(file, runTrial({ ...recordedOptions(file), ...backend }));
+  const twins = variationsOf({ ...file, plan }, new Map(), []);
+  for (let tried = 0; tried < DEFAULT_VARIATIONS; tried++) {
+    const twin = twins.next().value;
+    const trial = run(() => twinOptions(twin, {}));
+    if (trial.verdict === "violated" || missesDemand(file, trial)) return trial;
+  }
+  return null;
+}
