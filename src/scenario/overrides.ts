@@ -8,6 +8,7 @@ import { expandClients } from "./clients/clients-schema.ts";
 import { isBetween, isPick } from "./random/draw.ts";
 import { ScenarioError } from "./scenario-error.ts";
 import { knownKeys } from "./schema/known-keys.ts";
+import { DELETE_THE_LINE, REMOVED_FIELDS } from "./schema/removed-fields.ts";
 import { DEFAULT_BROKERS } from "./schema/scenario-schema.ts";
 import { FOLLOWED, type Meaning, meaningOf } from "./settings/names/spelling.ts";
 import { placeOf } from "./settings/places.ts";
@@ -259,7 +260,8 @@ function expand(key: string): string {
     holder === undefined
       ? suggestion(key, all)
       : ` Did you mean ${holders.map((path) => `"${path}.${key}"`).join(" or ")}?`;
-  throw new ScenarioError("--set", null, key, `unknown key.${meant}`);
+  const message = REMOVED_FIELDS.includes(key) ? DELETE_THE_LINE : `unknown key.${meant}`;
+  throw new ScenarioError("--set", null, key, message);
 }
 
 /** Converts a path such as `topics[*]` to a schema path, using index 0 for any element. */

@@ -7,7 +7,8 @@ import { runTrial } from "../../trial/trial.ts";
 import { failureFile, formatFailureFile, parseFailureFile } from "./failure-file.ts";
 import { recordedOptions } from "./recorded-options.ts";
 
-const BASE = "timeouts: fast\nphase: 0\ntopics: [{ name: a }, { name: b }]\nproducers: [{ rate: 2 }]\n";
+const BASE =
+  "timeouts: fast\nphase: 0\ntopics: [{ name: a }, { name: b }]\nproducers: [{ rate: 2 }]\n";
 
 function record(text: string) {
   const scenario = resolveScenario(parseScenarioFile(BASE + text, "case.yaml"), "7");
@@ -53,12 +54,23 @@ test("a file loses its switches and their markers, and gets today's names", () =
 });
 
 test.each([
-  ["written faults", "faults: [{ kill: b1, at: 1s, for: 1s }, { kill: b2, at: 500ms, for: 1s }]", 31_000],
+  [
+    "written faults",
+    "faults: [{ kill: b1, at: 1s, for: 1s }, { kill: b2, at: 500ms, for: 1s }]",
+    31_000,
+  ],
   ["a nemesis", "nemesis: { intensity: high, reactive: false }", 1_500_000],
-])("the plan of %s strikes at the same point of the load after a longer boot", (_, faults, shorter) => {
-  const file = record(`duration: 4s\n${faults}`);
-  expect(file.plan.faults).not.toEqual([]);
-  const earlier = file.plan.faults.map((fault) => ({ ...fault, at: fault.at - shorter }));
-  const old = { ...file, scenario: { ...file.scenario, phase: undefined }, plan: { faults: earlier } };
-  expect(runTrial(recordedOptions(read(old))).fingerprint).toBe(file.fingerprint);
-});
+])(
+  "the plan of %s strikes at the same point of the load after a longer boot",
+  (_, faults, shorter) => {
+    const file = record(`duration: 4s\n${faults}`);
+    expect(file.plan.faults).not.toEqual([]);
+    const earlier = file.plan.faults.map((fault) => ({ ...fault, at: fault.at - shorter }));
+    const old = {
+      ...file,
+      scenario: { ...file.scenario, phase: undefined },
+      plan: { faults: earlier },
+    };
+    expect(runTrial(recordedOptions(read(old))).fingerprint).toBe(file.fingerprint);
+  },
+);

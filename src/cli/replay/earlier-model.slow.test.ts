@@ -6,7 +6,7 @@ import { TestFolder } from "../testing/captured.ts";
 
 const CUT_OFF_LEADER = {
   producers: [{ rate: 5, config: { acks: 1, "enable.idempotence": false } }],
-  faults: [{ partition: "leader(payments-0)", from: "zookeeper, brokers", at: "300ms", for: "3s" }],
+  faults: [{ partition: "leader(payments-0)", peers: "servers", at: "300ms", for: "3s" }],
 };
 const STORED = "store/own/9/failure.json";
 const QUICKLY = ["--variations", "3", "--workers", "0"];
@@ -93,7 +93,10 @@ describe("a failure that occurs only in a variation", () => {
   test("fails again in a campaign, and can be shrunk", async () => {
     expect(await rerun()).toMatchObject({ reruns: [{ file: STORED, failedAgain: true }] });
     const err = expect.stringContaining("fails only with another timing");
-    expect(await folder.trial("shrink", STORED, "--budget", "100ms")).toMatchObject({ code: 0, err });
+    expect(await folder.trial("shrink", STORED, "--budget", "100ms")).toMatchObject({
+      code: 0,
+      err,
+    });
   });
 });
 

@@ -80,7 +80,7 @@ test.each([
   const trial = trialOf({ ...clients, faults: [{ pause: "clients", at: "0s" }] });
   const result = runTrial(trial);
   expect(result.lateLoad).toBe(true);
-    const text = JSON.stringify(failureFile(result, { version: "1.0.0", build: "test" }));
-    const replayed = runTrial(recordedOptions(parseFailureFile(text, "failure.json")));
-    expect(replayed.fingerprint).toBe(result.fingerprint);
+  const text = JSON.stringify(failureFile(result, { version: "1.0.0", build: "test" }));
+  const replayed = runTrial(recordedOptions(parseFailureFile(text, "failure.json")));
+  expect(replayed.fingerprint).toBe(result.fingerprint);
 });
