@@ -446,10 +446,15 @@ export class Disk {
 
   /** How long a sync issued at `now` takes. */
   syncDelay(now: Micros): Micros {
+    return this.syncLatency + this.addedSyncDelay(now);
+  }
+
+  /** The part of that which is due to faults. */
+  addedSyncDelay(now: Micros): Micros {
     const stall = this.stalledUntil > now ? this.stalledUntil - now : 0;
     const added = stall + this.extraSyncLatency;
     if (added > 0) this.onSlowSync?.(added);
-    return this.syncLatency + added;
+    return added;
   }
 
   /** True if some file has entries that a power failure could lose. */

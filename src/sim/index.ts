@@ -51,6 +51,7 @@ export {
 } from "./process.ts";
 export { RandomStream, RandomStreams } from "./random.ts";
 export { tcpTimers } from "./retransmission.ts";
+export { afterSyncs, awaitSyncs, SyncingThread } from "./syncing-thread.ts";
 export {
   formatDuration,
   formatTime,

@@ -9,6 +9,7 @@
  */
 
 import type { Cell, ProcessContext } from "../../sim/index.ts";
+import { SyncingThread } from "../../sim/index.ts";
 import type { ZooKeeperConfig } from "./config.ts";
 import { type ChangeListener, DataTree, type TxnResult } from "./data-tree.ts";
 import { emitObservation } from "./emit-observation.ts";
@@ -69,6 +70,8 @@ export class Database {
   #snapshotInProgress: FuzzySnapshot | null = null;
   /** The server relies on a snapshot, and not on its log, for the transactions up to this one. */
   #snapshotZxid: Zxid = 0;
+  /** The QuorumPeer thread, which waits for the epoch files and for a leader's snapshot. */
+  readonly thread: SyncingThread;
   readonly #acceptedEpoch: Cell<number>;
   readonly #currentEpoch: Cell<number>;
   /** The end of the log, or the last snapshot if the log is empty. */
@@ -92,6 +95,7 @@ export class Database {
     this.#decisions = decisions;
     this.#hasAtomicFiles = options.hasAtomicFiles ?? false;
     this.log = new TxnLog(context);
+    this.thread = new SyncingThread(context);
     this.#snapshots = new SnapshotFiles(context.disk, this.#hasAtomicFiles);
     this.#acceptedEpoch = context.disk.cell("zookeeper/acceptedEpoch");
     this.#currentEpoch = context.disk.cell("zookeeper/currentEpoch");
@@ -126,6 +130,7 @@ export class Database {
   /** `AtomicFileOutputStream` syncs a temporary file and renames it. */
   #writeEpoch(file: Cell<number>, epoch: number): void {
     file.writeOrLeave(epoch, 8, this.#hasAtomicFiles ? epoch : EMPTY_FILE);
+    this.thread.sync(1);
   }
 
   get lastLoggedZxid(): Zxid {

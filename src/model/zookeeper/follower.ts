@@ -154,7 +154,12 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
     else this.#giveUp();
   }
 
-  onMessage(_connection: Connection<QuorumMessage>, message: QuorumMessage): void {
+  onMessage(connection: Connection<QuorumMessage>, message: QuorumMessage): void {
+    const { thread } = this.#peer.database;
+    if (thread.isBlocked) {
+      thread.run(() => this.#connection === connection && this.onMessage(connection, message));
+      return;
+    }
     this.#lastContact = this.#peer.context.now();
     this.#peer.database.reportMessage("ZkFollowerReceived", this.#peer.id, message);
     try {
@@ -203,8 +208,9 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
   }
 
   #send(message: QuorumMessage): void {
-    this.#peer.database.reportMessage("ZkFollowerSent", this.#peer.id, message);
-    this.#connection?.send(message);
+    const { database, id } = this.#peer;
+    database.reportMessage("ZkFollowerSent", id, message);
+    database.thread.run(() => this.#connection?.send(message));
   }
 
   // --- discovery and synchronization -------------------------------------------------------------
@@ -263,6 +269,7 @@ export class Follower implements Role, ConnectionHandler<QuorumMessage> {
     if (decisions.adoptsEpochFirst()) database.currentEpoch = epoch;
     if (this.#snapshot !== null) {
       database.install(this.#snapshot, decisions.snapshotReplacesLog());
+      database.thread.sync(1);
       this.#snapshotNeeded = false;
     } else if (this.#truncateTo !== null && decisions.truncates()) {
       if (!database.truncate(this.#truncateTo, decisions.truncationRebuildsTree())) {

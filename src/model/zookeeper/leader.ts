@@ -136,7 +136,7 @@ export class Leader implements Role, LearnerMaster {
       // The same server has reconnected, so drop its old connection.
       if (other !== handler && other.server === handler.server) this.#drop(other);
     }
-    if (this.#epoch > 0) handler.connection.send({ type: "leaderInfo", epoch: this.#epoch });
+    if (this.#epoch > 0) this.#sendEpoch(handler);
     else this.#epochReported(handler.server, acceptedEpoch);
   }
 
@@ -149,11 +149,14 @@ export class Leader implements Role, LearnerMaster {
     this.#epoch = decisions.newEpoch(highest);
     database.acceptedEpoch = this.#epoch;
     this.#armInitLimit();
-    for (const handler of this.#handlers) {
-      if (handler.server === 0) continue;
-      handler.connection.send({ type: "leaderInfo", epoch: this.#epoch });
-    }
+    for (const handler of this.#handlers) if (handler.server !== 0) this.#sendEpoch(handler);
     this.#epochAcknowledged(id);
+  }
+
+  #sendEpoch({ connection }: LearnerHandler): void {
+    this.#peer.database.thread.run(() =>
+      connection.send({ type: "leaderInfo", epoch: this.#epoch }),
+    );
   }
 
   ackEpoch(handler: LearnerHandler, currentEpoch: number): void {
@@ -200,7 +203,7 @@ export class Leader implements Role, LearnerMaster {
       if (handler.acknowledgedEpoch) this.#synchronize(handler);
     }
     this.#newLeaderAcks.add(server);
-    if (decisions.mayServe(1, ensemble.length)) this.#serve();
+    if (decisions.mayServe(1, ensemble.length)) this.#serveWhenSynced();
   }
 
   // --- synchronization ---------------------------------------------------------------------------
@@ -223,7 +226,13 @@ export class Leader implements Role, LearnerMaster {
     this.#newLeaderAcks.add(handler.server);
     if (this.#phase !== "synchronization") return;
     const { ensemble, decisions } = this.#peer;
-    if (decisions.mayServe(this.#newLeaderAcks.size, ensemble.length)) this.#serve();
+    if (decisions.mayServe(this.#newLeaderAcks.size, ensemble.length)) this.#serveWhenSynced();
+  }
+
+  #serveWhenSynced(): void {
+    this.#peer.database.thread.run(() => {
+      if (this.#phase === "synchronization") this.#serve();
+    });
   }
 
   /** A quorum has this leader's history, so it is committed [ZAB-23]. */

@@ -2,6 +2,7 @@
 
 import type { ProcessContext } from "../../../sim/index.ts";
 import {
+  awaitSyncs,
   Completion,
   DiskThreads,
   type Flow,
@@ -160,6 +161,8 @@ class Broker implements Process {
     if (logs.clean) return;
     this.#isRecovering = true;
     yield* recoverFiles(this.#context).wait();
+    // Each recovered log gets a new producer snapshot.
+    yield* awaitSyncs(this.#context, logs.logs.length);
     this.#isRecovering = false;
   }
 

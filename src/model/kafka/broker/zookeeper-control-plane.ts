@@ -5,6 +5,7 @@
 
 import { ErrorCode } from "../../../protocol/errors.ts";
 import {
+  awaitSyncs,
   Completion,
   type Flow,
   MILLISECOND,
@@ -13,6 +14,7 @@ import {
 } from "../../../sim/index.ts";
 import type { RequestFrame } from "../../protocol/frame.ts";
 import { ZkCode } from "../../zookeeper/txn.ts";
+import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
 import type { IsrChanger } from "../contracts.ts";
 import { Controller } from "../controller/controller.ts";
 import type { KafkaObservation } from "../observations.ts";
@@ -226,6 +228,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
     const clusterId = decodeClusterId(node.data);
     this.#clusterId = clusterId;
     yield* this.#parts.storage.untilUnblocked();
+    yield* awaitSyncs(this.#context, SYNCS_PER_CHECKPOINT);
     const properties = this.#context.disk.cell<{ readonly clusterId: string }>("meta.properties");
     const known = properties.read();
     if (known === null) this.#parts.logs.write(() => properties.write({ clusterId }));

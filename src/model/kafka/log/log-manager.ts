@@ -5,7 +5,9 @@
  * A directory that fails a write goes offline with all its logs. As in Kafka, the broker halts when
  * the last one fails. Not modeled: moving logs between directories, and delayed file deletion.
  */
-import { DiskError, type ProcessContext, type Timer } from "../../../sim/index.ts";
+
+import { afterSyncs, DiskError, type ProcessContext, type Timer } from "../../../sim/index.ts";
+import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
 import { type BrokerConfig, isCompacted, NO_LIMIT } from "../config.ts";
 import type { TopicConfigs } from "../contracts.ts";
 import type { LogDirectoryFailed } from "../observations.ts";
@@ -213,15 +215,18 @@ export class LogManager {
 
   /** Flushes all logs, writes checkpoints and the clean markers, then calls `done` [LOG-26]. */
   shutdown(brokerEpoch: number, done: () => void): void {
-    for (const task of this.#tasks) task.cancel();
+    for (const task of this.#tasks.splice(0)) task.cancel();
     this.#cleaner?.stop();
     const { logs } = this;
     let waiting = logs.length + 1;
     const flushed = () => {
       waiting--;
       if (waiting > 0) return;
-      this.#each((directory) => directory.close(brokerEpoch));
-      done();
+      // Each log has a producer snapshot, and each directory has three checkpoints and the marker.
+      afterSyncs(this.#context, logs.length + 3 * SYNCS_PER_CHECKPOINT + 1, () => {
+        this.#each((directory) => directory.close(brokerEpoch));
+        done();
+      });
     };
     for (const log of logs) log.flusher.flush(log.logEndOffset, flushed);
     flushed();
@@ -285,11 +290,17 @@ export class LogManager {
     this.#every(config["log.flush.scheduler.interval.ms"], first, ({ logs }) => {
       for (const log of logs) log.flusher.flushIfDue(log.config);
     });
-    this.#every(config["log.flush.offset.checkpoint.interval.ms"], first, (directory) =>
-      directory.checkpointRecoveryPoints(),
+    this.#every(
+      config["log.flush.offset.checkpoint.interval.ms"],
+      first,
+      (directory) => directory.checkpointRecoveryPoints(),
+      SYNCS_PER_CHECKPOINT,
     );
-    this.#every(config["log.flush.start.offset.checkpoint.interval.ms"], first, (directory) =>
-      directory.checkpointLogStarts(),
+    this.#every(
+      config["log.flush.start.offset.checkpoint.interval.ms"],
+      first,
+      (directory) => directory.checkpointLogStarts(),
+      SYNCS_PER_CHECKPOINT,
     );
     this.#startCleaner();
     const expiry = config["producer.id.expiration.check.interval.ms"];
@@ -330,12 +341,19 @@ export class LogManager {
   }
 
   /** A task with a zero or unlimited interval runs once. */
-  #every(intervalMs: number, firstMs: number, task: (directory: LogDirectory) => void): void {
+  #every(
+    intervalMs: number,
+    firstMs: number,
+    task: (directory: LogDirectory) => void,
+    syncs = 0,
+  ): void {
     const isPeriodic = intervalMs > 0 && intervalMs < NO_LIMIT;
-    const timer = this.#context.timer(() => {
+    const run = (): void => {
+      if (!this.#tasks.includes(timer)) return;
       this.#each(task);
       if (isPeriodic) timer.set(intervalMs * 1000);
-    });
+    };
+    const timer = this.#context.timer(() => afterSyncs(this.#context, syncs, run));
     // No task starts later than on a broker that has just started.
     const period = isPeriodic ? Math.min(intervalMs, firstMs) * 1000 : 0;
     timer.set(this.#context.firstDelay(`log-task-${this.#tasks.length}`, firstMs * 1000, period));

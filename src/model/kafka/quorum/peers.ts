@@ -2,7 +2,7 @@
  * Tracks a node's requests to the voters: one in flight per voter, with a backoff after a failure.
  * A role change resets everything, and late responses are ignored [KRA-13].
  */
-import type { ProcessContext } from "../../../sim/index.ts";
+import type { ProcessContext, SyncingThread } from "../../../sim/index.ts";
 import type {
   ControllerRequestBody,
   ControllerResponseBody,
@@ -47,6 +47,7 @@ interface PeerOptions {
   readonly retryBackoffMs: number;
   /** Runs a response handler on the node's thread. */
   readonly enter: (work: () => void) => void;
+  readonly thread: SyncingThread;
 }
 
 export class Peers {
@@ -107,7 +108,7 @@ export class Peers {
     const generation = this.#generation;
     context.assert(!this.#requests.has(voter), "a node has one request to each voter in flight");
     this.#requests.add(voter);
-    this.#linkTo(voter).ask(api, body, requestTimeoutMs, (response) =>
+    const receive = (response: ControllerResponseBody[A] | null): void =>
       enter(() => {
         if (generation !== this.#generation) return;
         this.#requests.delete(voter);
@@ -117,8 +118,8 @@ export class Peers {
         const until =
           context.wallMillis() + (failed ? retryBackoffMs : transport.repetitionPauseMs);
         this.#pauses.set(voter, { until, failed });
-      }),
-    );
+      });
+    this.#options.thread.run(() => this.#linkTo(voter).ask(api, body, requestTimeoutMs, receive));
   }
 
   #linkTo(voter: number): Link {

@@ -7,7 +7,9 @@
 
 import type { EpochEndOffset } from "../../../protocol/messages/data.ts";
 import type { Cell, ProcessContext } from "../../../sim/index.ts";
+import { SyncingThread } from "../../../sim/index.ts";
 import type { QuorumResponse } from "../../protocol/quorum-messages.ts";
+import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
 import type { BrokerConfig } from "../config.ts";
 import { assertBecame, assertMayGrant, assertRestored } from "./assertions.ts";
 import type { QuorumDecisions } from "./decisions.ts";
@@ -97,6 +99,8 @@ export class QuorumState {
   readonly directoryId: string;
   readonly self: ReplicaKey;
   readonly #stored: Cell<Stored>;
+  /** The Raft thread, which sends nothing until a new state is on the disk. */
+  readonly thread: SyncingThread;
   /**
    * A simulated cluster stands for one that has run for months, whose brokers have the voters in a snapshot.
    * This is true for a broker that has begun its metadata log during the trial.
@@ -113,6 +117,7 @@ export class QuorumState {
     this.options = options;
     const { context, id } = options;
     this.isController = id >= 0;
+    this.thread = new SyncingThread(context);
     const { directoryId, voters } = formatted(options);
     this.directoryId = directoryId;
     const directory = directoryId === "" ? {} : { replicaDirectoryId: directoryId };
@@ -271,7 +276,7 @@ export class QuorumState {
     context.assert(this.leaderId < 0, "a voter that knows a leader grants no vote");
     assertMayGrant(this);
     this.votedFor = candidate;
-    this.#stored.write({ epoch, leaderId: -1, votedFor: candidate });
+    this.#store({ epoch, leaderId: -1, votedFor: candidate });
     const election = new WallTimer(this.now, this.#electionTimeout());
     const { role } = this;
     // A prospective candidate restarts its pre-vote.
@@ -353,13 +358,18 @@ export class QuorumState {
       "an epoch of the quorum has one leader",
     );
     const before = { epoch: this.epoch, role: this.role };
-    this.#stored.write(this.isNewDisk ? { ...stored, isNewDisk: true } : stored);
+    this.#store(this.isNewDisk ? { ...stored, isNewDisk: true } : stored);
     this.role = role;
     this.epoch = stored.epoch;
     this.votedFor = stored.votedFor;
     assertBecame(this, before);
     this.#state();
     this.onChange();
+  }
+
+  #store(stored: Stored): void {
+    this.#stored.write(stored);
+    this.thread.sync(SYNCS_PER_CHECKPOINT);
   }
 
   #state(): void {

@@ -92,6 +92,7 @@ export class RaftNode {
       requestTimeoutMs: config["controller.quorum.request.timeout.ms"],
       retryBackoffMs: config["controller.quorum.retry.backoff.ms"],
       enter: (work) => this.#enter(work),
+      thread: this.#quorum.thread,
     });
     this.#elections = new Elections(this.#quorum, this.#peers);
     this.#replication = new Replication(this.#quorum, this.#peers, this.#elections, (done) =>
@@ -152,7 +153,8 @@ export class RaftNode {
   }
 
   /** Handles a request from a voter or observer. */
-  handle(request: ControllerRequest<QuorumApi>, reply: Reply): void {
+  handle(request: ControllerRequest<QuorumApi>, send: Reply): void {
+    const reply: Reply = (body) => this.#quorum.thread.run(() => send(body));
     this.#enter(() => {
       const { epoch } = this;
       const answer = (body: ElectionRequest, response: QuorumResponse): void => {
@@ -248,6 +250,11 @@ export class RaftNode {
   #enter(work: () => void): void {
     if (this.#flushing) {
       this.#inbox.push(work);
+      return;
+    }
+    const { thread } = this.#quorum;
+    if (thread.isBlocked) {
+      thread.run(() => this.#enter(work));
       return;
     }
     this.#guard(() => {

@@ -1,6 +1,8 @@
 /** Writes a node's snapshots and deletes old ones every minute [KRA-24]. */
-import { DiskError, type Micros, SECOND, type Timer } from "../../../sim/index.ts";
+
+import { afterSyncs, DiskError, type Micros, SECOND, type Timer } from "../../../sim/index.ts";
 import type { MetadataSnapshot } from "../../protocol/metadata-records.ts";
+import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
 import { assertSnapshotsCleaned } from "./assertions.ts";
 import type { QuorumState } from "./quorum-state.ts";
 
@@ -19,8 +21,16 @@ export class SnapshotKeeper {
     this.#arm();
   }
 
-  /** Ignores disk errors, since the node can continue without the snapshot. */
   write(snapshot: MetadataSnapshot): void {
+    const { log, options } = this.#quorum;
+    afterSyncs(options.context, SYNCS_PER_CHECKPOINT, () => {
+      // The leader's snapshot may have replaced the log in the meantime.
+      if ((log.snapshots.latest?.endOffset ?? 0) <= snapshot.endOffset) this.#add(snapshot);
+    });
+  }
+
+  /** Ignores disk errors, since the node can continue without the snapshot. */
+  #add(snapshot: MetadataSnapshot): void {
     const { log, options } = this.#quorum;
     const voters = log.voters.before(snapshot.endOffset);
     const whole = options.config["kraft.version"] === 0 ? snapshot : { ...snapshot, voters };

@@ -238,6 +238,8 @@ export class FetchHandler implements FetchCompletion {
         const stranger = decisions.refuseUnassigned(currentLeaderEpoch);
         if (stranger !== ErrorCode.NONE) return stranger;
       }
+    } else if (partition.isLeader && partition.isTakingOver) {
+      return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
     into.highWatermark = log.highWatermark;
     into.logStartOffset = log.logStartOffset;

@@ -2,7 +2,7 @@
  * A broker's replica fetchers: one per leader and fetcher index, created and closed as needed
  * [REP-27].
  */
-import type { Micros } from "../../../sim/index.ts";
+import type { Micros, SyncingThread } from "../../../sim/index.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
 import { ReplicaFetcher } from "./fetcher.ts";
 import type { Partition } from "./partition.ts";
@@ -21,7 +21,7 @@ export class FetcherManager {
   }
 
   /** Follows the partition's leader, with a first fetch after `delay`. */
-  add(partition: Partition, delay: Micros): void {
+  add(partition: Partition, delay: Micros, roles: SyncingThread): void {
     this.remove(partition);
     const count = this.#options.config["num.replica.fetchers"];
     const key = partition.leaderId * count + fetcherIndex(partition.topic, partition.index, count);
@@ -31,7 +31,7 @@ export class FetcherManager {
       this.#fetchers.set(key, fetcher);
     }
     this.#fetcherOf.set(partition, fetcher);
-    fetcher.add(partition, delay);
+    fetcher.add(partition, delay, roles);
   }
 
   remove(partition: Partition): void {

@@ -21,9 +21,11 @@ import {
   type Flow,
   type FlowRun,
   type Micros,
+  SyncingThread,
   type Timer,
 } from "../../../sim/index.ts";
 import { FetchSessionHandler } from "../../protocol/fetch-session-handler.ts";
+import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
 import type { BrokerChannel } from "../contracts.ts";
 import type { FetchDelayed, FetchThrottled, LeaderRequested } from "../duty-steps.ts";
 import { flushAll } from "../log/flusher.ts";
@@ -56,6 +58,8 @@ export class ReplicaFetcher implements FollowerOperations {
   readonly #listed: FollowerState[] = [];
   #listedCount = 0;
   readonly #backoff: number;
+  /** Waits for the checkpoints of new epochs and of truncations [EPO-1, LOG-25]. */
+  readonly #thread: SyncingThread;
   readonly #wakeUp: Timer;
   /** Fires when the partitions that were added with a delay are ready. */
   readonly #firstFetch: Timer;
@@ -74,6 +78,7 @@ export class ReplicaFetcher implements FollowerOperations {
     this.#channel = options.channelTo(leaderId);
     this.#session = new FetchSessionHandler(options.decisions.usesFetchSessions());
     this.#backoff = options.decisions.fetchBackoffMs(options.config) * 1000;
+    this.#thread = new SyncingThread(options.context);
     this.#wakeUp = options.context.timer(() => this.#next());
     this.#firstFetch = options.context.timer(() => this.#next());
   }
@@ -101,8 +106,10 @@ export class ReplicaFetcher implements FollowerOperations {
    * dropping a committed record. Only a log without epochs still falls back to its high watermark.
    * The `highWatermark` branch is Kafka before 0.11, and the variant `truncate-to-high-watermark`.
    * Story `02-kip-101-loss` runs both.
+   *
+   * The first fetch waits for `delay`, and for the thread that changes `roles`.
    */
-  add(partition: Partition, delay: Micros): void {
+  add(partition: Partition, delay: Micros, roles: SyncingThread): void {
     const { log, leaderEpoch } = partition;
     const truncation = this.options.decisions.truncation();
     const end = this.options.decisions.endOfNewFollower(log, truncation);
@@ -116,7 +123,13 @@ export class ReplicaFetcher implements FollowerOperations {
     const state = new FollowerState(this, partition, leaderEpoch, offset, truncating);
     assertFollowing(state, this.leaderId);
     this.#insert(state);
-    if (delay > 0) {
+    if (roles.isBlocked) {
+      state.delayedUntil = Number.POSITIVE_INFINITY;
+      roles.run(() => {
+        state.delayedUntil = 0;
+        if (!state.removed) this.#firstFetch.set(0);
+      });
+    } else if (delay > 0) {
       state.delayedUntil = this.options.context.now() + delay;
       this.#firstFetch.set(delay);
     } else if (!this.#busy) this.#wakeUp.set(0);
@@ -204,6 +217,10 @@ export class ReplicaFetcher implements FollowerOperations {
 
   #next(): void {
     if (this.#closed || this.#busy || this.#states.size === 0) return;
+    if (this.#thread.isBlocked) {
+      this.#awaitDisk();
+      return;
+    }
     for (let i = 0; i < this.#listedCount; i++) {
       const state = this.#listed[i] as FollowerState;
       if (state.truncating && !state.removed) {
@@ -214,13 +231,20 @@ export class ReplicaFetcher implements FollowerOperations {
     this.#fetch();
   }
 
+  #awaitDisk(): void {
+    this.#busy = true;
+    this.#thread.run(() => this.#afterResponse(null));
+  }
+
   #truncateFirst(): void {
     const now = this.options.context.now();
     // A partition stays listed until it has been truncated.
     const ready = this.#listed
       .slice(0, this.#listedCount)
       .filter((s) => s.truncating && !s.removed && s.delayedUntil <= now);
-    this.#run("truncate", truncateByEpochs(this, ready), () => this.#fetch());
+    this.#run("truncate", truncateByEpochs(this, ready), () =>
+      this.#thread.isBlocked ? this.#awaitDisk() : this.#fetch(),
+    );
   }
 
   #fetch(): void {
@@ -466,10 +490,12 @@ export class ReplicaFetcher implements FollowerOperations {
         return;
       }
       for (let i = 0; i < records.length; i++) {
+        const { latestEpoch } = log.epochs;
         if (!log.appendAsFollower(records[i] as RecordBatch, partition.leaderEpoch)) {
           this.fail(state, "append");
           return;
         }
+        if (log.epochs.latestEpoch !== latestEpoch) this.#thread.sync(SYNCS_PER_CHECKPOINT);
       }
       state.fetchOffset = log.logEndOffset;
     }
@@ -503,6 +529,7 @@ export class ReplicaFetcher implements FollowerOperations {
   truncate(state: FollowerState, offset: number, reason: LogTruncated["reason"]): void {
     const { log, leaderEpoch } = state.partition;
     assertMayTruncate(state, offset);
+    if (offset < log.logEndOffset) this.#thread.sync(SYNCS_PER_CHECKPOINT);
     log.truncateTo(offset, reason, leaderEpoch);
     state.fetchOffset = log.logEndOffset;
     state.changed();

@@ -71,6 +71,8 @@ export class Partition implements HighWatermarkQuestion {
   timesDeposed = 0;
   /** Until then, a new leader rejects its followers' fetches. See `epoch-syncs.ts`. */
   servesFollowersFrom = 0;
+  /** True while a slow disk keeps a new leader from serving clients. */
+  isTakingOver = false;
   /** The other replicas of the assignment, as their leader sees them. */
   replicas: readonly ReplicaProgress[] = [];
   /** StopReplica deleted it, so this object must no longer be used. */

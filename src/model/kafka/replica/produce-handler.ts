@@ -173,6 +173,8 @@ export class ProduceHandler implements ProduceCompletion {
       return failed(this.#table.missing(topic, index));
     }
     if (partition.offline) return failed(ErrorCode.KAFKA_STORAGE_ERROR);
+    if (partition.isTakingOver && !appender.isCoordinator)
+      return failed(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     try {
       const outcome = partition.append(batch, acks, appender);
       if (typeof outcome === "number") return failed(outcome);

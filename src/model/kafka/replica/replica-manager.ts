@@ -30,7 +30,8 @@ import type {
   ProduceRequest,
   ProduceResponse,
 } from "../../../protocol/messages/data.ts";
-import { DiskError, type Micros, type Timer } from "../../../sim/index.ts";
+import { afterSyncs, DiskError, type Micros, type Timer } from "../../../sim/index.ts";
+import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
 import type { DataPlane } from "../contracts.ts";
 import type { Appender } from "../log/appender.ts";
 import type { LogHome } from "../log/log-identity.ts";
@@ -87,7 +88,9 @@ export class ReplicaManager implements DataPlane {
   readonly #deletions: DeleteRecordsHandler;
   readonly #isrTimer: Timer;
   readonly #checkpointTimer: Timer;
+  #hasCheckpoints = false;
   #shuttingDown = false;
+  #isClosed = false;
   roles: RoleListener = { elected() {}, resigned() {} };
 
   constructor(options: ReplicaManagerOptions) {
@@ -172,7 +175,7 @@ export class ReplicaManager implements DataPlane {
       const { isLeader: wasLeader, leaderEpoch: before } = partition;
       if (!partition.offline) this.#guard(() => partition.makeLeader(state));
       if (partition.isLeader && partition.leaderEpoch > before) {
-        partition.servesFollowersFrom = this.#epochSyncs.add(partition.leaderEpoch);
+        this.#epochSyncs.add(partition, wasLeader);
       }
       const stays = wasLeader && !(eachEpochElects && partition.leaderEpoch > before);
       if (stays || !partition.isLeader) continue;
@@ -189,9 +192,9 @@ export class ReplicaManager implements DataPlane {
       this.roles.resigned(partition.topic, partition.index, partition.leaderEpoch);
     }
     if (!this.#shuttingDown && !this.logDirOffline) {
-      const delay = this.#epochSyncs.remaining;
+      const { remaining, thread } = this.#epochSyncs;
       for (const partition of following) {
-        if (!partition.offline) this.#guard(() => this.#fetchers.add(partition, delay));
+        if (!partition.offline) this.#guard(() => this.#fetchers.add(partition, remaining, thread));
       }
     }
     this.#fetchers.closeIdle();
@@ -388,7 +391,8 @@ export class ReplicaManager implements DataPlane {
   }
 
   #startCheckpoints(): void {
-    if (this.#checkpointTimer.armed || this.#shuttingDown) return;
+    if (this.#hasCheckpoints || this.#shuttingDown) return;
+    this.#hasCheckpoints = true;
     const { context } = this.#options;
     this.#checkpointTimer.set(
       context.firstDelay("highwatermark-checkpoint", this.#checkpointPeriod),
@@ -396,9 +400,12 @@ export class ReplicaManager implements DataPlane {
   }
 
   #checkpoint(): void {
-    const { logs, decisions } = this.#options;
-    if (decisions.checkpointsHighWatermarks()) logs.checkpointHighWatermarks();
-    if (!this.logDirOffline) this.#checkpointTimer.set(this.#checkpointPeriod);
+    const { context, logs, decisions } = this.#options;
+    afterSyncs(context, SYNCS_PER_CHECKPOINT, () => {
+      if (this.#isClosed) return;
+      if (decisions.checkpointsHighWatermarks()) logs.checkpointHighWatermarks();
+      if (!this.logDirOffline) this.#checkpointTimer.set(this.#checkpointPeriod);
+    });
   }
 
   prepareShutdown(): void {
@@ -407,6 +414,7 @@ export class ReplicaManager implements DataPlane {
 
   shutdown(done: () => void): void {
     this.#shuttingDown = true;
+    this.#isClosed = true;
     this.#isrTimer.cancel();
     this.#checkpointTimer.cancel();
     this.#fetchers.closeAll();
