@@ -33,6 +33,10 @@ export const PRODUCER_DEFAULTS = {
   "transaction.timeout.ms": 60_000,
   /** Since 4.2: a batch that was split and is still too large is halved (KAFKA-8350). */
   "feature.halvesBatches": false,
+  /** Since 3.3 (KIP-794): records without a key switch partitions by bytes, and not with each batch. */
+  "feature.sticksByBytes": true,
+  /** Since 3.9.2 (KAFKA-17632): the round-robin partitioner skips no partition when a batch starts. */
+  "feature.roundRobinSkipsNone": true,
 } as const;
 
 export const CONSUMER_DEFAULTS = {

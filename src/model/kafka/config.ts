@@ -182,6 +182,10 @@ export const BROKER_DEFAULTS = {
   "feature.verifiesTransactions": true,
   /** Since 3.7 (KIP-951): a broker that rejects a Produce or Fetch request names the current leader. */
   "feature.leaderHints": true,
+  /** Since 3.8 (KAFKA-16452): a consumer's fetch beyond the high watermark gets its response at once. */
+  "feature.fetchBeyondEndReturns": true,
+  /** Since 3.8: a sample of a replication quota expires by its last transfer, and not by its start. */
+  "feature.quotaKeepsOverlap": true,
   /** Since 3.9.1 and 4.0.1 (KAFKA-18991): a fetch response from an older leader epoch is ignored [REP-91]. */
   "feature.fetchAnswersFenced": true,
   /**

@@ -48,6 +48,16 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   /** Before 3.3 a fetch from a broker without a replica got an empty response instead of an error. */
   "feature.nonAssignedFetchRejected": { replica: { refuseUnassigned: () => ErrorCode.NONE } },
 
+  /** Before 3.8 a fetch beyond the high watermark waited, unless it was in a later segment (KAFKA-16452). */
+  "feature.fetchBeyondEndReturns": {
+    replica: { endsWaitBeyondEnd: (isInLaterSegment) => isInLaterSegment },
+  },
+
+  /** Before 3.8 a quota dropped a sample as soon as its start was too old. */
+  "feature.quotaKeepsOverlap": {
+    replica: { quotaSamples: (windows) => windows, quotaSampleTime: (startedAt) => startedAt },
+  },
+
   /** Before 3.9.1 a fetch response from an older leader epoch was applied (KAFKA-18991). */
   "feature.fetchAnswersFenced": { replica: { isOfCurrentEpoch: () => true } },
 

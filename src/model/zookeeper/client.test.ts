@@ -1,5 +1,5 @@
-import { describe, expect, it } from "vitest";
-import { Completion, SECOND } from "../../sim/index.ts";
+import { describe, expect, it, vi } from "vitest";
+import { Completion, type ProcessContext, SECOND } from "../../sim/index.ts";
 import { connected, serving } from "./testing/ensemble.ts";
 import { ZkCode } from "./txn.ts";
 
@@ -189,6 +189,22 @@ describe("sessions", () => {
     ensemble.run(120);
     expect(client.states).toEqual(["connected"]);
     expect(ensemble.of("ZkSessionExpiring")).toEqual([]);
+  });
+
+  it.each([1, 3])("wait an extra second after each round of %d servers [SES-4]", (count) => {
+    const { ensemble } = serving();
+    const servers = ensemble.servers.slice(0, count).map(({ id }) => id + 1);
+    const client = connected(ensemble, servers);
+    const connect = vi.spyOn(client.node.context as ProcessContext, "connect");
+    const times = [ensemble.world.now];
+    connect.mockImplementation(function (this: ProcessContext, ...args) {
+      times.push(ensemble.world.now);
+      return Object.getPrototypeOf(this).connect.apply(this, args);
+    });
+    for (const node of ensemble.servers) ensemble.world.kill(node);
+    ensemble.run(15);
+    const isLong = times.slice(1, 7).map((time, i) => time - (times[i] as number) > SECOND);
+    expect(isLong).toEqual([1, 2, 3, 4, 5, 6].map((attempt) => attempt % count === 0));
   });
 
   it("move to another server and keep their ephemerals [SES-5]", () => {

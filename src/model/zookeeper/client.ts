@@ -54,6 +54,8 @@ interface Call {
 const MAX_PING_INTERVAL = 10 * SECOND;
 /** The maximum random delay before each reconnection attempt. */
 const RECONNECT_PAUSE = SECOND;
+/** The additional delay after each round of servers, as in `StaticHostProvider`. */
+const ROUND_PAUSE = SECOND;
 
 export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<ClientMessage> {
   readonly #context: ProcessContext;
@@ -61,6 +63,8 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
   /** Shuffled once [SES-4]. */
   readonly #servers: readonly number[];
   #nextServer = 0;
+  /** The index of the server that last accepted the session, where a round starts. */
+  #roundStart = 0;
   #state: SessionState = "connecting";
   #sessionId = 0;
   #password = 0;
@@ -287,7 +291,9 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
       return;
     }
     const { random, network } = this.#context;
-    this.#reconnectTimer.set(Math.floor(random.below(RECONNECT_PAUSE) / network.reconnectSpeedup));
+    const pause =
+      random.below(RECONNECT_PAUSE) + (this.#nextServer === this.#roundStart ? ROUND_PAUSE : 0);
+    this.#reconnectTimer.set(Math.floor(pause / network.reconnectSpeedup));
     if (connected) this.#stateChanged();
   }
 
@@ -314,6 +320,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
       this.#end("expired");
       return;
     }
+    this.#roundStart = (this.#nextServer + this.#servers.length - 1) % this.#servers.length;
     this.#sessionId = session;
     this.#password = password;
     this.#timeout = timeoutMs * MILLISECOND;

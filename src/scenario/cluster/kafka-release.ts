@@ -40,21 +40,30 @@ const KRAFT: readonly Mode[] = ["kraft"];
 const BEFORE_3_9 = {
   levels: {},
   broker: { "feature.fetchAnswersFenced": false },
-  producer: {},
+  producer: { "feature.roundRobinSkipsNone": false },
   consumer: {},
+} as const;
+
+const BEFORE_3_8 = {
+  ...BEFORE_3_9,
+  broker: {
+    ...BEFORE_3_9.broker,
+    "feature.fetchBeyondEndReturns": false,
+    "feature.quotaKeepsOverlap": false,
+  },
 } as const;
 
 const BEFORE_3_7 = {
   levels: {},
   broker: {
-    ...BEFORE_3_9.broker,
+    ...BEFORE_3_8.broker,
     "feature.oldEpochsFirst": false,
     "feature.hwGatedByMinIsr": false,
     "feature.effectiveMinIsrCapped": false,
     "feature.leaderHints": false,
   },
   // Backoff was constant before KIP-580.
-  producer: { "retry.backoff.max.ms": 100 },
+  producer: { ...BEFORE_3_8.producer, "retry.backoff.max.ms": 100 },
   consumer: { "retry.backoff.max.ms": 100 },
 } as const;
 
@@ -74,6 +83,7 @@ const BEFORE_3_3 = {
     "feature.isrEligibilityByLiveness": false,
     "feature.nonAssignedFetchRejected": false,
   },
+  producer: { ...BEFORE_3_6.producer, "feature.sticksByBytes": false },
 } as const;
 
 const REBOOTSTRAP = {
@@ -159,7 +169,7 @@ export const KAFKA_RELEASES: readonly KafkaRelease[] = [
     modes: ZOOKEEPER,
     levels: {},
     broker: BEFORE_3_3.broker,
-    producer: { ...BEFORE_3_7.producer, acks: "1", "enable.idempotence": false },
+    producer: { ...BEFORE_3_3.producer, acks: "1", "enable.idempotence": false },
     consumer: {
       ...BEFORE_3_7.consumer,
       "session.timeout.ms": 10_000,
@@ -171,7 +181,7 @@ export const KAFKA_RELEASES: readonly KafkaRelease[] = [
 /** The releases in between. The checks of real Kafka need their switches too. */
 const IMITATED_RELEASES: readonly KafkaRelease[] = [
   { name: "3.8", patch: "3.8.1", imitates: "3.9", modes: ZOOKEEPER, ...BEFORE_3_9 },
-  { name: "3.7", patch: "3.7.2", imitates: "3.9", modes: ZOOKEEPER, ...BEFORE_3_9 },
+  { name: "3.7", patch: "3.7.2", imitates: "3.9", modes: ZOOKEEPER, ...BEFORE_3_8 },
   { name: "3.5", patch: "3.5.2", imitates: "3.6", modes: ZOOKEEPER, ...BEFORE_3_6 },
   { name: "3.4", patch: "3.4.1", imitates: "3.6", modes: ZOOKEEPER, ...BEFORE_3_6 },
   { name: "3.3", patch: "3.3.2", imitates: "3.6", modes: ZOOKEEPER, ...BEFORE_3_6 },

@@ -5,6 +5,12 @@ import { METADATA } from "../network/decisions.ts";
 export const PRODUCER = {
   ...METADATA,
 
+  /** True if records without a key stay in a partition for `batch.size` bytes [PRD-22]. */
+  sticksByBytes: (): boolean => true,
+
+  /** True if the round-robin partitioner takes another turn for a record that starts a batch [PRD-23]. */
+  skipsWithNewBatch: (): boolean => false,
+
   /** True if InitProducerId is retried after a retriable error [PRD-11]. */
   asksAgainForId: (): boolean => true,
 

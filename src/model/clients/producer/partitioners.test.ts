@@ -4,7 +4,7 @@ import { RandomStream } from "../../../sim/index.ts";
 import { PartitionMetadata } from "../network/metadata.ts";
 import { producerHarness } from "../testing/producer-harness.ts";
 import type { PartitionQueue } from "./partition-queue.ts";
-import { RoundRobinPartitioner, StickyPartition } from "./partitioners.ts";
+import { type Partitioner, RoundRobinPartitioner, StickyPartition } from "./partitioners.ts";
 
 function partitions(...leaders: number[]): PartitionMetadata[] {
   return leaders.map((leader, index) => {
@@ -76,17 +76,31 @@ describe("[PRD-23] round-robin", () => {
     expect([other(), other(), other()]).toEqual([0, 1, 0]);
   });
 
-  test("(known weakness, KAFKA-9965) with a batch for each record half of the partitions stay empty", () => {
-    const { cluster, client, producer } = producerHarness(
-      { "batch.size": 1 },
-      { topics: { t: 4 }, partitioner: new RoundRobinPartitioner() },
-    );
-    const send = () => producer.send({ topic: "t", key: null, value: "a record of some length" });
-    // The first one fetches the metadata.
-    client.do(send);
-    cluster.run(100);
-    const sent = Array.from({ length: 8 }, () => client.do(send));
-    cluster.run(1000);
-    expect(new Set(sent.map(({ value }) => value?.partition))).toEqual(new Set([1, 3]));
+  test("with a batch for each record, half of the partitions stay empty before 3.9.2 (KAFKA-17632)", () => {
+    const chosen = (config: object) => partitionsChosen(config, new RoundRobinPartitioner());
+    expect(chosen({})).toEqual([0, 1, 2, 3, 0, 1, 2, 3]);
+    expect(chosen({ "feature.roundRobinSkipsNone": false })).toEqual([1, 3, 1, 3, 1, 3, 1, 3]);
   });
 });
+
+test("records without a key change their partition with each batch before 3.3", () => {
+  const switches = (config: object) =>
+    partitionsChosen(config).filter((one, i, all) => i > 0 && one !== all[i - 1]).length;
+  expect(switches({})).toBe(0);
+  expect(switches({ "feature.sticksByBytes": false })).toBe(7);
+  // The records share a batch.
+  expect(switches({ "feature.sticksByBytes": false, "linger.ms": 5000 })).toBe(0);
+});
+
+/** The partitions of eight records without a key, sent 100 ms apart. */
+function partitionsChosen(config: object, partitioner?: Partitioner) {
+  const { cluster, client, producer } = producerHarness(config, { topics: { t: 4 }, partitioner });
+  const chosen: number[] = [];
+  const record = { topic: "t", key: null, value: "a record" };
+  for (let i = 0; i < 8; i++) {
+    client.do(() => producer.send(record, (partition) => chosen.push(partition)));
+    cluster.run(100);
+  }
+  expect(chosen).toHaveLength(8);
+  return chosen;
+}

@@ -23,6 +23,14 @@ export interface Partitioner {
     value: Bytes | null,
     partitions: readonly PartitionMetadata[],
   ): number;
+  /** Called if the record would start a batch in `previous`. `partition` is then called again. */
+  onNewBatch?(topic: string, partitions: readonly PartitionMetadata[], previous: number): void;
+}
+
+/** The partitions that have a leader, or all of them if none has. */
+function preferAvailable(partitions: readonly PartitionMetadata[]): readonly PartitionMetadata[] {
+  const available = partitions.filter((partition) => partition.leaderId >= 0);
+  return available.length > 0 ? available : partitions;
 }
 
 /** Takes available partitions in turn, all of them if none is available [PRD-23]. */
@@ -37,9 +45,49 @@ export class RoundRobinPartitioner implements Partitioner {
   ): number {
     const count = this.#counters.get(topic) ?? 0;
     this.#counters.set(topic, count + 1);
-    const available = partitions.filter((partition) => partition.leaderId >= 0);
-    const among = available.length > 0 ? available : partitions;
+    const among = preferAvailable(partitions);
     return (among[count % among.length] as PartitionMetadata).partition;
+  }
+}
+
+/**
+ * The default before 3.3. Records without a key stay in one partition until it needs a new batch, and
+ * then move to another available one (KIP-480).
+ */
+export class DefaultPartitioner implements Partitioner {
+  readonly #random: RandomStream;
+  /** By topic. */
+  readonly #sticky = new Map<string, number>();
+
+  constructor(random: RandomStream) {
+    this.#random = random;
+  }
+
+  partition(
+    topic: string,
+    key: Bytes | null,
+    _value: Bytes | null,
+    partitions: readonly PartitionMetadata[],
+  ): number {
+    if (key !== null) return partitionForKey(key, partitions.length);
+    const sticky = this.#sticky.get(topic);
+    // A recreated topic can have fewer partitions.
+    return sticky !== undefined && sticky < partitions.length
+      ? sticky
+      : this.#move(topic, partitions);
+  }
+
+  onNewBatch(topic: string, partitions: readonly PartitionMetadata[], previous: number): void {
+    if (this.#sticky.get(topic) === previous) this.#move(topic, partitions);
+  }
+
+  #move(topic: string, partitions: readonly PartitionMetadata[]): number {
+    const current = this.#sticky.get(topic);
+    const others = partitions.filter((one) => one.leaderId >= 0 && one.partition !== current);
+    const among = others.length > 0 ? others : preferAvailable(partitions);
+    const { partition } = among[this.#random.below(among.length)] as PartitionMetadata;
+    this.#sticky.set(topic, partition);
+    return partition;
   }
 }
 

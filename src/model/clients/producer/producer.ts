@@ -14,7 +14,6 @@ import {
   type Timer,
 } from "../../../sim/index.ts";
 import { Fifo } from "../../../util/fifo.ts";
-import { withReplaced } from "../../decisions.ts";
 import {
   type ClusterAddresses,
   type GroupMetadata,
@@ -30,10 +29,10 @@ import { ClientErrorCode } from "../errors.ts";
 import type { TopicMetadata } from "../network/metadata.ts";
 import { assertClosed, assertFlushed } from "./assertions.ts";
 import type { ReplacedInProducer } from "./decisions.ts";
-import { PRODUCER } from "./decisions.ts";
-import { type Partitioner, partitionForKey } from "./partitioners.ts";
+import { DefaultPartitioner, type Partitioner, partitionForKey } from "./partitioners.ts";
 import { acksOf, resolveProducerConfig } from "./producer-config.ts";
 import { RecordAccumulator } from "./record-accumulator.ts";
+import { producerDecisions } from "./releases.ts";
 import { Sender } from "./sender.ts";
 import type { TransactionManager } from "./transaction/transaction-manager.ts";
 
@@ -73,6 +72,8 @@ class KafkaProducer<K, V> implements Producer<K, V> {
   readonly #keySerializer: Serializer<K>;
   readonly #valueSerializer: Serializer<V>;
   readonly #partitioner: Partitioner | null;
+  /** True if the partitioner chooses again for a record that would start a batch [PRD-23]. */
+  readonly #partitionsTwice: boolean;
   readonly #ignoreKeys: boolean;
   readonly #maxRecordSize: number;
   readonly #batchFitsBuffer: boolean;
@@ -90,10 +91,15 @@ class KafkaProducer<K, V> implements Producer<K, V> {
   constructor(options: ProducerOptions<K, V>) {
     const { context, clientId } = options;
     const config = resolveProducerConfig(options.config ?? {});
+    const decisions = producerDecisions(config, options.replaced?.producer);
     this.#context = context;
     this.#keySerializer = options.keySerializer;
     this.#valueSerializer = options.valueSerializer;
-    this.#partitioner = options.partitioner ?? null;
+    this.#partitioner =
+      options.partitioner ??
+      (decisions.sticksByBytes() ? null : new DefaultPartitioner(context.random));
+    this.#partitionsTwice =
+      this.#partitioner?.onNewBatch !== undefined || decisions.skipsWithNewBatch();
     this.#ignoreKeys = config["partitioner.ignore.keys"];
     this.#maxRecordSize = Math.min(config["max.request.size"], config["buffer.memory"]);
     this.#batchFitsBuffer = config["batch.size"] <= config["buffer.memory"];
@@ -108,7 +114,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
       context,
       addresses: options.addresses,
       config,
-      decisions: withReplaced(PRODUCER, options.replaced?.producer),
+      decisions,
       clientId,
       accumulator: this.#accumulator,
       progressed: () => {
@@ -308,8 +314,8 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     if (this.#partitioner !== null) {
       const { queues } = this.#accumulator.topic(topic.name);
       const chosen = this.#request(this.#partitioner, topic, record);
-      // As in Kafka, the partitioner is called a second time for each new batch [PRD-23].
-      if (queues[chosen]?.waiting.at(-1)?.hasRoom(record) === true) return chosen;
+      if (!this.#partitionsTwice || queues[chosen]?.waiting.at(-1)?.hasRoom(record)) return chosen;
+      this.#partitioner.onNewBatch?.(topic.name, topic.partitions, chosen);
       return this.#request(this.#partitioner, topic, record);
     }
     if (record.key === null || this.#ignoreKeys) return -1;

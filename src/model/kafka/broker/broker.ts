@@ -209,7 +209,7 @@ class Broker implements Process {
       metadata,
       control,
       producerIds,
-      automaticCreation: new AutomaticCreation(topics),
+      automaticCreation: new AutomaticCreation(context, topics),
       groups,
       transactions,
     });

@@ -35,6 +35,8 @@ export interface ControllerRequests {
 }
 
 export interface TopicCreation {
+  /** True if the request goes to a controller, and false if the broker writes the topic itself. */
+  readonly isForwarded: boolean;
   create(request: RequestBody["CreateTopics"]): Flow<ResponseBody["CreateTopics"]>;
 }
 

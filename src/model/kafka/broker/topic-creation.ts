@@ -52,6 +52,7 @@ export interface TopicCreatorParts {
 }
 
 export class TopicCreator {
+  readonly isForwarded = false;
   readonly #parts: TopicCreatorParts;
   readonly #admin: AdminStore;
 

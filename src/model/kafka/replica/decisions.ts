@@ -199,6 +199,15 @@ export const REPLICA = {
   /** A follower has the same limit as a leader, from its own high watermark (KIP-392). */
   visibleEndOnFollower: (end: number, _log: NamedLog): number => end,
 
+  /** True if a fetch from beyond the read limit gets its empty response without waiting [REP-65]. */
+  endsWaitBeyondEnd: (_isInLaterSegment: boolean): boolean => true,
+
+  /** The number of samples in a replication quota. The extra one overlaps the oldest window. */
+  quotaSamples: (windows: number): number => windows + 1,
+
+  /** The time from which the age of a quota's sample counts. */
+  quotaSampleTime: (_startedAt: number, recordedAt: number): number => recordedAt,
+
   /** The aborted transactions listed for a read_committed consumer [TXN-41]. */
   abortedAmong,
 

@@ -5,6 +5,7 @@
 
 import type { FetchRequest, FetchResponse } from "../../../protocol/messages/data.ts";
 import type { ProcessContext, Timer } from "../../../sim/index.ts";
+import type { Log } from "../log/log.ts";
 import type { FetchSession, SessionPartition } from "./fetch-session.ts";
 import type { Partition } from "./partition.ts";
 import { findDivergence } from "./truncation.ts";
@@ -16,6 +17,8 @@ export type FetchRespond = (response: FetchResponse) => void;
 export interface FetchCompletion {
   /** The read limit for a consumer. */
   visibleEnd(partition: Partition, isolationLevel: number): number;
+  /** True if a fetch must not wait, because it is beyond the read limit `end`. */
+  endsWait(log: Log, fetchOffset: number, end: number): boolean;
   /** True if a throttle keeps the records from this follower. */
   withholds(read: SessionPartition): boolean;
   /** Reads again, sends the response and returns the object to the pool. */
@@ -66,6 +69,7 @@ export class DelayedFetch implements DelayedOperation {
       const end = isFollower
         ? log.logEndOffset
         : this.#handler.visibleEnd(partition, isolationLevel);
+      if (this.#handler.endsWait(log, fetchOffset, end)) return true;
       if (!this.#handler.withholds(read))
         bytes += log.availableBytes(fetchOffset, end, partitionMaxBytes, minBytes);
       if (bytes >= minBytes) return true;

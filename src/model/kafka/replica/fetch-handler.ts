@@ -84,6 +84,11 @@ export class FetchHandler implements FetchCompletion {
     return isLeader ? end : this.#decisions.visibleEndOnFollower(end, log);
   }
 
+  endsWait(log: Log, fetchOffset: number, end: number): boolean {
+    if (fetchOffset <= end) return false;
+    return this.#decisions.endsWaitBeyondEnd(log.segmentAt(fetchOffset) !== log.segmentAt(end));
+  }
+
   withholds({ replica, topic, requested }: SessionPartition): boolean {
     const isOutOfSync = replica !== undefined && !replica.inIsr;
     return isOutOfSync && this.#quota.lists(topic, requested.partition) && this.#quota.isExceeded();
@@ -296,6 +301,7 @@ export class FetchHandler implements FetchCompletion {
     const end = isFollower
       ? logEndOffset
       : this.visibleEnd(into.partition as Partition, isolationLevel);
+    if (this.endsWait(log, fetchOffset, end)) this.#urgent = true;
     if (fetchOffset >= end) return ErrorCode.NONE;
     const isWithheld = this.withholds(into);
     if (into.replica !== undefined)

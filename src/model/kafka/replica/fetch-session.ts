@@ -111,7 +111,7 @@ export class SessionPartition {
     if (log.logStartOffset !== this.reportedLogStartOffset) return false;
     // Any fetch of a follower can change the choice of a replica.
     if (this.session.rack !== "") return false;
-    if (!this.session.isFollower) return requested.fetchOffset >= visibleEnd;
+    if (!this.session.isFollower) return requested.fetchOffset === visibleEnd;
     // A follower outside the ISR may join on any fetch [REP-53].
     return (
       requested.fetchOffset === log.logEndOffset &&

@@ -8,6 +8,7 @@ import type { ProcessContext } from "../../../sim/index.ts";
 import { type BrokerConfig, THROTTLED_RATES, type ThrottleSide } from "../config.ts";
 import type { TopicConfigs } from "../contracts.ts";
 import type { ThrottledReplicas } from "../topic-settings.ts";
+import type { ReplicaDecisions } from "./decisions.ts";
 
 /** Times are in milliseconds on the wall clock. */
 interface Sample {
@@ -21,6 +22,7 @@ interface QuotaOwner {
   readonly brokerId: number;
   readonly config: BrokerConfig;
   readonly topicConfigs: TopicConfigs;
+  readonly decisions: ReplicaDecisions;
 }
 
 export class ReplicationQuota {
@@ -30,7 +32,7 @@ export class ReplicationQuota {
   readonly #lists: ReadonlyMap<string, ThrottledReplicas>;
   readonly #windowMs: number;
   readonly #windows: number;
-  /** A ring with room for one more sample than there are windows. */
+  /** A ring. */
   readonly #samples: Sample[] = [];
   #current = 0;
 
@@ -52,7 +54,7 @@ export class ReplicationQuota {
     const now = this.#owner.context.wallMillis();
     let sample = (this.#samples[this.#current] ??= emptySample(now));
     if (now - sample.startedAt >= this.#windowMs) {
-      this.#current = (this.#current + 1) % (this.#windows + 1);
+      this.#current = (this.#current + 1) % this.#owner.decisions.quotaSamples(this.#windows);
       sample = emptySample(now);
       this.#samples[this.#current] = sample;
     }
@@ -65,12 +67,12 @@ export class ReplicationQuota {
   }
 
   isExceeded(): boolean {
-    const { context, config } = this.#owner;
+    const { context, config, decisions } = this.#owner;
     const now = context.wallMillis();
     let [bytes, elapsedMs] = [0, this.#windowMs];
     for (const sample of this.#samples) {
-      if (now - sample.recordedAt >= this.#windows * this.#windowMs)
-        Object.assign(sample, emptySample(now));
+      const age = now - decisions.quotaSampleTime(sample.startedAt, sample.recordedAt);
+      if (age >= this.#windows * this.#windowMs) Object.assign(sample, emptySample(now));
       bytes += sample.bytes;
       elapsedMs = Math.max(elapsedMs, now - sample.startedAt);
     }
