@@ -507,7 +507,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "older-marker": { seed: "60237", detect: olderMarkerReplicated },
   "open-transaction-forgotten": { seed: "83016353", waiver: "transaction-reopened" },
   "outdated-leader-served": {
-    seed: "14400852",
+    seed: "4",
     detect: lateUpdateMetadata,
     waiver: "live-leader-taken-for-dead",
   },
@@ -586,7 +586,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "transfer-stored-twice": { seed: "82023544", waiver: "producer-renumbered" },
   "truncated-before-leader-knows": { seed: "1", waiver: "acks-1" },
   "truncated-by-stale-response": { seed: "7000995" },
-  "truncated-for-stale-leader": { seed: "8698", detect: truncatedForStaleLeader, waiver: "acks-1" },
+  "truncated-for-stale-leader": { seed: "2", detect: truncatedForStaleLeader, waiver: "acks-1" },
   "marker-already-written": {
     seed: "9200065",
     detect: ({ on }) => on("PartitionTakenForDeleted", () => true),

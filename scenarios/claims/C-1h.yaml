@@ -10,6 +10,7 @@ name: c-1h
 description: >-
   A leader is deposed and reelected unawares, and commits a record that only it has (C-1h).
 timeouts: fast
+phase: 0.88
 duration: 8s
 cluster:
   zookeeper: 1
@@ -29,9 +30,9 @@ admin:
   - { at: 2150ms, elect: preferred }
 faults:
   - { partition: b1, at: 2s, for: 1s, peers: b3, direction: out }
-  - { pause: b2, at: 2300ms, for: 700ms }
-  - { stop: b3, at: 2400ms, for: 2s }
-  - { kill: b1, at: 2900ms, for: 2s }
+  - { pause: b2, at: 3300ms, for: 700ms }
+  - { stop: b3, at: 3400ms, for: 2s }
+  - { kill: b1, at: 3900ms, for: 2s }
 expect:
   outside:
     - C-1h

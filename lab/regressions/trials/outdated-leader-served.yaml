@@ -2,6 +2,7 @@ name: outdated-leader-served
 description: After a delayed UpdateMetadata request, a broker tells the final reader that the partition has no leader.
 timeouts: fast
 kafka: "2.8"
+phase: 0
 duration: 21459ms
 converge: 1m
 checkRecovery: true

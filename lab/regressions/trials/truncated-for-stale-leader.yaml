@@ -2,6 +2,7 @@ name: truncated-for-stale-leader
 description: A stale leader has acks=1 records truncated.
 timeouts: fast
 kafka: "4.4"
+phase: 0
 duration: 12s
 converge: 1m
 cluster:
