@@ -21,8 +21,8 @@ function mapPaths(scenario: Scenario, change: (path: string) => string): Scenari
 }
 
 /** Releases up to c79291e0 named no view of the host, so their files get the real one. */
-const isOfEarlierRelease = ({ scenario, tool }: FailureFile): boolean =>
-  scenario.hostView !== "fixed" && isOlder(tool.version, "1.0.0");
+const isOfEarlierRelease = ({ scenario, tool, isOfEarlierModel }: FailureFile): boolean =>
+  isOfEarlierModel === true && scenario.hostView !== "fixed" && isOlder(tool.version, "1.0.0");
 
 /** An absolute path into the recorded checkout would lead there from every other one. */
 function withRelativePaths(file: FailureFile): FailureFile {

@@ -17,7 +17,7 @@ test.each(["swarm", "focused", "kafka-search"])(
     const result = runTrial({ scenario: resolveScenario(shipped("healthy"), "1"), seed: "1" });
     const file = shipped(name);
     for (let seed = 1; seed <= 100; seed++) {
-      const { scenario } = resolveScenario(file, `${seed}`);
+      const scenario = { ...resolveScenario(file, `${seed}`).scenario, phase: 0 };
       const text = formatFailureFile(
         failureFile({ ...result, scenario }, { version: "0", build: "unknown" }),
       );
