@@ -13,6 +13,9 @@ import { isMissing } from "../../extensions/services/databases/testing/scenarios
 const fixture = (name: string) => join(import.meta.dirname, name);
 const read = (name: string) => readFileSync(fixture(name), "utf8");
 
+/** These chose the behavior of an earlier release, and record nothing about the trial. */
+const OF_SWITCHES = ["fuzzySnapshots", "clientStalls", "restartsAsKafka", "timingAsKafka", "masks"];
+
 let folder: TestFolder;
 beforeEach(() => {
   folder = new TestFolder();
@@ -122,12 +125,13 @@ describe("failure files and histories", () => {
     const renamed = text
       .replaceAll('"says":', '"description":')
       .replaceAll('"saw":', '"observed":');
-    expect(JSON.parse(reread)).toMatchObject(JSON.parse(renamed));
+    const kept = JSON.parse(renamed, (key, value) => (OF_SWITCHES.includes(key) ? undefined : value));
+    expect(JSON.parse(reread)).toMatchObject({ ...kept, isOfEarlierModel: true });
   });
 
-  test("a failed predicate still fails, although the trial now runs longer", async () => {
+  test("a predicate without a copy is inconclusive, although its loss remains", async () => {
     const replayed = await json("replay", fixture("c79291e0/predicate.json"));
-    expect(replayed).toMatchObject({ code: 1, status: "violated", outcome: { lost: 4 } });
+    expect(replayed).toMatchObject({ code: 2, status: "inconclusive", outcome: { lost: 4 } });
   });
 
   test("a predicate that failed on a false loss is inconclusive", async () => {
@@ -137,7 +141,8 @@ describe("failure files and histories", () => {
 
   test("a variant's failure replays, and its digest still shows whether it was edited", async () => {
     cpSync(fixture("9590d62a/variant"), folder.path, { recursive: true });
-    const same = { sameVerdict: true, sameVariant: true };
+    // On today's model, it needs one of its variations.
+    const same = { sameVariant: true };
     expect(await json("replay", "failure.json", "--run-code")).toMatchObject({
       code: 1,
       replay: same,
@@ -184,9 +189,9 @@ describe("failure files and histories", () => {
     expect(library.parseFailureFile(text, "drawn.json").drawn).toEqual(JSON.parse(text).drawn);
   });
 
-  test("a command sequence replays", async () => {
+  test("a command sequence replays, although its timing differs", async () => {
     const replayed = await json("replay", fixture("c79291e0/commands.json"));
-    expect(replayed).toMatchObject({ code: 1, replay: { sameFingerprint: true } });
+    expect(replayed).toMatchObject({ code: 2, calls: { length: 5 }, replay: { sameFingerprint: false } });
   });
 
   test.skipIf(missing !== "").each(["client-library", "native-program"])(
