@@ -1,0 +1,57 @@
+/** Every sync waits for its node's disk, and not only those of logs. */
+import { expect, test } from "vitest";
+import { resolveScenario } from "../scenario/scenario.ts";
+import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { SECOND } from "../sim/index.ts";
+import { runTrial } from "./trial.ts";
+
+/** Also returns when each observation of `kind` occurred, in seconds of the load. */
+function run(fields, kind = "NodeStarted") {
+  const scenario = resolveScenario(parseScenarioFile(`name: disks\n${fields}`, "disks.yaml"), "1");
+  const seen = [];
+  const onWorld = ({ world }) => world.observers.on(kind, (_, _node, at) => void seen.push(at));
+  const result = runTrial({ scenario, seed: "1", onWorld });
+  expect(result.violations).toEqual([]);
+  const start = result.phases.find(({ name }) => name === "chaos").from;
+  const times = seen.filter((at) => at > start).map((at) => (at - start) / SECOND);
+  return { outage: result.outcome.longestOutage / SECOND, times };
+}
+
+const failover = (kafka, acks, disk) => `kafka: ${kafka}
+duration: 16s
+topics: [{ name: orders, replicas: [${Array(8).fill("[1, 2, 3]")}] }]
+producers: [{ rate: 80, config: { acks: ${acks}, enable.idempotence: false } }]
+faults: [{ ${disk}, at: 1s }, { stop: b1, at: 2s, for: 13s }]`;
+
+// The last column is the time that the syncs take. A partition may get no record for a part of it.
+test.each([
+  ["3.9", "all", "slow-disk: b2, by: 300ms, for: 14s", 4.8],
+  ["4.4", "1", "slow-disk: b2, by: 300ms, for: 14s", 4.8],
+  ["4.4", "all", "slow-disk: b3, by: 500ms, for: 14s", 8],
+  ["3.9", "1", "disk-stall: b2, for: 7s", 6],
+  // The remaining syncs are quick once the fault has ended.
+  ["4.4", "all", "slow-disk: b2, by: 1s, for: 4s", 3],
+])("a failover on %s with acks=%s waits for { %s }", (kafka, acks, disk, seconds) => {
+  const { outage } = run(failover(kafka, acks, disk));
+  expect(outage).toBeGreaterThan(seconds / 2);
+  expect(outage).toBeLessThan(seconds + 2);
+});
+
+test.each([
+  ["3.9", "zookeeper", "zk-leader", "ZkLeaderServing", 2],
+  ["4.4", "controllers", "controller", "ControllerElected", 4],
+])("an election on %s waits for each server's files", (kafka, servers, leader, kind, syncs) => {
+  const elected = (by) => {
+    const faults = `{ slow-disk: ${servers}, by: ${by}ms, at: 1s, for: 9s }, { kill: ${leader}, at: 2s, for: 8s }`;
+    return run(`kafka: ${kafka}\nduration: 10s\ntopics: [{ name: t }]\nfaults: [${faults}]`, kind)
+      .times[0];
+  };
+  expect(elected(151) - elected(1)).toBeGreaterThan(syncs * 0.15);
+});
+
+test("a broker cannot finish its checkpoints and stop while its disk is stalled", () => {
+  const faults = "{ disk-stall: b3, at: 1s, for: 5s }, { stop: b3, at: 2s, for: 7s }";
+  const topics = "[{ name: orders, replicas: [[1, 2]] }]";
+  const { times } = run(`duration: 10s\ntopics: ${topics}\nfaults: [${faults}]`, "BrokerStopped");
+  expect(times[0]).toBeGreaterThanOrEqual(6);
+});
