@@ -7,7 +7,7 @@ export const SWARM = "swarm";
 
 /** Each job gets this many seeds, so that no two jobs share one. */
 export const SEEDS_PER_JOB = 1000;
-const SWARM_TRIALS = 200;
+const SWARM_TRIALS = 500;
 const PROPERTY_RUNS = 40;
 /** The number of test files between two campaigns of the swarm. */
 const FILES_PER_SWARM = 3;
@@ -31,10 +31,10 @@ export function sampledFiles(root: string): string[] {
     .sort();
 }
 
-/** A job ends at its first failure, so that the end of the soak cannot cut off the report of one. */
+/** A test file ends at its first failure, so that the end of the soak cannot cut off the report of one. */
 function jobOf(root: string, name: string, seed: number): Job {
   if (name === SWARM) {
-    const campaign = `campaign swarm --seeds ${seed}..${seed + SWARM_TRIALS - 1} --bail 1 --workers 0`;
+    const campaign = `campaign swarm --seeds ${seed}..${seed + SWARM_TRIALS - 1} --workers 0`;
     return {
       name,
       seed,

@@ -1,4 +1,5 @@
 /** `npm run soak`: runs the swarm and the large samples of the tests on fresh seeds. See CONTRIBUTING.md. */
+
 import { randomInt } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
@@ -7,6 +8,7 @@ import { parseArgs } from "node:util";
 import { MILLISECOND, parseDuration } from "../../src/sim/time.ts";
 import { jobsOf, SWARM, sampledFiles } from "./jobs.ts";
 import { soak } from "./soak.ts";
+import { Triage } from "./triage.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const USAGE = "usage: npm run soak -- [--budget 10m] [--seed N] [--workers N] [PART-OF-A-NAME]...";
@@ -67,19 +69,22 @@ async function main({ budget, budgetMs, firstSeed, workers, names }: Request): P
       stop.abort();
     });
   }
+  const triage = new Triage();
   const { passed, failed, unfinished } = await soak({
     root: ROOT,
     folder: join(ROOT, "soak"),
     jobs: jobsOf(ROOT, names, firstSeed),
+    triage,
     workers,
     jobLimitMs: JOB_LIMIT_MS,
     stop: stop.signal,
     print: console.log,
   });
+  for (const line of triage.lines) console.log(line);
   console.log(
     `${passed} passed, ${failed} failed, ${unfinished} unfinished. First seed: ${firstSeed}`,
   );
-  if (failed > 0) return 1;
+  if (failed > 0 || triage.reasons.length > 0) return 1;
   if (isInterrupted) return 130;
   if (passed === 0) console.log("No job finished, so nothing was checked. Raise --budget.");
   return passed === 0 ? 2 : 0;

@@ -1,21 +1,24 @@
 /** The soak gives each job its own seeds, and keeps the evidence of every job that did not pass. */
+
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { jobsOf, SEEDS_PER_JOB, SWARM, sampledFiles } from "./jobs.ts";
 import { soak } from "./soak.ts";
+import { Triage } from "./triage.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 
 function start(jobs, options = {}) {
   const root = mkdtempSync(join(tmpdir(), "soak-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
-  const [lines, stop] = [[], new AbortController()];
+  const [lines, stop, triage] = [[], new AbortController(), new Triage()];
   const counts = soak({
     root,
     folder: join(root, "soak"),
     jobs: jobs.map((job, i) => ({ name: "a/b", seed: i + 1, ...job })).values(),
+    triage,
     workers: 1,
     jobLimitMs: 600_000,
     stop: stop.signal,
@@ -23,7 +26,7 @@ function start(jobs, options = {}) {
     ...options,
   });
   const read = (path) => readFileSync(join(root, "soak", path), "utf8");
-  return { root, counts, lines, stop, read };
+  return { root, counts, lines, stop, read, triage };
 }
 
 describe("a soak", () => {
@@ -63,6 +66,64 @@ describe("a soak", () => {
     expect((await hanging.counts).failed).toBe(1);
     expect(hanging.read("failed/1-a-b/output.txt")).toContain("did not finish in time");
     expect((await start([{ command: "kill -9 $$" }]).counts).failed).toBe(1);
+  });
+});
+
+describe("the triage of the swarm", () => {
+  const violating = (check, lost = []) => ({
+    verdict: "violated",
+    checks: [check],
+    losses: lost.map((status) => ({ status, records: 2 })),
+  });
+  /** A job that leaves a journal with these failures among its trials. */
+  function campaign(failures, end = "exit 1") {
+    const trials = [...failures, { verdict: "held" }].map((fields, i) => {
+      const trial = { kind: "trial", scenario: "swarm", seed: `${i}`, fingerprint: "0" };
+      return JSON.stringify({ ...trial, file: `store/${i}.json`, ...fields });
+    });
+    const journal = ['{"kind":"campaign"}', ...trials].join("\n");
+    const write = `mkdir -p store/campaigns; echo '${journal}' >store/campaigns/a.ndjson`;
+    return { command: "campaign", commandInFolder: `${write}; touch store/0.json; ${end}` };
+  }
+
+  test("lists rare violations as leads, and keeps their files", async () => {
+    const { counts, triage, read } = start([
+      campaign([violating("Convergence", ["known-bug"])]),
+      campaign([{ verdict: "unknown" }], "exit 2"),
+    ]);
+    expect(await counts).toEqual({ passed: 2, failed: 0, unfinished: 0 });
+    expect(triage.reasons).toEqual([]);
+    expect(triage.lines).toEqual([
+      "The swarm ran 4 trials, of which 2 did not hold.",
+      `  Lead       Convergence: ${join("soak/leads/1-a-b/store/0.json")}`,
+      `  Lead       inconclusive: ${join("soak/leads/2-a-b/store/0.json")}`,
+    ]);
+    expect(read("leads/1-a-b/store/0.json")).toBe("");
+  });
+
+  test.each([
+    ["an unexplained loss", campaign([violating("unseen", ["expected", "violated"])])],
+    ["an internal error", campaign([{ verdict: "unknown", error: "TypeError" }])],
+    ["a crash after a lead", campaign([violating("Convergence")], "exit 70")],
+    ["a failure that its journal lacks", campaign([])],
+  ])("fails a job with %s", async (_, job) => {
+    expect((await start([job]).counts).failed).toBe(1);
+  });
+
+  test("fails a job that had an unexplained loss before it was stopped", async () => {
+    const job = campaign([violating("unseen", ["violated"])], "echo waiting; sleep 600");
+    const { counts, stop, read } = start([job]);
+    await expect.poll(() => read("unfinished/1-a-b/output.txt")).toContain("waiting");
+    stop.abort();
+    expect((await counts).failed).toBe(1);
+  });
+
+  test("fails the soak if a check repeats across jobs, unless the soak is long", async () => {
+    const { counts, triage } = start(Array(3).fill(campaign([violating("Convergence")])));
+    await counts;
+    expect(triage.reasons).toEqual(["Convergence repeats, in 3 of 6 trials"]);
+    triage.add({ trials: 2_500, failures: [] }, "");
+    expect(triage.reasons).toEqual([]);
   });
 });
 

@@ -106,6 +106,8 @@ export interface TrialSummary {
   readonly harms?: readonly HarmShare[];
   /** What was wrong with the results of a stream application or of transfers. Absent if nothing was. */
   readonly flaws?: readonly string[];
+  /** Whether clients were harmed. Absent unless only internal rules of the unmodified model failed. */
+  readonly modelCheck?: string;
   readonly why: string | null;
   /**
    * The outcome without per-partition details and with only the longest outage of each kind. Null
@@ -173,6 +175,8 @@ export function isUnreached(trial: TrialSummary): boolean {
   );
 }
 
-export function isNondeterministic(trial: TrialSummary): boolean {
+export function isNondeterministic(
+  trial: Pick<TrialSummary, "fingerprint" | "secondFingerprint">,
+): boolean {
   return trial.secondFingerprint !== null && trial.secondFingerprint !== trial.fingerprint;
 }
