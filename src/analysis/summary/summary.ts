@@ -50,6 +50,7 @@ import { formatGuarantees } from "./guarantees.ts";
 import { harmTableRows, hasLatencies } from "./harm-table.ts";
 import { headlineOf, type SummaryInput } from "./headline.ts";
 import { limitsOf } from "./limits.ts";
+import { formatModelCheck } from "./model-checks.ts";
 import { type SummaryRow, warningRow } from "./row.ts";
 
 export type { SummaryRow };
@@ -146,6 +147,7 @@ function openingRows(result: SummaryInput, verbose: boolean): SummaryRow[] {
   return [
     { label: "Must edit", lines: requiredEditLines(result.runbook) },
     ...violationRows(result, names),
+    { label: "Our model", lines: [formatModelCheck(result)] },
     { label: "Possible bug", lines: possibleBugsOf(result).map(formatPossibleBug) },
     { label: "Reason", lines: reasonLines(result) },
     {

@@ -89,6 +89,8 @@ export interface FailureEntry {
   /** Relative path of the failure file, or null if none was written. */
   readonly file: string | null;
   readonly error: string | null;
+  /** Whether clients were harmed, if only internal rules of the unmodified model failed. */
+  readonly modelCheck?: string;
   /** An unexpected exception in the log of a real node. */
   readonly logged?: string;
   /** The newest release with the same control plane, if an older one violated a check. */
@@ -415,6 +417,7 @@ export class CampaignSummary {
       observed,
       file,
       error,
+      ...(trial.modelCheck && { modelCheck: trial.modelCheck }),
       ...(logged && { logged }),
       ...(newerRelease && { newerRelease }),
       ...(newerZooKeeper && { newerZooKeeper }),

@@ -11,6 +11,7 @@ import { newerReleaseFor, newerZooKeeperFor } from "../../analysis/replay/newer-
 import { checkRepetition } from "../../analysis/replay/repetition.ts";
 import { formatUnexpectedError } from "../../analysis/summary/format-real.ts";
 import { applicationFlaws } from "../../analysis/summary/headline.ts";
+import { formatModelCheck } from "../../analysis/summary/model-checks.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { nameFromFile } from "../../scenario/scenario-name.ts";
@@ -239,13 +240,17 @@ function besideResult(
   return { warnings: result.warnings, ...(remarks.length > 0 && { remarks }) };
 }
 
-function damageByCause(result: TrialResult): Pick<TrialSummary, "losses" | "harms" | "flaws"> {
+function damageByCause(
+  result: TrialResult,
+): Pick<TrialSummary, "losses" | "harms" | "flaws" | "modelCheck"> {
   const harms = harmSharesOf(result);
   const flaws = applicationFlaws(result);
+  const modelCheck = formatModelCheck(result);
   return {
     losses: lossesOf(result),
     ...(harms.length > 0 && { harms }),
     ...(flaws.length > 0 && { flaws }),
+    ...(modelCheck !== "" && { modelCheck }),
   };
 }
 

@@ -25,6 +25,8 @@ const OF_TRIALS: Labels = {
   holds: "The search found no counterexample within the bound that its first sentence gives.",
   unusable: "A file in a folder of failure files could not be replayed.",
   observed: "What the check saw when it failed.",
+  "our model":
+    "Only an internal rule of the unmodified model failed. The row says whether any client was harmed.",
   also: "Further findings of the same check.",
   "also failed": "The other checks that failed, often as a consequence of the first.",
   reason: "Why a trial could not be completed or checked.",

@@ -47,12 +47,13 @@ export function failureRows(failures: readonly DistinctFailure[], verbose: boole
   const bugs = failures.flatMap(({ trials }) => trials.flatMap((one) => one.possibleBugs ?? []));
   return [
     ...described.flatMap((failure): SummaryRow[] => {
-      const [{ check, description, observed, logged, file }] = failure.trials;
+      const [{ check, description, observed, modelCheck, logged, file }] = failure.trials;
       const { needs } = failure;
       return [
         { label: "Failure", lines: [formatFailure(failure)] },
         { label: "  Guarantee", lines: description ? [description] : [] },
         { label: check === null ? "  Reason" : "  Observed", lines: [observed] },
+        { label: "  Our model", lines: modelCheck ? [modelCheck] : [] },
         { label: "  Logged", lines: logged ? [logged] : [] },
         { label: "  Needs", lines: needs ? [needs.faults.join(", ") || "no faults"] : [] },
         { label: "  File", lines: file ? [file] : [] },
