@@ -18,7 +18,7 @@ export function formatModelCheck(result: SummaryInput): string {
     isCheck(finding.check, "protocol-assertion") ||
     (isInternalRule(finding) && (!hasOwnClients || finding.brokers !== undefined));
   if (!violations.every(isAboutModel)) return "";
-  return `this is a check of our model of Kafka, and not a promise to clients; ${harmOf(result)}`;
+  return `only an internal rule failed, which is a check of our model of Kafka; ${harmOf(result)}`;
 }
 
 function isInternalRule({ check, detail, isCustom }: PublicFinding): boolean {
