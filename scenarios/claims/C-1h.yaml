@@ -10,7 +10,7 @@ name: c-1h
 description: >-
   A leader is deposed and reelected unawares, and commits a record that only it has (C-1h).
 timeouts: fast
-phase: 0.88
+phase: 0
 duration: 8s
 cluster:
   zookeeper: 1
@@ -29,7 +29,7 @@ admin:
   - { at: 2050ms, reassign: orders-0, to: [ 3, 1, 2 ] }
   - { at: 2150ms, elect: preferred }
 faults:
-  - { partition: b1, at: 2s, for: 1s, peers: b3, direction: out }
+  - { partition: b1, at: 2s, for: 2s, peers: b3, direction: out }
   - { pause: b2, at: 3300ms, for: 700ms }
   - { stop: b3, at: 3400ms, for: 2s }
   - { kill: b1, at: 3900ms, for: 2s }

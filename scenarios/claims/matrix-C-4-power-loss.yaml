@@ -3,6 +3,7 @@ name: matrix-c-4-power-loss
 description: >-
   Power loss loses an acknowledged record (C-4). Shrunk from acks=1, rf=3, min=3, clean elections.
 timeouts: fast
+phase: 0
 duration: 4s
 cluster:
   zookeeper: 1

@@ -3,6 +3,7 @@ name: matrix-c-5-crash
 description: >-
   A crash loses a sent record (C-5). Shrunk from acks=0, rf=3, min=3, clean elections.
 timeouts: fast
+phase: 0
 duration: 4s
 cluster:
   zookeeper: 1
