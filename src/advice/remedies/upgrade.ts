@@ -2,6 +2,7 @@
 
 import { applyOverrides } from "../../analysis/replay/changed-scenario.ts";
 import { withoutReleaseDefaults } from "../../analysis/shrink/settings.ts";
+import { reliesOnInFlightFallback } from "../../model/clients/producer/producer-config.ts";
 import { historicalRelease } from "../../scenario/cluster/historical.ts";
 import {
   isBefore,
@@ -30,20 +31,21 @@ export const UPGRADES: readonly ScenarioChange[] = [
   },
 ];
 
-function upgraded(before: Scenario, { name }: KafkaRelease): ChangedScenario {
+function upgraded(before: Scenario, { name, producer }: KafkaRelease): ChangedScenario {
   const isOlder = isBefore(releaseOfScenario(before), name) || historicalRelease(before) !== null;
   if (!isOlder || before.cluster.brokers === 0) return { scenario: before, settings: [] };
   // A scenario imitates a release that the model lacks with these switches.
   const switches = Object.keys(withoutReleaseDefaults(before).cluster.config).filter((key) =>
     key.startsWith("feature."),
   );
-  const plain = OWNERS.cluster.edit(before, (config) =>
+  const started = producer["feature.rejectsManyInFlight"]
+    ? withoutFallback(before)
+    : { scenario: before, settings: [] };
+  const plain = OWNERS.cluster.edit(started.scenario, (config) =>
     Object.fromEntries(Object.entries(config).filter(([key]) => !switches.includes(key))),
   );
-  const settings = listed("cluster", {
-    kafka: name,
-    ...Object.fromEntries(switches.map((key) => [key, "default"])),
-  });
+  const defaults = Object.fromEntries(switches.map((key) => [key, "default"]));
+  const settings = [...listed("cluster", { kafka: name, ...defaults }), ...started.settings];
   try {
     const { scenario } = applyOverrides(
       { scenario: plain, seed: "1" },
@@ -55,4 +57,19 @@ function upgraded(before: Scenario, { name }: KafkaRelease): ChangedScenario {
     if (!(error instanceof ScenarioError)) throw error;
     return { scenario: before, settings, obstacle: error.message };
   }
+}
+
+/** Keeps idempotence off where too many requests in flight turned it off, because 4.0 rejects that. */
+function withoutFallback(scenario: Scenario): ChangedScenario {
+  const off = { "enable.idempotence": false };
+  const only = scenario.producers.flatMap(({ config }, i) =>
+    reliesOnInFlightFallback(config) ? [`producers[${i}]`] : [],
+  );
+  const isAll = only.length === scenario.producers.length;
+  return {
+    scenario: OWNERS.producer.edit(scenario, (config) =>
+      reliesOnInFlightFallback(config) ? { ...config, ...off } : config,
+    ),
+    settings: only.length === 0 ? [] : listed("producer", off, isAll ? undefined : only),
+  };
 }

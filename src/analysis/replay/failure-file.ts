@@ -39,6 +39,7 @@ import { isVariantPath } from "../../trial/variant/names.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { migrateFailureFile } from "./migration.ts";
 import { inputSchema, toHex } from "./recorded-inputs.ts";
+import { withReleaseFeatures } from "./release-features.ts";
 
 /** The value of `format` in every failure file. */
 export const FAILURE_FORMAT = "kafka-trial failure";
@@ -372,7 +373,8 @@ export function parseFailureFile(text: string, name: string): FailureFile {
       `no variant "${variant}".${suggestion(variant, variants)}`,
     );
   }
-  return result.data as FailureFile;
+  const file = result.data as FailureFile;
+  return { ...file, scenario: withReleaseFeatures(file.scenario) };
 }
 
 function parseJson(text: string, name: string): { readonly [key: string]: unknown } {

@@ -37,6 +37,8 @@ export const PRODUCER_DEFAULTS = {
   "feature.sticksByBytes": true,
   /** Since 3.9.2 (KAFKA-17632): the round-robin partitioner skips no partition when a batch starts. */
   "feature.roundRobinSkipsNone": true,
+  /** Since 4.0: more than five requests in flight are an error, unless idempotence is turned off. */
+  "feature.rejectsManyInFlight": false,
 } as const;
 
 export const CONSUMER_DEFAULTS = {

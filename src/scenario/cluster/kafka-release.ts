@@ -102,7 +102,7 @@ const SINCE_4_0 = {
     // KIP-1030
     "log.message.timestamp.after.max.ms": 3_600_000,
   },
-  producer: { "linger.ms": 5, ...REBOOTSTRAP },
+  producer: { "linger.ms": 5, "feature.rejectsManyInFlight": true, ...REBOOTSTRAP },
   consumer: REBOOTSTRAP,
 } as const;
 

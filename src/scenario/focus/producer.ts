@@ -13,7 +13,7 @@ function idempotent(trial: Draft): Fields {
 function unprotected(trial: Draft): Fields {
   return trial.pick<Fields>(
     { acks: "all", retries: 0 },
-    { acks: "all", [IN_FLIGHT]: 8 },
+    { acks: "all", "enable.idempotence": false, [IN_FLIGHT]: 8 },
     { acks: "0" },
     { acks: "1" },
   );

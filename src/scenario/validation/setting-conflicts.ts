@@ -10,7 +10,7 @@ import { resolveProducerConfig } from "../../model/clients/producer/producer-con
 import { type BrokerConfig, brokerConfig, topicConfig } from "../../model/kafka/config.ts";
 import { ASSIGNORS, assignorNames } from "../../model/kafka/coordinator/consumer/assignors.ts";
 import { zooKeeperConfig } from "../../model/zookeeper/config.ts";
-import { clientDefaults } from "../cluster/kafka-release.ts";
+import { clientDefaults, findRelease, isBefore } from "../cluster/kafka-release.ts";
 import { TIMEOUTS } from "../cluster/timeouts.ts";
 import { stringify } from "../facts.ts";
 import type { ParsedScenario as Scenario } from "../schema/scenario-schema.ts";
@@ -52,7 +52,11 @@ export function settingConflicts(scenario: Scenario): Complaint[] {
 
 /** Finds conflicts such as explicit idempotence with acks=1. */
 function producerConflict(config: object, { timeouts, clients }: Scenario): string | null {
-  const settings: Partial<ProducerConfig> = { ...TIMEOUTS[timeouts].producer, ...config };
+  const settings: Partial<ProducerConfig> = {
+    ...javaDefaults(clients),
+    ...TIMEOUTS[timeouts].producer,
+    ...config,
+  };
   const { "delivery.timeout.ms": _, ...common } = settings;
   try {
     // Only Java requires the delivery timeout to cover a request. Other libraries check their own rules.
@@ -62,6 +66,13 @@ function producerConflict(config: object, { timeouts, clients }: Scenario): stri
     if (!(error instanceof KafkaClientError)) throw error;
     return error.message;
   }
+}
+
+/** The scenario does not list the defaults of the real Java client, which has its own release. */
+export function javaDefaults(clients: Scenario["clients"]): object {
+  const release = clients?.library === "java" ? findRelease(clients.version ?? "") : undefined;
+  // The scenario already has what older releases imply for idempotence.
+  return release === undefined || isBefore(release, "4.0") ? {} : release.producer;
 }
 
 function brokerConflict(config: BrokerConfig): string | null {

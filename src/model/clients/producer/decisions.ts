@@ -5,6 +5,9 @@ import { METADATA } from "../network/decisions.ts";
 export const PRODUCER = {
   ...METADATA,
 
+  /** True if too many requests in flight are an error even if idempotence is only a default [PRD-10]. */
+  rejectsManyInFlight: (): boolean => false,
+
   /** True if records without a key stay in a partition for `batch.size` bytes [PRD-22]. */
   sticksByBytes: (): boolean => true,
 

@@ -2,12 +2,24 @@
  * Resolves the dependencies between producer settings [PRD-10].
  *
  * Conflicting settings silently disable idempotence if it is on by default, and are an error if it
- * was enabled explicitly. `delivery.timeout.ms` must cover the linger time plus one request. A
+ * was enabled explicitly. Since 4.0, too many requests in flight are an error in both cases.
+ *
+ * `delivery.timeout.ms` must cover the linger time plus one request. A
  * default that is too low is raised, and an explicit value is an error.
  */
 import { KafkaClientError } from "../api.ts";
 import { PRODUCER_DEFAULTS, type ProducerConfig, withDefaults } from "../config.ts";
 import { ClientErrorCode } from "../errors.ts";
+import { producerDecisions } from "./releases.ts";
+
+const IN_FLIGHT = "max.in.flight.requests.per.connection";
+/** A broker remembers this many batches of an idempotent producer. */
+const MAX_IN_FLIGHT = 5;
+
+/** True if a producer with these settings starts only before 4.0, which turns its idempotence off. */
+export function reliesOnInFlightFallback(explicit: Partial<ProducerConfig>): boolean {
+  return explicit["enable.idempotence"] === undefined && (explicit[IN_FLIGHT] ?? 0) > MAX_IN_FLIGHT;
+}
 
 /** The wire value of `acks`: -1, 0 or 1. */
 export function acksOf(value: string): number {
@@ -40,6 +52,13 @@ export function resolveProducerConfig(explicit: Partial<ProducerConfig>): Produc
       );
     }
   }
+  // Kafka checks this even if acks or retries would turn idempotence off.
+  if (reliesOnInFlightFallback(explicit) && producerDecisions(merged).rejectsManyInFlight()) {
+    throw invalid(
+      `since Kafka 4.0, a producer does not start with ${IN_FLIGHT}=${merged[IN_FLIGHT]}. ` +
+        `Set it to at most ${MAX_IN_FLIGHT}, or set enable.idempotence=false`,
+    );
+  }
   let idempotent = merged["enable.idempotence"];
   if (idempotent && conflict !== null) {
     if (explicit["enable.idempotence"] === true) throw invalid(conflict);
@@ -63,8 +82,8 @@ export function resolveProducerConfig(explicit: Partial<ProducerConfig>): Produc
 function conflictWithIdempotence(config: ProducerConfig): string | null {
   if (acksOf(config.acks) !== -1) return "idempotence requires acks=all";
   if (config.retries <= 0) return "idempotence requires retries above 0";
-  if (config["max.in.flight.requests.per.connection"] > 5) {
-    return "idempotence requires max.in.flight.requests.per.connection of at most 5";
+  if (config[IN_FLIGHT] > MAX_IN_FLIGHT) {
+    return `idempotence requires ${IN_FLIGHT} of at most ${MAX_IN_FLIGHT}`;
   }
   return null;
 }

@@ -247,6 +247,17 @@ describe("idempotence", () => {
     },
   );
 
+  test.each([{}, { acks: "1" }, { retries: 0 }])(
+    "[PRD-10] since 4.0, six requests in flight with %o need idempotence to be turned off",
+    (others) => {
+      const config = { ...others, "max.in.flight.requests.per.connection": 6 };
+      const since = { ...config, "feature.rejectsManyInFlight": true };
+      expect(() => harness(config)).not.toThrow();
+      expect(() => harness(since)).toThrow("max.in.flight.requests.per.connection=6");
+      expect(() => harness({ ...since, "enable.idempotence": false })).not.toThrow();
+    },
+  );
+
   test("[PRD-11] InitProducerId is retried until it succeeds [PID-20]", () => {
     const { cluster, send } = harness();
     let count = 0;

@@ -12,6 +12,9 @@ const DIFFERENCES = {
 
   /** Before 3.9.2, the second call for a new batch advanced `RoundRobinPartitioner` (KAFKA-17632). */
   "feature.roundRobinSkipsNone": { skipsWithNewBatch: () => true },
+
+  /** Since 4.0, more than five requests in flight no longer turn idempotence off. */
+  "feature.rejectsManyInFlight": { rejectsManyInFlight: () => true },
 } satisfies { readonly [K in keyof ProducerConfig]?: Partial<ProducerDecisions> };
 
 /** The decisions for a producer with this configuration and variant. */
