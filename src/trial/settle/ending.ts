@@ -4,7 +4,7 @@ import { THROTTLED } from "../../checks/causes/replication/throttled.ts";
 import type { Finding } from "../../checks/finding.ts";
 import { convergence, every, notConverged, Stalls } from "../../cluster/convergence.ts";
 import type { Pending } from "../../cluster/liveness.ts";
-import { hasFollowerAhead, pendingServers } from "../../cluster/liveness.ts";
+import { hasFollowerAhead, pendingMetadata, pendingServers } from "../../cluster/liveness.ts";
 import { effectsOf } from "../../faults/plan.ts";
 import type { ClusterSettled } from "../../model/kafka/duty-steps.ts";
 import type { PartitionView } from "../../observe/state/partition-view.ts";
