@@ -1,6 +1,7 @@
 name: controller-gives-up-session
 description: A controller gives up its session during an election.
 timeouts: fast
+phase: 0
 duration: 11s
 converge: 1m
 cluster:
@@ -20,8 +21,8 @@ producers:
 consumers:
   - { reassignEvery: 1h, config: { isolation.level: read_uncommitted, metadata.max.age.ms: 5000 } }
 faults:
-  - { latency: zk2, at: 1000ms, for: 7200ms, by: 2ms }
-  - { partition: b2, at: 2000ms, for: 3000ms, peers: "zk1, zk2, zk3, b1, b2, b3" }
-  - { partition: b1, at: 4000ms, for: 3000ms, peers: "zk1, zk2, zk3, b1, b2, b3" }
-  - { pause: zk3, at: 5700ms, for: 1500ms }
+  - { latency: zk2, at: 500ms, for: 7200ms, by: 2ms }
+  - { partition: b2, at: 1500ms, for: 3000ms, peers: "zk1, zk2, zk3, b1, b2, b3" }
+  - { partition: b1, at: 3500ms, for: 3000ms, peers: "zk1, zk2, zk3, b1, b2, b3" }
+  - { pause: zk3, at: 5200ms, for: 1500ms }
 checkRecovery: true

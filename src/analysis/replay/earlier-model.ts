@@ -10,8 +10,8 @@ export const NO_LONGER_OCCURS = {
 } as const;
 
 /**
- * True if the trial runs code that the user may have fixed since the recording. A file has digests of what its
- * commands read, but none of a Node module or of a change to Kafka. `now` has those of a new trial.
+ * True if the trial runs code that the user may have fixed since the recording. A file has digests of what
+ * its commands read, but none of a Node module or of a change to Kafka. `now` has those of a new trial.
  */
 export function mayRunOtherCode(file: FailureFile, now?: Dependencies): boolean {
   const { scenario, dependencies = {}, real, patch } = file;

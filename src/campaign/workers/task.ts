@@ -52,7 +52,7 @@ export interface Rerun {
   readonly sameFingerprint: boolean;
   /** False if it is also the present trial of a seed in the range. Otherwise only its file repeats it. */
   readonly isExtra: boolean;
-  /** Set if an earlier model recorded it, and neither it nor a variation fails, although nothing has changed. */
+  /** Set if only the model has changed since its recording, and neither it nor a variation fails. */
   readonly isUnrepeatable?: true;
 }
 

@@ -89,6 +89,15 @@ export async function whyCommand(
   // A harm that the user names need not be the recorded failure.
   if ("why" in recurrence && typeof options.why !== "string")
     return printNoAnswer(`${argument}: ${recurrence.why}`, options, io);
+  return explainWhy(argument, file, options, io);
+}
+
+async function explainWhy(
+  argument: string,
+  file: ReturnType<typeof readFailureArgument>,
+  options: WhyOptions & NamingOptions,
+  io: Io,
+): Promise<ExitCode> {
   const { viewed, trial } = await readTrial(argument, file, options, io);
   const { say, colors } = outputOf(options, io);
   const { why = true } = options;

@@ -38,6 +38,7 @@ import {
 } from "../steps/steps-schema.ts";
 import { adminSchema, maintenanceSchema } from "./admin-schema.ts";
 import { withUnits } from "./amount-schema.ts";
+import { atomicFilesSchema } from "./atomic-files-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema } from "./ending-schema.ts";
 import { generationFields } from "./generation-schema.ts";
@@ -271,12 +272,7 @@ function build(wrap: Wrap, forFile: boolean) {
             .default({})
             .describe("The settings of the ZooKeeper servers"),
           ...REAL_CLUSTER_FIELDS,
-          atomicZooKeeperFiles: z
-            .boolean()
-            .optional()
-            .describe(
-              "Makes the model's ZooKeeper snapshots instant, and its snapshots, epoch files and log headers durable at once. Real ZooKeeper is worse than that, so this is only for the counterexamples of a search, which has no files",
-            ),
+          atomicZooKeeperFiles: atomicFilesSchema,
         })
         .prefault({})
         .describe("The servers: the brokers, and either ZooKeeper or KRaft controllers"),
