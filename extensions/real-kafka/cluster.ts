@@ -64,7 +64,7 @@ import {
   smallSegments,
   topicSettings,
 } from "./nodes/broker-settings.ts";
-import { Deployments, type Install } from "./nodes/deployments.ts";
+import { Deployments, type FeatureListener, type Install } from "./nodes/deployments.ts";
 import { type FirstVoter, METADATA_LOG } from "./nodes/first-voters.ts";
 import { formatDisk, randomUuid } from "./nodes/format-disk.ts";
 import { type Installation, jvmStartOf } from "./nodes/kafka-jvm.ts";
@@ -173,8 +173,7 @@ export class RealCluster implements ClusterBackend {
     }
     world.whenClosed(() => this.#close());
     this.#supervisor = new Supervisor(world);
-    const protocol = String(cluster.config["inter.broker.protocol.version"]);
-    if (protocol === "0.11.0-IV0") attributeTruncationsToHighWatermark(world.observers);
+    attributeTruncationsToHighWatermark(world.observers, (id) => this.#configOf(id));
     this.#view = new ClusterView(world.observers);
     this.#deployments = new Deployments(scenario, this.#view, this.#installation, options.install);
     this.unjudged = this.#deployments.unjudged;
@@ -215,8 +214,8 @@ export class RealCluster implements ClusterBackend {
     this.rollout = scenario.rollout && new Rollout({ ...parts, plan: scenario.rollout });
   }
 
-  onFeatures(listener: Deployments["onChange"]): void {
-    this.#deployments.onChange = listener;
+  onFeatures(listener: FeatureListener): void {
+    this.#deployments.onChange(listener);
   }
 
   #versionOf(node: string): string {

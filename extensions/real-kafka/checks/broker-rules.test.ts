@@ -23,6 +23,7 @@ function leader({
   producerId = 7,
   compactedBelow = 0,
   hasStalledThread = false,
+  writesIsrItself = false,
 } = {}) {
   const { steps, observe, take } = sharedRules();
   const world = { now: 0, observeStep: observe };
@@ -39,7 +40,7 @@ function leader({
   const log = { batches, batchAt: (baseOffset) => ({ baseOffset, producerId }) };
   const emptied = { has: ({ baseOffset }) => baseOffset < compactedBelow };
   const rules = new BrokerRules({
-    ...{ id: 1, world, checkIntervalMs: 500, syncsDirectories: true },
+    ...{ id: 1, world, checkIntervalMs: 500, syncsDirectories: true, writesIsrItself },
     node: {
       disk,
       process: { hasStalledThread },
@@ -97,6 +98,30 @@ function leader({
 }
 
 describe("a real leader", () => {
+  it.each([
+    [true, true, false],
+    [true, false, true],
+    [false, true, true],
+  ])(
+    "looks for lag unless it writes ISRs itself (%s) and waits for another partition's (%s)",
+    (writesIsrItself, isPending, isReported) => {
+      const { report, offsets, work } = leader({ writesIsrItself });
+      report(`limits payments-0 2,3, ${isPending} -1 2 1000 true 4000 -1`);
+      report(`replica payments-0 ${TOPIC_ID.replace("AQ", "Ag")} 1 4 9 [1,2,3] 1 0 0 0 0 0`);
+      offsets(0, 5);
+      expect(/kept broker 2/.test(work(3000))).toBe(isReported);
+    },
+  );
+
+  it("reports a follower's fetch that has no leader epoch", () => {
+    const { fetch, stepsOf } = leader();
+    fetch(2, 5);
+    fetch(3, 7, -1);
+    expect(stepsOf("FetchWithoutEpoch")).toMatchObject([
+      { broker: 1, replicaId: 3, fetchOffset: 7 },
+    ]);
+  });
+
   it("raises its high watermark only to what its ISR has fetched", () => {
     const { offsets, fetch } = leader();
     fetch(2, 5);

@@ -44,6 +44,8 @@ export interface BrokerParts
   readonly fencesResponses: boolean;
   /** False if the followers truncate in a way that the steps are not derived for. */
   readonly seesFollowers: boolean;
+  /** True before inter-broker protocol 2.7, when a leader writes its ISR to ZooKeeper and waits for that. */
+  readonly writesIsrItself: boolean;
   /** False for Kafka 2.8, whose flush leaves out the log's directory. */
   readonly syncsDirectories: boolean;
   folderOf(name: string): string;
@@ -173,8 +175,16 @@ export class BrokerRules {
     this.#isrChanges.turnEnded();
     if (world.now - this.#reviewedAt < REVIEW_EVERY) return;
     this.#reviewedAt = world.now;
-    for (const leader of this.#leaders.values()) leader.review(this.time.elapsed);
+    if (!this.#awaitsIsrWrite()) {
+      for (const leader of this.#leaders.values()) leader.review(this.time.elapsed);
+    }
     this.#transactions.review(this.time.elapsed, wall);
+  }
+
+  /** One thread looks for the lagging followers of all partitions, so a write for one holds up the others. */
+  #awaitsIsrWrite(): boolean {
+    if (!this.#parts.writesIsrItself) return false;
+    return [...this.#leaders.keys()].some((name) => this.#limits.get(name)?.isIsrPending);
   }
 
   #listed(

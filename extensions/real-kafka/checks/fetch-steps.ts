@@ -1,5 +1,5 @@
 /** Derives steps from the Fetch requests that one real broker process receives. */
-import type { FetchEpochChecked } from "../../../src/model/kafka/steps.ts";
+import type { FetchEpochChecked, FetchWithoutEpoch } from "../../../src/model/kafka/steps.ts";
 import { WIRE_APIS } from "../../../src/protocol/apis.ts";
 import { ErrorCode } from "../../../src/protocol/errors.ts";
 import type { FetchRequest, FetchResponse } from "../../../src/protocol/messages/data.ts";
@@ -21,7 +21,7 @@ type FollowerListener = (follower: number, topics: FetchRequest["topics"]) => vo
 export class FetchSteps {
   readonly #broker: number;
   readonly #replicas: ReadonlyMap<string, ReplicaState>;
-  readonly #observe: (step: FetchEpochChecked) => void;
+  readonly #observe: (step: FetchEpochChecked | FetchWithoutEpoch) => void;
   /** The highest fetch offset, by follower, topic and partition. */
   readonly #fetched = new Map<string, number>();
   readonly #mismatches = new WeakMap<object, readonly Mismatch[]>();
@@ -33,7 +33,7 @@ export class FetchSteps {
   constructor(
     broker: number,
     replicas: ReadonlyMap<string, ReplicaState>,
-    observe: (step: FetchEpochChecked) => void,
+    observe: (step: FetchEpochChecked | FetchWithoutEpoch) => void,
     onFollower: FollowerListener,
   ) {
     this.#onFollower = onFollower;
@@ -75,8 +75,12 @@ export class FetchSteps {
         if (follower >= 0 && fetchOffset > (this.#fetched.get(key) ?? -1))
           this.#fetched.set(key, fetchOffset);
         const state = findReplica(this.#replicas, { ...topic, partition });
-        if (state === undefined || requested < 0 || requested === state.leaderEpoch) continue;
-        mismatches.push({ requested, state });
+        if (state === undefined || requested === state.leaderEpoch) continue;
+        if (requested >= 0) mismatches.push({ requested, state });
+        else if (follower >= 0 && state.leader === this.#broker) {
+          const place = { broker: this.#broker, topic: state.topic, partition };
+          this.#observe({ kind: "FetchWithoutEpoch", ...place, replicaId: follower, fetchOffset });
+        }
       }
     }
     if (mismatches.length > 0) this.#mismatches.set(request, mismatches);

@@ -139,6 +139,7 @@ export class RealChecks {
         ? configOf(id)["feature.fetchAnswersFenced"]
         : !WITHOUT_FENCED_RESPONSES.test(version),
       seesFollowers: seesFollowers(scenario),
+      writesIsrItself: !configOf(id)["feature.alterPartition"],
       syncsDirectories,
       forgetsLastEpoch: FORGETS_LAST_EPOCH.test(version),
       commitsBelowMinIsr: isOlder(version, "3.7"),

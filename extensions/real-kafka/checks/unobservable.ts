@@ -21,13 +21,16 @@ export const UNOBSERVABLE: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Before inter-broker protocol 2.8, followers may truncate without a Fetch response. */
-export function seesFollowers({ cluster }: Scenario): boolean {
+export function seesFollowers({ cluster, rollout }: Scenario): boolean {
   const sections = [
     cluster.config,
     cluster.properties,
     ...Object.values(cluster.brokerProperties ?? {}),
   ];
-  const protocols = sections.flatMap((one) => one?.["inter.broker.protocol.version"] ?? []);
+  const protocols = [
+    ...sections.flatMap((one) => one?.["inter.broker.protocol.version"] ?? []),
+    ...(rollout?.steps ?? []).flatMap((step) => ("protocol" in step ? (step.protocol ?? []) : [])),
+  ];
   return !protocols.some((protocol) => isOlder(String(protocol), "2.8"));
 }
 

@@ -47,7 +47,7 @@ export interface ReplicaLimits {
   readonly kind: "limits";
   readonly name: string;
   readonly followers: readonly number[];
-  /** True while an ISR change of this or another partition of the broker is pending. */
+  /** True while an ISR change of this partition is pending, or the broker has queued any other. */
   readonly isIsrPending: boolean;
   /** The follower that this partition's pending change adds, or -1. */
   readonly joining: number;

@@ -15,6 +15,7 @@ import { getOrCreate } from "../../../src/util/maps.ts";
 import { minorOf } from "../../../src/util/versions.ts";
 import { unobservableIn } from "../checks/unobservable.ts";
 import type { Installation } from "./kafka-jvm.ts";
+import { fetchesWithoutEpoch, settingsOfProtocol } from "./protocols.ts";
 
 interface Deployment {
   readonly mode: NodeMode;
@@ -22,6 +23,8 @@ interface Deployment {
   /** What the rollout's steps have changed in the node's settings. */
   readonly settings?: { readonly [key: string]: string };
 }
+
+export type FeatureListener = (features: ClusterFacts["features"]) => void;
 
 export type Install = (release: string) => Installation;
 
@@ -37,8 +40,7 @@ export class Deployments {
   /** The checks that could not be evaluated for a part of the trial, each with that part. */
   readonly suspended = new Map<string, string>();
   readonly notes: string[] = [];
-  /** Called when a release, the control plane or a feature level has changed. */
-  onChange: (features: ClusterFacts["features"]) => void = () => {};
+  #onChange: FeatureListener = () => {};
   readonly #scenario: Scenario;
   readonly #view: ClusterView;
   readonly #first: Installation;
@@ -71,6 +73,16 @@ export class Deployments {
     });
   }
 
+  /**
+   * Calls `listener` when a release, a protocol, the control plane or a feature level has changed. It is also
+   * called at once if the first protocol takes away a guarantee, which the scenario's facts do not show.
+   */
+  onChange(listener: FeatureListener): void {
+    this.#onChange = listener;
+    // Such a protocol implies ZooKeeper, which has not taken charge yet.
+    if (this.#fetchesWithoutEpoch()) this.#changed(false);
+  }
+
   /** Null stands for the release on which the trial starts. */
   installation(release: string | null): Installation {
     return this.#installations.get(release ?? "") ?? this.#first;
@@ -90,14 +102,15 @@ export class Deployments {
     const installation = release === null ? before.installation : this.installation(release);
     if (release !== null && mode === undefined && installation === before.installation)
       this.notes.push(`the rollout did not upgrade ${node}, which already ran ${release}`);
-    const version = protocol === "current" ? this.#protocolOf(node, before) : protocol;
+    const version = protocol === "current" ? this.protocolOf(node, before) : protocol;
     const settings = version !== undefined && { settings: { [PROTOCOL_VERSION]: version } };
     this.#planned.set(node, { ...before, mode: mode ?? before.mode, installation, ...settings });
   }
 
-  /** A broker without the setting uses its release's protocol. */
-  #protocolOf(broker: string, { settings, installation }: Deployment): string {
-    const { config, properties, brokerProperties } = this.#scenario.cluster;
+  /** A broker without the setting uses its release's protocol, and KRaft ignores the setting. */
+  protocolOf(broker: string, { settings, installation }: Deployment = this.of(broker)): string {
+    const { config, properties, brokerProperties, zookeeper } = this.#scenario.cluster;
+    if (zookeeper === 0) return minorOf(installation.version);
     const all: Fields = {
       ...config,
       ...properties,
@@ -115,8 +128,17 @@ export class Deployments {
     this.#changed();
   }
 
-  /** How the node's release and the feature levels now differ from the scenario's configuration. */
+  #fetchesWithoutEpoch(): boolean {
+    const brokers = serversIn("brokers", this.#scenario);
+    return brokers.some((name) => fetchesWithoutEpoch(this.protocolOf(name)));
+  }
+
+  /** How the node's release, its protocol and the feature levels now differ from the scenario's settings. */
   changesOn(node: string): Partial<BrokerConfig> {
+    return { ...this.#changesOfRelease(node), ...settingsOfProtocol(this.protocolOf(node)) };
+  }
+
+  #changesOfRelease(node: string): Partial<BrokerConfig> {
     const ofLevels = this.levels.has("metadata.version") ? settingsOfLevels(this.levels) : {};
     const { installation } = this.of(node);
     if (installation === this.#first) return ofLevels;
@@ -128,7 +150,7 @@ export class Deployments {
     return { ...Object.fromEntries(changed), ...ofLevels };
   }
 
-  #changed(): void {
+  #changed(isKRaft = this.#view.planes.inCharge !== "zookeeper"): void {
     const scenario = this.#scenario;
     const brokers = serversIn("brokers", scenario);
     const skipped = new Map(
@@ -138,7 +160,6 @@ export class Deployments {
       if (!skipped.has(check)) this.suspended.set(check, "while a broker ran an older release");
     this.unjudged.clear();
     for (const [check, reason] of skipped) this.unjudged.set(check, reason);
-    const isKRaft = this.#view.planes.inCharge !== "zookeeper";
     const configs = brokerConfigs(scenario);
     const each = [...brokers, ...(isKRaft ? serversIn("controllers", scenario) : [])].flatMap(
       (name) => {
@@ -146,6 +167,9 @@ export class Deployments {
         return configs.map((config) => ({ ...config, ...changes }));
       },
     );
-    this.onChange(featuresOf(each, isKRaft));
+    this.#onChange({
+      ...featuresOf(each, isKRaft),
+      fetchesWithoutEpoch: this.#fetchesWithoutEpoch(),
+    });
   }
 }

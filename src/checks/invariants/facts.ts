@@ -86,6 +86,8 @@ export interface ClusterFacts {
     readonly transactionsVerified?: boolean;
     readonly hwGatedByMinIsr: boolean;
     readonly truncation: "hw" | "epoch";
+    /** A follower's fetch has no leader epoch (KIP-320). That is always so if `truncation` is `hw`. */
+    readonly fetchesWithoutEpoch?: boolean;
     /** True if `min.insync.replicas` is capped at the number of replicas. Defaults to true. */
     readonly minIsrCapped?: boolean;
     /**

@@ -238,6 +238,13 @@ export interface FetchEpochChecked extends ReplicaStep {
   readonly isServed: boolean;
 }
 
+/** A follower's Fetch request without a leader epoch has reached a real broker. */
+export interface FetchWithoutEpoch extends ReplicaStep {
+  readonly kind: "FetchWithoutEpoch";
+  readonly replicaId: number;
+  readonly fetchOffset: number;
+}
+
 /** A broker read a partition for a Fetch request, or found the offset out of range. */
 export interface FetchRead extends ReplicaStep {
   readonly kind: "FetchRead";
@@ -369,6 +376,7 @@ export type PartitionStep =
   | HighWatermarkRaised
   | WriteAdmitted
   | FetchEpochChecked
+  | FetchWithoutEpoch
   | FetchRead
   | CorruptBatchFetched
   | EpochEndServed
