@@ -28,6 +28,12 @@ const OFFSET_FETCH_RETRY = 5 * SECOND;
 
 type GroupPending = Pending & Pick<Finding, "excusedAs">;
 
+/** A JoinGroup request that ends with one of these errors starts no rebalance. */
+const NOT_ADMITTED: readonly (number | undefined)[] = [
+  ErrorCode.GROUP_MAX_SIZE_REACHED,
+  ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+];
+
 interface GroupState {
   readonly topics: ReadonlySet<string>;
   /** Client ids of the expected members. Empty if the group may legitimately reject members. */
@@ -67,7 +73,7 @@ class GroupLiveness {
   /** By node: how many of its JoinGroup requests have ended since its assignment was last updated. */
   readonly #joins = new Map<number, number>();
   /**
-   * The nodes that a full group rejects. A cooperative member still has its partitions, but reads nothing.
+   * The nodes that their group rejects. A cooperative member still has its partitions, but reads nothing.
    */
   readonly #keptOut = new Set<number>();
   /** By client ID. */
@@ -122,7 +128,7 @@ class GroupLiveness {
     this.#accounts = new GroupAccounts(observers, view.groups.members, [...this.#groups.keys()]);
     this.#view = view.groups;
     observers.onStep("JoinRequestEnded", ({ errorCode }, node) => {
-      if (errorCode === ErrorCode.GROUP_MAX_SIZE_REACHED) this.#keptOut.add(node);
+      if (NOT_ADMITTED.includes(errorCode)) this.#keptOut.add(node);
       else this.#keptOut.delete(node);
       this.#joins.set(node, (this.#joins.get(node) ?? 0) + 1);
     });

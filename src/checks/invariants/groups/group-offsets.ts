@@ -16,7 +16,7 @@ import type {
 } from "../../../model/kafka/coordinator/steps.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
-import { getOrCreate } from "../../../util/maps.ts";
+import { getOrCreate, mapIn } from "../../../util/maps.ts";
 import { failure } from "../../problem.ts";
 import { OFFSETS_TOPIC } from "../internal-topics.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
@@ -59,10 +59,10 @@ class CommittedOffsets {
   readonly #fenced: Check;
   readonly #newest = new Map<string, Acknowledged>();
   /**
-   * The log end when a coordinator removed an offset. Its commits in flight are removed too [GRP-55].
-   * A former coordinator may remove the same offset later, so each has its own entry.
+   * By coordinator epoch: the log end when that coordinator removed an offset. This also removes the commits
+   * that it or a predecessor has yet to acknowledge [GRP-55], but not those of a successor.
    */
-  readonly #removalEnds = new Map<string, number>();
+  readonly #removalEnds = new Map<string, Map<number, number>>();
   /**
    * Leader epoch of each offsets partition's latest coordinator. Older coordinators may still
    * respond [GRP-62].
@@ -147,7 +147,9 @@ class CommittedOffsets {
     }
     const batch = replica.log.batchAt(appendedAt);
     const known = this.#newest.get(keyOf(o));
-    if (appendedAt < (this.#removalEnds.get(coordinatorKeyOf(o)) ?? -Infinity)) return;
+    for (const [epoch, end] of this.#removalEnds.get(keyOf(o)) ?? []) {
+      if (epoch >= o.coordinatorEpoch && appendedAt < end) return;
+    }
     if (batch === null || (known !== undefined && known.position > appendedAt)) return;
     this.#newest.set(keyOf(o), { offset: o.offset, position: appendedAt, batch });
   }
@@ -175,7 +177,7 @@ class CommittedOffsets {
     this.#newest.delete(keyOf(o));
     const home = this.#kafka.partition(OFFSETS_TOPIC, o.home);
     const { logEndOffset: end } = home.replica(o.broker).view;
-    this.#removalEnds.set(coordinatorKeyOf(o), end);
+    mapIn(this.#removalEnds, keyOf(o)).set(o.coordinatorEpoch, end);
     if (o.reason !== "expired") return;
     if (this.#kept.holds(!this.#read.get(o.group)?.has(`${o.topic}-${o.partition}`))) return;
     const observed = `${o.group}: the offset of ${o.topic}-${o.partition} expired while a member was reading it`;
@@ -186,10 +188,6 @@ class CommittedOffsets {
 
 function keyOf(o: { group: string; topic: string; partition: number }): string {
   return `${o.group}/${o.topic}-${o.partition}`;
-}
-
-function coordinatorKeyOf(o: OffsetCommitAnswered | OffsetsRemoved): string {
-  return `${keyOf(o)}/${o.coordinatorEpoch}`;
 }
 
 export const COMMITS_FOLLOW_READING = {

@@ -53,6 +53,22 @@ describe("HighWatermarkRemembered", () => {
     expect(stream.kill(1).load(1, 1, [], 0).caught).toEqual(caught);
   });
 
+  it.each([
+    ["a second pause", 0, []],
+    ["a hung disk", 0, []],
+    ["a second pause", 1, ["HighWatermarkRemembered"]],
+  ])(
+    "expects a checkpoint between a pause and %s only if there is time (%i s)",
+    (next, gap, caught) => {
+      const stream = new Stream().committed("a").wait(1).state({ kind: "NodePaused" }, 11).wait(9);
+      stream.state({ kind: "NodeResumed" }, 11).wait(gap);
+      const fault = { kind: "disk-hang", duration: 9_000_000 };
+      if (next === "a hung disk") stream.state({ kind: "FaultStarted", fault, targets: ["b1"] });
+      else stream.state({ kind: "NodePaused" }, 11);
+      expect(stream.wait(2).kill(1).load(1, 1, [], 0).caught).toEqual(caught);
+    },
+  );
+
   it("ignores a value known for less than one interval, or only during a pause", () => {
     expect(begins(4, 0)).toEqual([]);
     const paused = new Stream().committed("a").wait(1).state({ kind: "NodePaused" }, 11).wait(60);

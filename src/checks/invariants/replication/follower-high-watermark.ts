@@ -131,19 +131,17 @@ export const HIGH_WATERMARK_CHECKPOINTS = {
 
 /** Tracks the last time at which each node's process could write. */
 class LastWrites {
-  /** By node: when each process ended, and when it could last write. */
+  /** By node: when each process ended, and when its periodic checkpoints did. */
   readonly #ended = new Map<number, { readonly at: Micros; readonly lastWrite: Micros }[]>();
-  readonly #pauses = new Map<number, { readonly from: Micros; readonly to: Micros }>();
+  readonly #pauses = new Map<number, { readonly from: Micros; to: Micros }[]>();
   /** When each node started a graceful shutdown, which ends periodic checkpoints. */
   readonly #stopping = new Map<number, Micros>();
 
   constructor(observers: Observers) {
     observers.on("NodePaused", (_, node, at) => {
-      this.#pauses.set(node, { from: at, to: Number.POSITIVE_INFINITY });
+      listOf(this.#pauses, node).push({ from: at, to: Number.POSITIVE_INFINITY });
     });
-    observers.on("NodeResumed", (_, node, at) => {
-      this.#pauses.set(node, { from: this.#pauses.get(node)?.from ?? at, to: at });
-    });
+    observers.on("NodeResumed", (_, node, at) => this.#endPauses(node, at));
     observers.on("NodeStopping", (_, node, at) => void this.#stopping.set(node, at));
     for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"] as const) {
       observers.on(kind, (_, node, at) => this.#ends(node, at));
@@ -155,15 +153,20 @@ class LastWrites {
     return this.#ended.get(node)?.find(({ at }) => at >= runningAt)?.lastWrite;
   }
 
+  /** Returns the start of the pause that the node was in at `at`, or had only just left. Otherwise `at`. */
+  beforePause(node: number, at: Micros): Micros {
+    const pause = this.#pauses.get(node)?.find(({ from, to }) => from < at && at <= to + LATENESS);
+    return pause?.from ?? at;
+  }
+
+  #endPauses(node: number, at: Micros): void {
+    for (const pause of this.#pauses.get(node) ?? []) pause.to = Math.min(pause.to, at);
+  }
+
   #ends(node: number, at: Micros): void {
-    const pause = this.#pauses.get(node);
-    const last = pause !== undefined && at <= pause.to + LATENESS ? pause.from : at;
-    listOf(this.#ended, node).push({
-      at,
-      lastWrite: Math.min(last, this.#stopping.get(node) ?? last),
-    });
+    listOf(this.#ended, node).push({ at, lastWrite: this.#stopping.get(node) ?? at });
     this.#stopping.delete(node);
-    this.#pauses.delete(node);
+    this.#endPauses(node, at);
   }
 }
 
@@ -173,6 +176,11 @@ function watchHighWatermarkCheckpoints(context: CheckContext): void {
   const interval = Math.floor(facts.patience.checkpoint * 1.1) + LATENESS;
   const lastWrites = new LastWrites(observers);
   const lastPrompt = watchSlowDisks(context, interval);
+  /** Goes back over pauses and slow disks, which can follow each other without a chance to write. */
+  const lastChance = (broker: number, node: number, at: Micros): Micros => {
+    const earlier = lastPrompt(broker, lastWrites.beforePause(node, at));
+    return earlier < at ? lastChance(broker, node, earlier) : at;
+  };
   /** Recent high watermarks of each running replica, going back one checkpoint interval. */
   const marks = new Map<ReplicaShadow, Mark[]>();
   // A failed log directory never gets another checkpoint.
@@ -209,7 +217,7 @@ function watchHighWatermarkCheckpoints(context: CheckContext): void {
     marks.delete(replica);
     // Later processes may have crashed before they got to this log.
     const lastWrite = lastWrites.of(node, known.at(-1)?.at ?? at) ?? at;
-    const until = lastPrompt(o.broker, lastWrite) - interval;
+    const until = lastChance(o.broker, node, lastWrite) - interval;
     const written = known.findLast((mark) => mark.at <= until);
     if (written === undefined) return;
     if (check.holds(o.highWatermark >= Math.min(written.offset, o.logEndOffset))) return;
