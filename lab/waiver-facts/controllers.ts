@@ -238,6 +238,27 @@ export const CONTROLLER_FACTS = {
       (e, s, t) => recreated(e, s, t) && s.word !== (e.deletes ? "stopped" : "deleted"),
     ),
   ),
+  "misrouted-stop": {
+    ...single(
+      "the old address of broker {other} led the controller to broker {broker}, which obeyed a StopReplica request for broker {other} at {at} and {word} its own replica of {log}",
+      saw("ReplicaStopped", (e, { other, word }, t) => {
+        const request = t.last("StopReplicaArrived", { broker: e.broker, log: e.log }, e);
+        const owner =
+          request && t.last("BrokerRegistered", { brokerEpoch: request.brokerEpoch }, e);
+        return (
+          owner &&
+          owner.broker !== e.broker &&
+          owner.broker === (other ?? owner.broker) &&
+          word !== (e.deleted ? "stopped" : "deleted") &&
+          t.hadFault("new-address", `b${owner.broker}`)
+        );
+      }),
+    ),
+    premises: {
+      "an old address leads to the broker": { kind: "ConnectionMisrouted", reached: -1 },
+      "the request has another broker's epoch": { kind: "StopReplicaArrived", brokerEpoch: -1 },
+    },
+  },
   "live-leader-taken-for-dead": {
     reason: either(saw("LeaderTakenForDead"), saw("LateUpdateMetadata")),
     because: {
@@ -286,7 +307,7 @@ export const CONTROLLER_FACTS = {
     }),
   ),
   "first-state-unanswered": single(
-    "the controller wrote the first state of {log} and lost its connection to ZooKeeper; at {at} its retry found the znode already there, so it never announced the leader",
+    "the controller wrote the first state of {log} and lost its connection to ZooKeeper; at {at} <its retry found the znode already there, so it never announced the leader|it still took the partition for a new one, so it could not elect another leader>",
     saw("FirstElectionFailed", (e, _s, t) =>
       t.last("ZkClientState", { machine: e.machine, state: "disconnected" }, e),
     ),
@@ -429,7 +450,7 @@ export const CONTROLLER_FACTS = {
   },
   "endless-rollback": single(
     "the reassignment of {log} was rolled back to [{replicas}] at {at}; broker {members} is now both added and removed, so it cannot complete and has to be canceled",
-    saw("ReassignmentStarted", (e, s) => {
+    saw("Assigned", (e, s) => {
       const both = e.addingReplicas.filter((id) => e.removingReplicas.includes(id));
       return both.length > 0 && `${both}` === `${s.members ?? both}`;
     }),

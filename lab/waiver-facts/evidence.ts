@@ -2,7 +2,7 @@
 
 import { actsLike } from "../../src/faults/alike.ts";
 import type { FaultKind } from "../../src/faults/plan.ts";
-import type { Leadership } from "../../src/model/kafka/zookeeper/znodes.ts";
+import type { Leadership, ReplicaAssignment } from "../../src/model/kafka/zookeeper/znodes.ts";
 import { brokerIdOf, eachZnodeWrite } from "../../src/observe/state/znodes.ts";
 import type { Scenario } from "../../src/scenario/scenario.ts";
 import type { KnownTypes } from "../../src/trial/observation-kinds.ts";
@@ -36,16 +36,19 @@ const STEPS = [
   "OperationAttempted",
   "ProducerDisconnected",
   "SaturationChanged",
+  "StopReplicaArrived",
   "TopicSettingsUsed",
   "VotersMissing",
   "ZkDataReturned",
 ] as const;
 
+const UNASSIGNED: ReplicaAssignment = { replicas: [], addingReplicas: [], removingReplicas: [] };
+
 type Derived =
   /** The controller committed a partition's state. `before` is null for a new partition. */
   | (Leadership & { readonly kind: "State"; readonly before: Leadership | null })
   /** The controller committed a partition's replicas. */
-  | { readonly kind: "Assigned"; readonly replicas: readonly number[] }
+  | (ReplicaAssignment & { readonly kind: "Assigned" })
   /** The controller committed a broker's registration. */
   | { readonly kind: "Registered"; readonly broker: number }
   /** A broker loaded a log without offsets [from, to), which it had before. */
@@ -100,7 +103,7 @@ export class Evidence {
       if (state !== null) add({ ...state, kind: "State", topic, partition, before }, -1, at);
     });
     view.onAssigned(({ topic, partition, assignment }, _before, { at }) => {
-      add({ kind: "Assigned", topic, partition, replicas: assignment?.replicas ?? [] }, -1, at);
+      add({ kind: "Assigned", topic, partition, ...(assignment ?? UNASSIGNED) }, -1, at);
     });
     view.quorum.onCommitted(({ records }, at) => {
       for (const record of records) {

@@ -430,7 +430,12 @@ export const REPLICATION_FACTS = {
     reason: lacksEpochs,
     because: {
       "replicas have no leader epochs before Kafka 0.11, and {failure}": lostBy(),
-      "fetches have no leader epochs before Kafka 0.11, and at {at} broker {leader}, which led {log} in epoch {epoch}, accepted one that broker {broker} sent in epoch {first}":
+    },
+  },
+  "unfenced-fetch": {
+    reason: lacksEpochs,
+    because: {
+      "fetches have no leader epochs before Kafka 2.1, and at {at} broker {leader}, which led {log} in epoch {epoch}, accepted one that broker {broker} sent in epoch {first}":
         ({ leader, broker, log, epoch, first }, t) =>
           t.has("BecameLeader", { broker: leader, log, leaderEpoch: epoch }) &&
           t.has("BecameFollower", { broker, log, leader, leaderEpoch: first }),

@@ -98,6 +98,7 @@ import { STALE_LEADERSHIP } from "./replication/stale-leadership.ts";
 import { THROTTLED } from "./replication/throttled.ts";
 import { TWO_HISTORIES } from "./replication/two-histories.ts";
 import { UNCLEAN_ELECTION } from "./replication/unclean-election.ts";
+import { UNFENCED_FETCH } from "./replication/unfenced-fetch.ts";
 import { CONTROLLER_NEVER_REGISTERS } from "./rollouts/controller-never-registers.ts";
 import { EMPTY_MIGRATION_ZNODE } from "./rollouts/empty-migration-znode.ts";
 import { EPOCH_AHEAD_AFTER_REVERT } from "./rollouts/epoch-ahead-after-revert.ts";
@@ -129,6 +130,7 @@ import { EMPTY_ZOOKEEPER_LOG } from "./zookeeper/empty-zookeeper-log.ts";
 import { FIRST_STATE_UNANSWERED } from "./zookeeper/first-state-unanswered.ts";
 import { ISR_WRITE_UNANSWERED } from "./zookeeper/isr-write-unanswered.ts";
 import { LIVE_LEADER_TAKEN_FOR_DEAD } from "./zookeeper/live-leader-taken-for-dead.ts";
+import { MISROUTED_STOP } from "./zookeeper/misrouted-stop.ts";
 import { NOTIFICATION_SKIPPED } from "./zookeeper/notification-skipped.ts";
 import { REMOVED_LEADER_SERVES } from "./zookeeper/removed-leader-serves.ts";
 import { SYNC_ON_DEPOSED_LEADER } from "./zookeeper/sync-on-deposed-leader.ts";
@@ -171,6 +173,7 @@ export const CAUSES = [
   SETTINGS_OF_DELETED_TOPIC,
   MISSED_DEPOSITION,
   CUT_TO_HIGH_WATERMARK,
+  UNFENCED_FETCH,
   TWO_HISTORIES,
   REASSIGNMENT_CUT_SHORT,
   DELETED_REPLICA_IN_ISR,
@@ -181,6 +184,7 @@ export const CAUSES = [
   REPLICA_LEFT_BEHIND,
   REMOVED_LEADER_SERVES,
   LATE_STOP,
+  MISROUTED_STOP,
   LIVE_LEADER_TAKEN_FOR_DEAD,
   TOPIC_SET_BACK,
   LOG_START_FORGOTTEN,

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { PLACE } from "../testing/cluster-stream.ts";
 import { Stream } from "../testing/stream.ts";
-import { emit } from "./testing/premises.ts";
+import { emit, KRaftStory } from "./testing/premises.ts";
 
 function convergence(stream: Stream): string | null {
   const finding = {
@@ -186,14 +186,12 @@ describe("a failure to converge is waived", () => {
 
   it("if a reassignment was rolled back by naming the old replicas [K-31, QCT-40]", () => {
     const story = (removingReplicas: readonly number[], ended: boolean) => {
-      const what = { broker: 1, topic: "orders", partition: 0, replicas: [1, 2, 3] };
-      const lists = { addingReplicas: [3], removingReplicas, replaces: true };
-      const stream = new Stream({ features: { reassignmentAwaitsAdded: true } })
-        .committed("a")
-        .isr(1, 0, [1, 2]);
-      stream.state({ kind: "ReassignmentStarted", ...what, ...lists });
-      if (ended) stream.state({ kind: "ReassignmentCompleted", ...what });
-      return convergence(stream);
+      const features = { kraft: true, reassignmentAwaitsAdded: true };
+      const quorum = new KRaftStory(new Stream({ features }));
+      quorum.change({ replicas: [1, 2, 3], addingReplicas: [3], removingReplicas });
+      if (ended)
+        quorum.change({ replicas: [1, 2], isr: [1, 2], addingReplicas: [], removingReplicas: [] });
+      return convergence(quorum.stream);
     };
     expect(story([3], false)).toBe("K-31");
     expect(story([2], false)).toBe(null);

@@ -20,20 +20,20 @@ export const ENDLESS_ROLLBACK = defineCause({
     command: "trial run endless-rollback --seed 1 --real",
     affects: (facts) => facts.features.reassignmentAwaitsAdded === true,
   },
-  watch({ observers, shadow, waive }) {
+  watch({ shadow, waive }) {
     const endless = new Map<PartitionShadow, Waiver>();
-    observers.on("ReassignmentStarted", (o, _node, at) => {
-      const partition = shadow.partition(o.topic, o.partition);
+    // The controller that accepted the request may resign before its record is committed.
+    shadow.view.onAssigned(({ topic, partition: index, assignment }, _before, { at }) => {
+      const partition = shadow.partition(topic, index);
       endless.get(partition)?.close(at);
-      const both = o.addingReplicas.filter((id) => o.removingReplicas.includes(id));
-      if (!o.replaces || both.length === 0) return;
+      if (assignment === null) return;
+      const { replicas, addingReplicas, removingReplicas } = assignment;
+      const both = addingReplicas.filter((id) => removingReplicas.includes(id));
+      if (both.length === 0) return;
       const because =
-        `the reassignment of ${partition.name} was rolled back to [${o.replicas.join(", ")}] at ${time(at)}; ` +
+        `the reassignment of ${partition.name} was rolled back to [${replicas.join(", ")}] at ${time(at)}; ` +
         `broker ${both.join(", ")} is now both added and removed, so it cannot complete and has to be canceled`;
       endless.set(partition, waive({ at, because, partition }));
-    });
-    observers.on("ReassignmentCompleted", (o, _node, at) => {
-      endless.get(shadow.partition(o.topic, o.partition))?.close(at);
     });
   },
 });

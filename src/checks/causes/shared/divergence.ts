@@ -1,5 +1,22 @@
 /** Compares the logs of a partition's replicas, to tell whether the cause of a waiver is still in effect. */
-import type { PartitionShadow } from "../cause.ts";
+import type { OffsetsReached, PartitionShadow, Waive } from "../cause.ts";
+import { LACKS, LOGS_DIFFER, STALLED } from "../cause.ts";
+
+/** What a cause shares with others that leave two replicas with different records at the same offsets. */
+export const DIVERGED = {
+  clause: "C-17",
+  reach:
+    "the partition from the first lost or differing offset, until all replicas are in sync and have the same log",
+  waives: [...LACKS, ...LOGS_DIFFER, ...STALLED],
+} as const;
+
+/** Nothing reconciles such logs. They stall only while they really differ. */
+export function waiveDiverged(waive: Waive, extent: OffsetsReached): void {
+  const differ = (): boolean => hasDivergedReplica(extent.partition);
+  const span = { ...extent, untilInSync: true, persists: differ };
+  waive({ ...span, checks: [...LACKS, ...LOGS_DIFFER] });
+  waive({ ...span, checks: STALLED, isReached: differ });
+}
 
 /** True if all replicas are in the ISR, have the committed records, and hold a prefix of the leader's log. */
 export function isInSync(partition: PartitionShadow): boolean {

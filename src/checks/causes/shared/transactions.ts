@@ -19,7 +19,7 @@ interface Writer {
   producerEpoch: number;
   /** Its application's latest call. */
   call: ObservationOf<"TransactionCalled">["call"];
-  /** The values that it has sent in its current transaction. */
+  /** The values of its current transaction. A stream application's may still be in the producer's buffer. */
   values: Set<string>;
   /** The values of its last decided transaction. It can begin the next one before the markers are written. */
   decided?: ReadonlySet<string>;
@@ -44,6 +44,8 @@ export class Transactions {
   readonly reported = new Map<number, ObservationOf<"TransactionChanged">>();
   /** By producer ID: that change, or what a new coordinator has loaded since. */
   readonly #known = new Map<number, Known>();
+  /** By producer ID: the partitions that already have the marker of its decided transaction. */
+  readonly #marked = new Map<number, Set<PartitionShadow>>();
   /** The values of each transaction that a coordinator has decided to commit. */
   readonly #committed = new Set<ReadonlySet<string>>();
   readonly #byClient = new Map<string, Writer>();
@@ -54,20 +56,27 @@ export class Transactions {
     onTransactionChanged(observers, (o) => {
       this.reported.set(o.producerId, o);
       this.#known.set(o.producerId, o);
+      this.#expectMarkers(o.producerId, o.to);
       const writer = this.ofTransaction(o.transactionalId);
       if (writer === undefined || o.from !== "Ongoing" || !isDecided(o.to)) return;
       writer.decided = writer.values;
       if (o.to === "PrepareCommit") this.#committed.add(writer.values);
     });
     onTransactionsLoaded(observers, ({ transactions }) => {
-      for (const loaded of transactions) this.#known.set(loaded.producerId, loaded);
+      for (const loaded of transactions) {
+        this.#known.set(loaded.producerId, loaded);
+        this.#expectMarkers(loaded.producerId, loaded.state);
+      }
     });
     observers.on("LogAppended", (o, _node, at) => {
       if (!o.asLeader || !o.batch.isTransactional) return;
-      const signal = o.batch.isControl ? this.marked : this.written;
-      signal.emit(shadow.partition(o.topic, o.partition), o, at);
+      const partition = shadow.partition(o.topic, o.partition);
+      if (o.batch.isControl) this.#marked.get(o.batch.producerId)?.add(partition);
+      (o.batch.isControl ? this.marked : this.written).emit(partition, o, at);
     });
     observers.on("TransactionCalled", (o) => this.#called(o));
+    // A result belongs to the transaction even if its member is killed before sending it.
+    observers.on("ResultMade", (o) => void this.#byClient.get(o.member)?.values.add(o.value));
     observers.on("RecordSent", ({ producer, value, attempt, producerEpoch }) => {
       if (this.#byClient.size === 0 || value === null) return;
       const writer = this.#byClient.get(producer);
@@ -117,6 +126,7 @@ export class Transactions {
   ): boolean {
     const known = this.#known.get(batch.producerId);
     if (known === undefined || !isIn(known, partition)) return false;
+    if (this.#marked.get(batch.producerId)?.has(partition)) return false;
     if (batch.producerEpoch >= known.producerEpoch) return true;
     // A leader accepts a record after the marker that fenced it if the producer's state has expired.
     const { batches } = partition.replica(broker).log;
@@ -131,6 +141,12 @@ export class Transactions {
     if (first === null || !writer?.former.has(first)) return null;
     for (const { value } of records) if (value !== null) writer.values.add(value);
     return writer.values;
+  }
+
+  /** A coordinator writes markers when it decides a transaction, and again when it loads a decided one. */
+  #expectMarkers(producerId: number, state: ObservationOf<"TransactionChanged">["to"]): void {
+    if (isDecided(state)) this.#marked.set(producerId, new Set());
+    else this.#marked.delete(producerId);
   }
 
   #noteLateRecord(writer: Writer | undefined): void {

@@ -58,6 +58,8 @@ interface Tear {
   /** The producers whose next marker at or after `since` is not committed yet. */
   readonly producers: Set<number>;
   since: number;
+  /** The first offset of the damage. */
+  from: number;
   /** The first offset after the damage. It applies only once the tear is repaired. */
   end: number;
 }
@@ -239,11 +241,12 @@ class TornTransactions {
       damage,
       producers,
       since: partition.committed.end,
+      from,
       end: lost.to,
     };
     this.#tears.add(tear);
     const has = (offset: number): boolean =>
-      offset >= from && (offset < tear.end || this.#tears.has(tear));
+      offset >= tear.from && (offset < tear.end || this.#tears.has(tear));
     const checks = waives.filter((check) => check !== DECISIONS);
     waive({ ...extent, checks, offsets: { has } });
   }
@@ -255,7 +258,12 @@ class TornTransactions {
         if (damage.ids.size > 0) this.#tear(damage, partition, new Set(), { from: 0, to: 0 });
       }
     }
-    for (const tear of this.#tears) if (tear.partition === partition) addValues(tear.damage, batch);
+    for (const tear of this.#tears) {
+      if (tear.partition !== partition) continue;
+      addValues(tear.damage, batch);
+      // The partition may have lost records of its own since, and now reuses their offsets.
+      tear.from = Math.min(tear.from, batch.baseOffset);
+    }
   }
 
   /** An epoch that went back must catch up first, because partitions reject older ones [TXN-24]. */

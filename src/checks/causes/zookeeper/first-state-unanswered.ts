@@ -7,7 +7,7 @@ export const FIRST_STATE_UNANSWERED = defineCause({
   clause: "C-26",
   reason: "the controller never announced a new partition's leader",
   fact: "the controller lost the response to its first write of a partition's state and never announced the leader",
-  reach: "the partition, until its leader is told or its state is written again",
+  reach: "the partition, until its leader is told or a later state has a leader",
   remedies: ["newer-release"],
   waives: STALLED,
   bug: {
@@ -21,7 +21,7 @@ export const FIRST_STATE_UNANSWERED = defineCause({
     affects: usesZooKeeper,
   },
   watch({ observers, shadow, waive }) {
-    /** These end with the next state write, or when the leader is told. */
+    /** These end with the next state that has a leader, or when the leader is told. */
     const first = new Map<PartitionShadow, Waiver>();
     /** Nodes that have lost their connection to ZooKeeper since they were last elected controller. */
     const disconnected = new Set<number>();
@@ -30,13 +30,17 @@ export const FIRST_STATE_UNANSWERED = defineCause({
     observers.on("FirstElectionFailed", (o, node, at) => {
       if (!disconnected.has(node)) return;
       const partition = shadow.partition(o.topic, o.partition);
-      const because =
-        `the controller wrote the first state of ${partition.name} and lost its connection to ZooKeeper; at ` +
-        `${time(at)} its retry found the znode already there, so it never announced the leader`;
+      // The partition stays new to this controller, which starts each later election by creating the znode.
+      const effect =
+        (partition.state?.version ?? 0) > 0
+          ? "it still took the partition for a new one, so it could not elect another leader"
+          : "its retry found the znode already there, so it never announced the leader";
+      const because = `the controller wrote the first state of ${partition.name} and lost its connection to ZooKeeper; at ${time(at)} ${effect}`;
+      first.get(partition)?.close(at);
       first.set(partition, waive({ at, because, partition }));
     });
     shadow.onStateWritten((partition, { state, at }) => {
-      if (state.version > 0) first.get(partition)?.close(at);
+      if (state.version > 0 && state.leader >= 0) first.get(partition)?.close(at);
     });
     observers.on("BecameLeader", (o, _node, at) => {
       first.get(shadow.partition(o.topic, o.partition))?.close(at);

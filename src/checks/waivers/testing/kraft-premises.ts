@@ -264,22 +264,17 @@ export const KRAFT_PREMISES: PremiseCases = {
     },
   },
   "endless-rollback": {
-    "it replaces another reassignment": (replaces) => {
-      const lists = { replicas: [1, 2, 3], addingReplicas: [3], removingReplicas: [3], replaces };
-      return stall(
-        emit(cluster({ reassignmentAwaitsAdded: true }).stream, "ReassignmentStarted", lists),
-      );
-    },
-    "the release has the bug": (premise) => {
+    "a replica is both added and removed": (premise) => {
       const lists = {
         replicas: [1, 2, 3],
         addingReplicas: [3],
-        removingReplicas: [3],
-        replaces: true,
+        removingReplicas: [premise ? 3 : 2],
       };
-      return stall(
-        emit(cluster({ reassignmentAwaitsAdded: premise }).stream, "ReassignmentStarted", lists),
-      );
+      return stall(cluster({ reassignmentAwaitsAdded: true }).change(lists).stream);
+    },
+    "the release has the bug": (premise) => {
+      const lists = { replicas: [1, 2, 3], addingReplicas: [3], removingReplicas: [3] };
+      return stall(cluster({ reassignmentAwaitsAdded: premise }).change(lists).stream);
     },
   },
   "broker-locked-out": {

@@ -178,11 +178,15 @@ function removedGroupCoordinator(broker: number, group = "g"): string | null {
 }
 
 /** Broker 1 leads again in epoch 2, with another record at offset 2 than broker 3, which then fetches. */
-function fetchedWithOtherRecord(truncation: "hw" | "epoch", followerEpoch: number): string | null {
-  const stream = cluster({ features: { truncation } }).write(1, "c").fetch(3, 1);
+function fetchedWithOtherRecord(
+  features: NonNullable<StreamOptions["features"]>,
+  followerEpoch: number,
+  step: "FetchRead" | "FetchWithoutEpoch" = "FetchRead",
+): string | null {
+  const stream = cluster({ features }).write(1, "c").fetch(3, 1);
   stream.truncate(1, 2).isr(1, 2, [1, 2, 3]).lead(1, 2).write(1, "d").follow(3, 1, followerEpoch);
   const fetch = { replicaId: 3, currentLeaderEpoch: -1, fetchOffset: 3, isArrival: true };
-  emitStep(stream, "FetchRead", { ...fetch, isOutOfRange: false, diverging: null, epochs: [] });
+  emitStep(stream, step, { ...fetch, isOutOfRange: false, diverging: null, epochs: [] });
   return waiverOf(stream, "HighWatermarkBelowIsr", { brokers: [3], offset: 2 });
 }
 
@@ -531,11 +535,15 @@ export const REPLICATION_PREMISES: PremiseCases = {
       return loss(stream.truncate(3, 1, "highWatermark"), 3, 1);
     },
   },
-  "two-histories": {
+  "unfenced-fetch": {
     "a follower that missed an election fetched without an epoch": (premise) =>
-      fetchedWithOtherRecord(premise ? "hw" : "epoch", 0),
+      fetchedWithOtherRecord({ truncation: premise ? "hw" : "epoch" }, 0),
+    "a real broker's protocol is older than 2.1": (premise) =>
+      fetchedWithOtherRecord({ fetchesWithoutEpoch: premise }, 0, "FetchWithoutEpoch"),
     "that follower was in an earlier epoch": (premise) =>
-      fetchedWithOtherRecord("hw", premise ? 0 : 2),
+      fetchedWithOtherRecord({ truncation: "hw" }, premise ? 0 : 2),
+  },
+  "two-histories": {
     "the release has no leader epochs": (premise) => {
       const stream = cluster({ features: { truncation: premise ? "hw" : "epoch" } });
       return waiverOf(stream.powerOff(3).restart(3, 1), "LogMatching", { offset: 1 });

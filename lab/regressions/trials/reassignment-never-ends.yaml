@@ -1,6 +1,7 @@
 name: reassignment-never-ends
-description: "Shrunk from swarm, seed 84286196, to a minimal case for Convergence: orders-0 is still
-  being reassigned, 3m after everything was healed"
+description: >-
+  A reassignment is replaced so that one replica is both added and removed. The controller resigns before
+  that record is committed.
 timeouts: fast
 scaleTcp: true
 kafka: "4.4"

@@ -1,6 +1,7 @@
 name: offsets-stay-unstable
-description: "Shrunk from swarm, seed 84297055, to a minimal case for EverybodyGoesOn: s1 still
-  cannot read payments-0 after 250s: UNSTABLE_OFFSET_COMMIT, for a transaction of producer 1000"
+description: >-
+  A copy of a TxnOffsetCommit request arrives after its partition's marker, while the coordinator still
+  waits for another marker.
 timeouts: fast
 kafka: "2.8"
 duration: 5s

@@ -1,7 +1,7 @@
 name: paused-broker-checkpoint
-description: "Shrunk from swarm, seed 84294183, to a minimal case for HighWatermarkRemembered:
-  broker 2 restarted with high watermark 0 of orders-0; it had known 1 since 7.087s and checkpoints
-  every 5000 ms"
+description: >-
+  A broker is paused when its checkpoint is due, and its disk hangs from the moment that it resumes until it
+  is stopped.
 scaleTcp: true
 kafka: "3.9"
 duration: 14.5s

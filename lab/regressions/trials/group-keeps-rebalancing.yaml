@@ -1,6 +1,7 @@
 name: group-keeps-rebalancing
-description: "Shrunk from swarm, seed 84290806, to a minimal case for Convergence: group audit is
-  rebalancing, 1m after everything was healed"
+description: >-
+  A cooperative member is expelled but keeps its partitions. A new coordinator knows only another assignor,
+  and rejects each of its joins.
 timeouts: fast
 kafka: "4.4"
 duration: 19s

@@ -1,6 +1,7 @@
 name: committed-value-unseen
-description: 'Shrunk from swarm, seed 84289735, to a minimal case for unseen: orders-0: 1 committed
-  value never polled, the first "s2.2/payments-0@3" of op 25: lost, or not yet delivered'
+description: >-
+  A delayed EndTxn request commits the transaction of a killed stream application, whose last result never
+  left its buffer.
 timeouts: fast
 kafka: "3.9"
 duration: 9.5s

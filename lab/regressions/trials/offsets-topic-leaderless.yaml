@@ -1,6 +1,7 @@
 name: offsets-topic-leaderless
-description: "Shrunk from swarm, seed 84281380, to a minimal case for Convergence:
-  __consumer_offsets-0 has no leader; its ISR is [3,2], 6m after everything was healed"
+description: >-
+  The controller loses the response to a partition's first state. It keeps the partition as new, so a
+  reassignment deletes the leader without electing another.
 duration: 3s
 converge: 6m
 cluster:

@@ -1,7 +1,7 @@
 name: misrouted-stop-replica
-description: "Shrunk from swarm, seed 84285233, to a minimal case for HighWatermarkBelowIsr: the
-  committed ISR became [1, 3]; broker 1, in the ISR of orders-0, has the committed records only
-  below offset 0 of 1: it truncated there at 4.786s, following broker -1 (deleted)"
+description: >-
+  A reassignment removes a broker whose old address leads to the partition's leader, which deletes its own
+  replica.
 timeouts: fast
 scaleTcp: true
 kafka: "2.8"

@@ -1,6 +1,7 @@
 name: transaction-hangs-after-loss
-description: 'Shrunk from swarm, seed 15102401, to a minimal case for unseen: orders-0: 13
-  acknowledged values never polled, the first "t1.6/a9+78" of op 191: lost, or not yet delivered'
+description: >-
+  The transaction log is lost, and then the end of a partition. A forgotten transaction writes at the reused
+  offsets, and stays open.
 timeouts: fast
 kafka: "2.8"
 duration: 19719743us

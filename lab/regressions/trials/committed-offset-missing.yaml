@@ -1,6 +1,6 @@
 name: committed-offset-missing
-description: "Shrunk from swarm, seed 84296010, to a minimal case for CommittedOffsetsKept: billing:
-  c3 got no offset for orders-0, although 0 had been committed"
+description: >-
+  A former coordinator acknowledges a commit after its successor has removed that offset with its topic.
 timeouts: fast
 duration: 13s
 converge: 1m
