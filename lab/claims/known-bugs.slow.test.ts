@@ -21,6 +21,8 @@ const RUNS = KNOWN_BUGS.flatMap(({ name, command = "", scenario, versions, evide
   // The model has no batch lengths and no directory IDs, and its transaction coordinator reads no znode.
   if (["corrupt-length-commits", "new-disk-not-elected", "load-never-ends"].includes(name))
     return [];
+  // No check fails. `src/trial/settle/lost-quorum.slow.test.ts` runs it.
+  if (name === "vote-loop") return [];
   const [, own] = /trial (run .*)$/.exec(command) ?? [];
   if (own === undefined && scenario === undefined) return [];
   const words = (own ?? `run ${name} --seed 1`).replace(/ --real| --clients java/g, "");

@@ -56,6 +56,7 @@ import { phaseOfSeed } from "./phase.ts";
 import type { TrialPhase } from "./result.ts";
 import { FinalReads } from "./settle/final-reads.ts";
 import { expectGroups } from "./settle/group-liveness.ts";
+import { slowDownFutileVotes } from "./settle/known-loops.ts";
 import { LastTransfers } from "./settle/last-transfers.ts";
 import { LateLoad } from "./settle/late-load.ts";
 import { NeededRestarts } from "./settle/needed-restarts.ts";
@@ -156,6 +157,7 @@ export class Assembly {
     const { world, view, roles, invariants } = this.cluster;
     this.world = world;
     this.reporter = new Reporter(options, this.cluster, this.recorder, this.variant);
+    slowDownFutileVotes(this.cluster, this.cluster.view, this.reporter.livelock);
     this.view = view;
     this.roles = roles;
     placeInZones(world, scenario);

@@ -119,7 +119,7 @@ export class LivelockGuard {
       const isBusy = EVENTS_PER_OPERATION * (this.#operations() - operations) >= length;
       const isSpinning = loop !== null && loop.perSecond >= SPINNING_RATE && !isBusy;
       const isLasting: boolean = isSpinning && wasSpinning;
-      if (isSpinning && isLasting && !this.#slowDown(loop, bugBehind))
+      if (isSpinning && isLasting && !this.#slowDownBug(loop, bugBehind))
         this.#cutShort(`it was in a loop: ${loop.description}`);
       wasSpinning = isSpinning && !isLasting;
       windowEnd = world.events + length;
@@ -139,17 +139,22 @@ export class LivelockGuard {
   }
 
   /** Returns false if no known bug explains the loop, or if its link has been slowed down before. */
-  #slowDown({ route, description }: Loop, bugBehind: (route: Route) => string | null): boolean {
+  #slowDownBug({ route, description }: Loop, bugBehind: (route: Route) => string | null): boolean {
     const bug = route === undefined ? null : bugBehind(route);
     if (route === undefined || bug === null) return false;
-    const name = `${route.from.name} to ${route.to.name}`;
+    return this.slowDown(route, `${description} after the bug ${bug}`);
+  }
+
+  /** Delays the messages of a loop, and notes the reason. Returns false if they are already delayed. */
+  slowDown({ from, to }: Route, reason: string): boolean {
+    const name = `${from.name} to ${to.name}`;
     if (this.#slowed.has(name)) return false;
     this.#slowed.add(name);
     const { network, now } = this.#world;
-    const link = network.link(route.from.id, route.to.id);
+    const link = network.link(from.id, to.id);
     link.latency = { ...link.latency, minimum: link.latency.minimum + BRAKE };
     this.notes.push(
-      `${description} after the bug ${bug}, so from ${formatTime(now)} on, messages from ${name} ` +
+      `${reason}, so from ${formatTime(now)} on, messages from ${name} ` +
         `took ${BRAKE / MILLISECOND}ms longer to let the trial end`,
     );
     return true;

@@ -100,7 +100,15 @@ function severePhrases(
     : [...phrases, `${bug.name} also occurred, but lost no records`];
 }
 
-function brokenPhrase({ waiver, check, reason, because, observed }: OutsideFinding): string {
+/** True if no controller can ever be elected again. */
+function isQuorumLost({ waiver, detail }: OutsideFinding): boolean {
+  if (waiver === "quorum-lost-metadata") return detail === "quorum";
+  return waiver === "voters-without-disks" || waiver === "leader-removed-itself";
+}
+
+function brokenPhrase(finding: OutsideFinding): string {
+  const { waiver, check, reason, because, observed } = finding;
+  if (isQuorumLost(finding)) return `the KRaft quorum is lost for good: ${reason}`;
   if (waiver === "misconfigured" || waiver === "throttled") return `${reason}: ${because}`;
   const what = isCheck(check, "RolloutCompletes")
     ? "the rollout got stuck"

@@ -37,6 +37,15 @@ export const STANDALONE_BUGS = {
     evidence: "real",
     command: program("BusyBroker"),
   },
+  "vote-loop": {
+    summary:
+      "A candidate repeats its Vote request without a backoff to a voter that has a new disk.",
+    versions: { on: ["4.4"] },
+    harm: "wastes a core",
+    evidence: "real",
+    scenario: "docs/finds/vote-loop.yaml",
+    command: "trial run vote-loop --seed 1 --real",
+  },
   "zookeeper-diff-gap": {
     summary:
       "A ZooKeeper leader that once caught up by DIFF leaves those transactions out when it synchronizes a follower.",

@@ -1,5 +1,5 @@
 /** A dynamic KRaft quorum identifies a voter by its disk, so a running controller may not count [KRA-27]. */
-import type { VoterView } from "../../../observe/state/quorum-view.ts";
+import type { QuorumView, VoterView } from "../../../observe/state/quorum-view.ts";
 import { controllerName } from "../../../observe/state/roles.ts";
 import { defineCause, STALLED, time } from "../cause.ts";
 
@@ -14,13 +14,11 @@ export const VOTERS_WITHOUT_DISKS = defineCause({
   watch({ observers, shadow, waive }) {
     const { quorum } = shadow.view;
     let isOpen = false;
-    const lacksMajority = (): boolean =>
-      2 * quorum.voterIds.filter((id) => !hasNewDisk(quorum.voter(id))).length <=
-      quorum.voterIds.length;
+    const lacksMajority = (): boolean => blockingVoters(quorum).length > 0;
     observers.on("QuorumRoleChanged", ({ isObserver }, _node, at) => {
       const { voterIds } = quorum;
-      if (isObserver !== true || isOpen || voterIds.length === 0 || !lacksMajority()) return;
-      const gone = voterIds.filter((id) => hasNewDisk(quorum.voter(id)));
+      if (isObserver !== true || isOpen || !lacksMajority()) return;
+      const gone = blockingVoters(quorum);
       isOpen = true;
       const because =
         `the disks of ${gone.map(controllerName).join(", ")} were replaced, and at ${time(at)} no majority of the ` +
@@ -29,6 +27,12 @@ export const VOTERS_WITHOUT_DISKS = defineCause({
     });
   },
 });
+
+/** Returns the voters that have a new disk if the others are no majority, and otherwise none. */
+export function blockingVoters(quorum: QuorumView): number[] {
+  const gone = quorum.voterIds.filter((id) => hasNewDisk(quorum.voter(id)));
+  return 2 * gone.length >= quorum.voterIds.length ? gone : [];
+}
 
 /** A controller without a vote that is still listed as a voter is listed with its previous disk. */
 function hasNewDisk({ id, hasVote, log }: VoterView): boolean {
