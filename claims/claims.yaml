@@ -281,15 +281,11 @@
   truth: false
   fact: Not with several leader changes in quick succession. The response must also carry the epoch (KIP-279), and
     requests must be fenced (KIP-320).
-  explored:
-    - protocol: Kip101
-      steps: 10
-      description: committed records are lost
-    - protocol: Kip279
-      steps: 10
-      description: without fencing, they are still lost
-    - protocol: Kip320
-      description: with fencing, nothing is lost
+  # lab/tla/explore.slow.test.ts shows the losses without KIP-279 and without fencing.
+  exhibits:
+    - file: C-18
+      description: only the epoch in the response tells a follower that its log diverges below the returned offset
+      shows: { witness: truncated below the leader's end offset }
 
 - id: C-19
   description: A partition has at most one leader.
@@ -500,16 +496,11 @@
   truth: false
   fact: It only has to reach the high watermark and the start offset of the leader's epoch. From then on the high
     watermark waits for it, so it has every committed record, with the exceptions of C-32.
+  # lab/tla/explore.slow.test.ts shows that this rule keeps every committed record, and needs both conditions.
   exhibits:
     - file: C-33
       description: a follower joins with a shorter log than the leader's
       shows: { witness: joined behind the leader's end }
-  explored:
-    - protocol: Kip320WithOwnRule
-      description: Kafka's rule preserves StrongIsr
-    - protocol: EXPAND_WITHOUT_EPOCH
-      steps: 11
-      description: without the epoch start offset condition, StrongIsr is violated
 
 - id: C-34
   description: Preferred leader election and controlled shutdown do not lose data.

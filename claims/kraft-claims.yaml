@@ -25,17 +25,6 @@
       description: "one controller lags, one is down, and the third gets an empty disk: the two that are running elect
         a leader that lacks committed records"
       shows: { check: QuorumKeepsCommitted }
-  explored:
-    - protocol: Quorum
-      sizes: "3,2,2"
-      property: leadersHaveCommitted
-      description: every leader has all committed records
-    - protocol: Quorum
-      sizes: "3,2,2"
-      variant: quorum-state-is-not-stored
-      property: oneLeaderPerEpoch
-      steps: 7
-      description: a disk that loses the vote but keeps the log lets a controller vote twice
 
 - id: K-2
   description: Only one controller is active at a time.
@@ -52,11 +41,6 @@
     - file: K-2
       description: a controller is elected while its isolated predecessor still considers itself active
       shows: { witness: two active controllers }
-  explored:
-    - protocol: Quorum
-      sizes: "3,2,2"
-      property: oneLeaderPerEpoch
-      description: an epoch has one leader
 
 - id: K-3
   description: A controller in a minority partition cannot do anything.
@@ -172,17 +156,11 @@
   description: Changing the set of voters cannot split the quorum.
   truth: with exceptions
   fact: This holds if the set is stored in the metadata log and changes by one voter at a time. With static lists in
-    each node's configuration, two lists that differ enough can each have a majority.
+    each node's configuration, two lists that differ enough can each have a majority. The model does not try that.
   searches:
     - under: voters are added and removed while controllers fail
       scenario: voters-change
       checks: &voting [ QuorumLeaderPerEpoch, QuorumVotesOnce, QuorumKeepsCommitted ]
-  explored:
-    - protocol: QuorumOfTwoLists
-      sizes: "1,1"
-      property: oneLeaderPerEpoch
-      steps: 7
-      description: "two of five controllers list only three voters: two leaders in one epoch"
 
 - id: K-12
   description: The quorum leader cannot be removed from the set of voters.
@@ -453,16 +431,6 @@
       clause: C-9
       description: the last in-sync replica loses power and is reelected with a shorter log
       shows: { check: NoAcknowledgedWriteLost }
-  explored:
-    - protocol: Partition
-      sizes: "3,2,1"
-      property: committedKept
-      steps: 6
-      description: one restart that loses records is enough
-    - protocol: PartitionWithElr
-      sizes: "3,2,1"
-      property: committedKept
-      description: with eligible leader replicas it is not
 
 - id: K-30
   description: With eligible leader replicas, brokers do not need to flush.
@@ -479,17 +447,6 @@
       clause: K-31
       description: all machines lose power together, along with the unflushed records
       shows: { check: NoAcknowledgedWriteLost }
-  explored:
-    - protocol: PartitionWithElr
-      sizes: "3,2,2"
-      property: committedKept
-      steps: 8
-      description: "min.insync.replicas is 2, and two brokers restart before they have caught up"
-    - protocol: PartitionWithElr
-      sizes: "3,1,1"
-      property: committedKept
-      steps: 6
-      description: min.insync.replicas is 1, and one broker restarts
 
 - id: K-31
   description: unclean.leader.election.enable=false rules out data loss.
@@ -597,13 +554,6 @@
       description: a follower fetches before registering, loses power, joins the ISR through the delayed proposal, and
         is elected
       shows: { check: NoAcknowledgedWriteLost }
-  explored:
-    - protocol: PartitionWithElr
-      sizes: "3,2,1"
-      variant: isr-joins-in-any-life
-      property: committedKept
-      steps: 9
-      description: "before 3.5, proposals carried no broker epochs: committed records are lost"
 
 - id: K-37
   description: The leader epoch increases with every ISR change.

@@ -58,8 +58,6 @@ function linesOfClasses(value: object, text: string): number {
  * and do not add new ones.
  */
 export const TOO_LONG: readonly string[] = [
-  // src/validate/model-checker
-  "src/validate/model-checker/kraft/partition.ts stepsOf",
   // src/cli
   "src/cli/validate/validate-commands.ts registerJudging",
   "src/cli/inspect/inspect-commands.ts registerLooking",

@@ -117,7 +117,7 @@ const layerOf = (path: string) =>
   LAYERS.findIndex((layer) => layer.some((folder) => within(path, folder)));
 
 const DETERMINISTIC =
-  /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|trial|analysis|api\/simulation|validate\/model-checker)|extensions\/services\/(host|twins))\//;
+  /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|trial|analysis|api\/simulation)|extensions\/services\/(host|twins))\//;
 
 describe("layers", () => {
   it("each folder imports only from lower layers", () => {

@@ -12,7 +12,7 @@ import {
   scenarioPath,
   showExhibit,
 } from "../../src/validate/claims/exhibit.ts";
-import { exploredSteps, judgeClaims, onRelease } from "../../src/validate/claims/judge.ts";
+import { judgeClaims, onRelease } from "../../src/validate/claims/judge.ts";
 import {
   cellCommand,
   cellName,
@@ -47,14 +47,14 @@ describe("claims as data", () => {
     }
   });
 
-  it("gives each claim a search, exhibit or exploration, or explains why not", () => {
-    for (const { id, truth, searches, exhibits, explored, unsearched } of CLAIMS) {
-      if (searches.length + exhibits.length + explored.length === 0) {
+  it("gives each claim a search or an exhibit, or explains why not", () => {
+    for (const { id, truth, searches, exhibits, unsearched } of CLAIMS) {
+      if (searches.length + exhibits.length === 0) {
         expect(unsearched, id).toBeDefined();
         continue;
       }
-      expect(searches.length + exhibits.length + explored.length, id).toBeGreaterThan(0);
-      if (truth === "false") expect(exhibits.length + explored.length, id).toBeGreaterThan(0);
+      expect(searches.length + exhibits.length, id).toBeGreaterThan(0);
+      if (truth === "false") expect(exhibits.length, id).toBeGreaterThan(0);
       if (truth === "true") expect(searches.length, id).toBeGreaterThan(0);
     }
   });
@@ -102,13 +102,6 @@ describe("exhibits reproduce their clause with the stored seed", () => {
   });
 });
 
-describe("KRaft explorations", () => {
-  const explored = CLAIMS.flatMap((claim) => claim.explored).filter(({ property }) => property);
-  it.each(explored)("$description: $protocol $sizes, $property", (one) => {
-    expect(exploredSteps(one)).toBe(one.steps);
-  });
-});
-
 describe("exceptions that a story reproduces on real Kafka", () => {
   it("refers only to existing exhibits and stories", () => {
     const files = exhibitsOf(CLAIMS).map(({ file }) => file);
@@ -122,7 +115,7 @@ describe("exceptions that a story reproduces on real Kafka", () => {
 });
 
 describe("checking claims", () => {
-  it("C-12 holds, C-2 is false with an exhibit, and C-18 is explored", async () => {
+  it("C-12 holds, and C-2 and C-18 are false with an exhibit", async () => {
     const claims = CLAIMS.filter(({ id }) => ["C-12", "C-2", "C-18"].includes(id));
     const options = { seeds: 2, kafka: "4.4", runner: inlineRunner() };
     const judged = await judgeClaims(claims, readMeasured(), options);

@@ -169,7 +169,7 @@ const COMMANDS: { readonly [command: string]: () => Promise<unknown> } = {
     expect(await text(line)).toContain("acknowledge-before-commit");
   },
   async explore() {
-    expect(await text("explore KafkaTruncateToHighWatermark", 1)).toMatch(/trunc/i);
+    expect(await text("explore --set acks=1 --fail-on loss --faults 1", 1)).toMatch(/^VIOLATED /);
   },
   async compare() {
     const obstacle = process.platform === "linux" ? /JDK.*Maven/s : /real Kafka needs Linux/;

@@ -43,12 +43,6 @@ test.each([
   expect((await trial(`${command} --fail-on lost`)).code).toBe(64);
 });
 
-test("a protocol's properties are test cases, and a bare explore says what it checked", async () => {
-  const { code, out } = await trial("explore --junit out.xml");
-  expect([code, out]).toEqual([0, expect.stringMatching(/abstract protocol.*explore --kafka/s)]);
-  expect(readFileSync(join(folder.path, "out.xml"), "utf8")).toContain('tests="2" failures="0"');
-});
-
 test.each([
   ["{ status: expected }", 0],
   ["{ verdict: EXPECTED }", 0],

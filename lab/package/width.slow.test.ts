@@ -42,7 +42,6 @@ test.each([
   "stories unnoticed-deposition --show",
   "stories kip-279 kip-320",
   "claims --matrix",
-  "explore Kip101",
   "campaign healthy leader-crash --seeds 1 --workers 0 --verbose",
 ])("trial %s", async (line) => {
   const { out, err } = await folder.trial(...line.split(" "));

@@ -110,9 +110,9 @@ export const COMMAND_DETAILS: { readonly [command: string]: CommandDetails } = {
   },
   explore: {
     details:
-      "Searches every order of writes, fetches and faults in one partition, with your settings or your variant. A change to the ZooKeeper or KRaft quorum gets a search of that quorum. It prints the shortest counterexample, or the bound that it has exhausted. Given the name of a protocol, it instead visits every state of that small model.",
+      "Searches every order of writes, fetches and faults in one partition, with your settings or your variant. A change to the ZooKeeper or KRaft quorum gets a search of that quorum. It prints the shortest counterexample, or the bound that it has exhausted.",
     takes: [
-      "A scenario whose cluster and settings to search, or protocols such as Kip101, Kip320 or Quorum. Without an argument and without an option of the search, it explores Kip320",
+      "A scenario whose cluster and settings to search. Without one, it searches the default cluster",
     ],
     page: "explore.md",
   },

@@ -4,8 +4,6 @@ import { SEARCH_NAMES } from "../../campaign/variants/searches.ts";
 import { MODES } from "../../scenario/cluster/mode.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import { PROTOCOLS } from "../../validate/model-checker/catalogue.ts";
-import { DECISIONS } from "../../validate/model-checker/kraft/catalogue.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { LISTED, NAMED } from "../request/names.ts";
@@ -44,7 +42,6 @@ function completionNames(cwd: string): Words {
     section: Object.keys(LISTED),
     what: ["clauses", "claims", "invariants", "variants", "errors"].flatMap(names),
     claim: names("claims"),
-    protocol: [...PROTOCOLS, ...DECISIONS].map(({ name }) => name),
     shell: SHELLS,
     variant: variants,
     id: variants,
@@ -53,7 +50,6 @@ function completionNames(cwd: string): Words {
     log: ["short", "full"],
     "fail-on": ["known-bug", "loss", "duplicate", "reorder", "skip", "reprocessed", "unavailable"],
     search: SEARCH_NAMES,
-    by: ["model", "module"],
     mode: MODES,
     "sub-via": ["assign", "subscribe"],
     isolation: ["read_committed", "read_uncommitted"],

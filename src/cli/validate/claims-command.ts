@@ -166,7 +166,7 @@ function formatVerdict({ verdict, trials }: JudgedClaim, colors: Paint): string 
 }
 
 function claimLines(judged: JudgedClaim, compared: AllCompared, colors: Paint): string[] {
-  const { claim, searches, exhibits, explored, errors } = judged;
+  const { claim, searches, exhibits, errors } = judged;
   const lines = [
     `${colors.bold(claim.id.padEnd(6))}${wrap(claim.description, screenWidth(), 6)}`,
     `      ${formatVerdict(judged, colors)}`,
@@ -197,11 +197,6 @@ function claimLines(judged: JudgedClaim, compared: AllCompared, colors: Paint): 
     const { versions, command } = seen;
     lines.push(`            seen on Kafka ${versions}: ${colors.cyan(command)}`);
   }
-  for (const { explored: one, steps } of explored) {
-    const found = steps === null ? "no violation in any state" : `violated after ${steps} steps`;
-    const words = `explored ${one.protocol}: ${found}: ${one.description}`;
-    lines.push(`      ${wrap(words, screenWidth(), 8)}`);
-  }
   for (const error of errors) lines.push(`      ${colors.red(`internal error: ${error}`)}`);
   return [...lines, ""];
 }
@@ -217,7 +212,7 @@ function formatOutcome({ lost, duplicated, longestOutage }: OutcomeSummary): str
     .join(", ");
 }
 
-function claimJson({ claim, verdict, trials, searches, exhibits, explored }: JudgedClaim): unknown {
+function claimJson({ claim, verdict, trials, searches, exhibits }: JudgedClaim): unknown {
   return {
     id: claim.id,
     description: claim.description,
@@ -242,6 +237,5 @@ function claimJson({ claim, verdict, trials, searches, exhibits, explored }: Jud
       description: exhibit.description,
       observed,
     })),
-    explored: explored.map(({ explored: one, steps }) => ({ protocol: one.protocol, steps })),
   };
 }

@@ -1,11 +1,10 @@
-/** `trial explore`: searches a partition or a quorum for a user's question, or explores a named protocol. */
+/** `trial explore`: searches a partition or a quorum for a user's question. */
 
 import { sampleVariant } from "../../api/explore/variant-sample.ts";
 import { Store } from "../../campaign/files/store.ts";
-import { findScenario, isPath, shippedScenarios } from "../../campaign/library.ts";
+import { findScenario } from "../../campaign/library.ts";
 import { variantPath } from "../../campaign/variants/variant-files.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { catalogueEntry } from "../../checks/catalogue.ts";
 import { decideSearch } from "../../explore/decision.ts";
 import { MOST_FAULTS } from "../../explore/engine/inquiry.ts";
 import { Exploration, type ExplorationProgress } from "../../explore/exploration.ts";
@@ -36,11 +35,12 @@ import { backendFor, searchBudgetMs } from "../request/backend.ts";
 import type { RequestOptions } from "../request/request-options.ts";
 import { screenOf } from "./explore-answers.ts";
 import { reportSearches, type SearchCase } from "./explore-cases.ts";
-import { exploreProtocols, PROTOCOL_NAMES, type ProtocolOptions } from "./explore-protocols.ts";
 import { realHeadline, realLines, takeRealPaths } from "./explore-real.ts";
 import { readSearchRequest } from "./explore-request.ts";
 
-export interface ExploreCommandOptions extends Omit<ProtocolOptions, "property">, RequestOptions {
+export interface ExploreCommandOptions extends RequestOptions {
+  readonly json?: boolean;
+  readonly junit?: string;
   readonly property?: readonly string[];
   readonly faults?: string;
   readonly budget?: string;
@@ -53,74 +53,14 @@ export interface ExploreCommandOptions extends Omit<ProtocolOptions, "property">
   readonly verbose?: boolean;
 }
 
-const SEARCH_FLAGS = [
-  "kafka",
-  "mode",
-  "set",
-  "config",
-  "faults",
-  "budget",
-  "also",
-  "only",
-  "atMost",
-  "failOn",
-  "allowKnownBugs",
-  "down",
-  "real",
-  "cold",
-  "patch",
-  "base",
-  "zookeeper",
-  "assertions",
-  "jvmOption",
-] as const;
-const PROTOCOL_FLAGS = ["sizes", "by"] as const;
-
 export async function exploreCommandLine(
-  subjects: readonly string[],
-  options: ExploreCommandOptions,
-  io: Io,
-): Promise<ExitCode> {
-  const searchFlag = SEARCH_FLAGS.find((flag) => [options[flag] ?? []].flat().some(Boolean));
-  const protocolFlag = PROTOCOL_FLAGS.find((flag) => options[flag] !== undefined);
-  const protocol = subjects.find((name) => PROTOCOL_NAMES.includes(name));
-  const { property: properties = [], ...others } = options;
-  const { variant = "" } = options;
-  const property = properties.at(-1) ?? "";
-  const hasOwnVariant = isVariantPath(variant);
-  // The properties of the default protocol have other names than the checks.
-  const hasClaim =
-    isVariantPath(property) || (subjects.length === 0 && catalogueEntry(property) !== undefined);
-  const hasScenario = subjects.some((name) => isPath(name) || shippedScenarios().includes(name));
-  const isSearch =
-    protocol === undefined &&
-    (searchFlag !== undefined || hasOwnVariant || hasClaim || hasScenario);
-  if (!isSearch && searchFlag !== undefined) {
-    throw new UsageError(
-      `--${searchFlag.replace(/[A-Z]/g, "-$&").toLowerCase()}: applies to a scenario or a variant, and not to the protocol ${protocol}`,
-    );
-  }
-  if (!isSearch)
-    return exploreProtocols(
-      subjects,
-      { ...others, ...(properties.length > 0 && { property }) },
-      io,
-    );
-  if (properties.length > 1)
-    throw new UsageError(`--property: expected one, found ${properties.join(", ")}`);
-  if (protocolFlag !== undefined) {
-    throw new UsageError(`--${protocolFlag}: applies only to a protocol, such as Kip320`);
-  }
-  if (subjects.length > 1)
-    throw new UsageError(`expected one scenario, found ${subjects.join(", ")}`);
-  return search(subjects[0], options, io);
-}
-
-async function search(
   scenario: string | undefined,
   options: ExploreCommandOptions,
   io: Io,
 ): Promise<ExitCode> {
+  const { property: properties = [] } = options;
+  if (properties.length > 1)
+    throw new UsageError(`--property: expected one, found ${properties.join(", ")}`);
   const { say, colors } = outputOf(options, io);
   const from = io.now();
   const givenBudgetMs = readBudget(options.budget);

@@ -284,6 +284,11 @@ describe("a search that stops early reports the bound that it has finished", () 
   });
 });
 
+it("searches the default cluster without an argument or a flag", async () => {
+  const { code, out } = await folder.interrupted("explore");
+  expect([code, out]).toEqual([2, expect.stringMatching(/Question +Kafka 3.9 .* 3 replicas/)]);
+});
+
 it.each([
   ["--faults two", "--faults"],
   ["--faults 0 --also wipe-disk", "--also wipe-disk: has no effect with --faults 0"],
@@ -291,8 +296,6 @@ it.each([
   ["--faults 0 --at-most kill=1", "--at-most kill=1: has no effect"],
   ["--faults 21", "at most 20"],
   ["--also kill", "expected power-off, wipe-disk"],
-  ["Kip320 --faults 2", "not to the protocol Kip320"],
-  ["--kafka 3.9 --sizes 2,2,2,2", "only to a protocol"],
   ["--kafka 3.9 --variant no-truncation", "planted bug"],
   ["--set replicationFactor=6", "at most 5"],
   ["swarm", "at random"],

@@ -1,6 +1,5 @@
 /** Registers the validation commands: claims, variants, explore and check. */
 import { join } from "node:path";
-import { Option } from "commander";
 import { OWN_FILE, VARIANT_TABLE } from "../../campaign/files/output-kinds.ts";
 import { packageRoot } from "../../campaign/library.ts";
 import type { CheckCommandOptions } from "../inspect/check-command.ts";
@@ -118,16 +117,14 @@ const EXPLORE_EXAMPLES = [
   'trial explore --set "cluster.racks=[a, a, b]" --also rack --faults 2',
   "trial explore orders.yaml --faults 4 --budget 10m",
   "trial explore --real --patch build/classes --budget 5m",
-  "trial explore Kip101 --sizes 3,2,2,2",
-  "trial explore Quorum --variant voter-votes-twice",
 ];
 
 const ONLY_HELP =
   "allow only these kinds of fault, such as kill,stop (an unclean and a clean shutdown)";
 
-function registerExplore({ command, flags, end, io }: Registrar): void {
+function registerExplore({ command, end, io }: Registrar): void {
   command(
-    "explore [subject...]",
+    "explore [scenario]",
     "search every order of faults for the shortest counterexample",
     EXPLORE_EXAMPLES,
   )
@@ -140,10 +137,7 @@ function registerExplore({ command, flags, end, io }: Registrar): void {
         "search the topics in a settings file or a folder, as an audit reads it",
       ),
     )
-    .option(
-      "--variant <name>",
-      "search your change to Kafka from a file, or plant a known bug in a KRaft protocol",
-    )
+    .option("--variant <name>", "search your change to Kafka from a file")
     .option(
       "--faults <count>",
       "the most faults in a sequence (default: 3 for a partition, but fewer with more than three replicas, reassignments or a claim; 1 to 4 for a quorum; or as many as --budget allows)",
@@ -175,23 +169,13 @@ function registerExplore({ command, flags, end, io }: Registrar): void {
     .addOption(
       repeated(
         "--property <name>",
-        "search for a violation of one check such as EnoughCopies, or of the predicate in a file; for a protocol, check only this property",
+        "search for a violation of one check such as EnoughCopies, or of the predicate in a file",
       ),
     )
     .option("--json", JSON_HELP)
     .addOption(junitOption("write the answers as JUnit XML"))
-    .action(async (subjects: string[], options: ExploreCommandOptions) => {
+    .action(async (scenario: string | undefined, options: ExploreCommandOptions) => {
       const { exploreCommandLine } = await import("./explore-command.ts");
-      end(await exploreCommandLine(subjects, options, io));
+      end(await exploreCommandLine(scenario, options, io));
     });
-  flags(["explore"], "Abstract protocols:", () => [
-    new Option(
-      "--sizes <n,n,n,n>",
-      "for a protocol: the replicas, log size, records and highest leader epoch; KRaft protocols have other sizes (default: 2,2,2,2)",
-    ),
-    new Option(
-      "--by <source>",
-      "for a protocol: use the decisions of the model or of the TLA+ module (default: model)",
-    ),
-  ]);
 }

@@ -227,7 +227,7 @@ function rejectUnsupported({ scenario, drawn }: ResolvedScenario): void {
     config["feature.alterPartition"];
   if (!isCurrent) {
     throw new UsageError(
-      "the search needs the replication protocol of Kafka 2.7 or later. For an older one, use a scenario, a property, or a protocol such as: trial explore Kip101",
+      "the search needs the replication protocol of Kafka 2.7 or later. For an older one, run a campaign or a property",
     );
   }
   const fields = [

@@ -3,16 +3,15 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { packageRoot } from "../../campaign/library.ts";
-import type { Claim, Exhibit, Exploration } from "./claim.ts";
+import type { Claim, Exhibit } from "./claim.ts";
 
 /**
  * A claim as written in YAML. Lists and an exhibit's clause are optional, and all values are
  * strings.
  */
-interface Written extends Omit<Claim, "searches" | "exhibits" | "explored"> {
+interface Written extends Omit<Claim, "searches" | "exhibits"> {
   readonly searches?: Claim["searches"];
   readonly exhibits?: readonly (Omit<Exhibit, "clause"> & Partial<Exhibit>)[];
-  readonly explored?: readonly (Omit<Exploration, "steps"> & { readonly steps?: string })[];
 }
 
 const FILES = ["claims.yaml", "kraft-claims.yaml"];
@@ -20,16 +19,12 @@ const FILES = ["claims.yaml", "kraft-claims.yaml"];
 export const CLAIMS: readonly Claim[] = FILES.flatMap((file) => {
   const text = readFileSync(join(packageRoot(), "claims", file), "utf8");
   return parse(text, { schema: "failsafe" }) as readonly Written[];
-}).map(({ searches = [], exhibits = [], explored = [], ...claim }) => ({
+}).map(({ searches = [], exhibits = [], ...claim }) => ({
   ...claim,
   searches,
   exhibits: exhibits.map((exhibit) => ({
     clause: /^[CK]-\d+[a-z]?/.exec(exhibit.file)?.[0] ?? "",
     ...exhibit,
-  })),
-  explored: explored.map((one) => ({
-    ...one,
-    steps: one.steps === undefined ? null : Number(one.steps),
   })),
 }));
 

@@ -5,7 +5,6 @@
 
 import type { CheckName } from "../../checks/catalogue.ts";
 import type { GoalName } from "../../checks/goals.ts";
-import type { VariantId } from "../../model/variants/registry.ts";
 import type { WitnessName } from "./witnesses.ts";
 
 /** A search for a counterexample: many seeds of a base scenario with a given configuration. */
@@ -48,20 +47,6 @@ export interface Exhibit {
   readonly from?: { readonly scenario: string; readonly set?: { readonly [key: string]: string } };
 }
 
-/** An exhaustive check at small sizes by the model checker. */
-export interface Exploration {
-  readonly protocol: string;
-  /** In the format of `trial explore`. Defaults to three replicas, two records and three epochs. */
-  readonly sizes?: string;
-  /** For KRaft, the property to check. Defaults to StrongIsr. */
-  readonly property?: string;
-  /** For KRaft, a variant: Kafka's past behavior, or its behavior with a different disk. */
-  readonly variant?: VariantId;
-  /** Length of the shortest violation, or null if the property holds. */
-  readonly steps: number | null;
-  readonly description: string;
-}
-
 export interface Claim {
   readonly id: string;
   readonly description: string;
@@ -75,5 +60,4 @@ export interface Claim {
   /** Why no search can contradict the claim, if it has no search and that needs explaining. */
   readonly unsearched?: string;
   readonly exhibits: readonly Exhibit[];
-  readonly explored: readonly Exploration[];
 }

@@ -1,11 +1,7 @@
 /** Checks claims by running their searches over many seeds and their exhibits with the stored seeds. */
 import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import type { TrialSummary } from "../../campaign/workers/task.ts";
-import { PROTOCOLS } from "../model-checker/catalogue.ts";
-import { explore } from "../model-checker/explore.ts";
-import { DECISIONS } from "../model-checker/kraft/catalogue.ts";
-import { strongIsr } from "../model-checker/properties.ts";
-import type { Claim, ClaimSearch, Exhibit, Exploration } from "./claim.ts";
+import type { Claim, ClaimSearch, Exhibit } from "./claim.ts";
 import { claimSource, overridesOf, scenarioPath, showExhibit, showExhibitOn } from "./exhibit.ts";
 import type { Measured, MeasuredSearch } from "./measured.ts";
 import { runSearches, type SearchJob, type SearchOptions } from "./search.ts";
@@ -34,12 +30,6 @@ export interface CheckedExhibit {
   readonly observed: string | null;
 }
 
-export interface CheckedExploration {
-  readonly explored: Exploration;
-  /** Length of the shortest violation, or null if the property holds. */
-  readonly steps: number | null;
-}
-
 export interface CheckedSearch extends MeasuredSearch {
   readonly search: ClaimSearch;
   readonly outcome: OutcomeSummary;
@@ -52,14 +42,11 @@ export interface JudgedClaim {
   readonly trials: number;
   readonly searches: readonly CheckedSearch[];
   readonly exhibits: readonly CheckedExhibit[];
-  readonly explored: readonly CheckedExploration[];
   /** Internal errors that occurred. */
   readonly errors: readonly string[];
 }
 
-const THREE = { replicas: 3, logSize: 2, maxRecords: 2, maxLeaderEpoch: 2 };
-
-/** Yields so that signals are handled, since exhibits and explorations run on the main thread. */
+/** Yields so that signals are handled, since exhibits run on the main thread. */
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 /** If stopped early, returns only the claims that have a counterexample, without exhibits. */
@@ -87,17 +74,11 @@ export async function judgeClaims(
       if (options.stopped?.() === true) break;
       exhibits.push(checkExhibit(exhibit, measured, claim.kafka ?? options.kafka));
     }
-    const explored: CheckedExploration[] = [];
-    for (const one of claim.explored ?? []) {
-      await turn();
-      if (options.stopped?.() === true) break;
-      explored.push({ explored: one, steps: exploredSteps(one) });
-    }
     const isFound = searches.some(({ counterexample }) => counterexample !== null);
     if (options.stopped?.() === true && !isFound) continue;
-    const verdict = verdictOf(claim, searches, exhibits, explored);
+    const verdict = verdictOf(claim, searches, exhibits);
     const trials = searches.reduce((sum, search) => sum + search.trials, 0);
-    judged.push({ claim, verdict, trials, searches, exhibits, explored, errors });
+    judged.push({ claim, verdict, trials, searches, exhibits, errors });
   }
   return judged;
 }
@@ -124,15 +105,13 @@ function verdictOf(
   { truth }: Claim,
   searches: readonly MeasuredSearch[],
   exhibits: readonly CheckedExhibit[],
-  explored: readonly CheckedExploration[],
 ): ClaimVerdict {
   if (searches.some(({ counterexample }) => counterexample !== null)) return "counterexample";
   const shown =
     exhibits.every(({ observed }) => observed !== null) &&
-    explored.every((one) => one.steps === one.explored.steps) &&
     searches.every(({ trials }) => trials > 0);
   if (!shown) return "not shown";
-  if (searches.length + exhibits.length + explored.length === 0) return "not tried";
+  if (searches.length + exhibits.length === 0) return "not tried";
   if (truth === "false") return "false";
   return truth === "true" ? "holds" : "holds with exceptions";
 }
@@ -172,25 +151,4 @@ export function counterexampleIn(
     return `${account[what]} records ${how} by ${account.group}: ${topic}-${partition}@${from}: ${description}`;
   }
   return null;
-}
-
-/** Returns the length of the shortest violation, or null if there is none. */
-export function exploredSteps({
-  protocol,
-  sizes = "",
-  property,
-  variant,
-}: Exploration): number | null {
-  const ofKRaft = DECISIONS.find(({ name }) => name === protocol);
-  if (ofKRaft !== undefined && property !== undefined) {
-    const given = variant === undefined ? {} : { variant };
-    const request = { sizes: sizes.split(",").map(Number), property, ...given };
-    const { violation } = ofKRaft.explore(request);
-    return violation?.length ?? null;
-  }
-  const entry = PROTOCOLS.find(({ name }) => name === protocol);
-  const decisions = entry?.model ?? entry?.module;
-  if (decisions == null) throw new Error(`unknown protocol ${protocol}`);
-  const options = { protocol: decisions, sizes: THREE, symmetry: true, property: strongIsr };
-  return explore(options).violation?.length ?? null;
 }

@@ -27,6 +27,7 @@ export const STORIES: { readonly [file: string]: string } = {
   "C-15-until-3.6": "16-min-insync-replicas",
   "C-16": "02-kip-101-loss",
   "C-17": "03-kip-101-divergence",
+  "C-18": "04-kip-279",
   "C-19": "11-zombie-leader",
   "C-20": "05-kip-320",
   "C-21": "01-high-watermark",

@@ -149,6 +149,23 @@ function joinedBehind(): Witness {
   };
 }
 
+/** With only an offset in the response, the follower would have kept records that the leader lacks. */
+function truncatedBelowEpochEnd(): Witness {
+  return (trial) => {
+    const epochEnds = new Map<string, number>();
+    trial.world.observers.onStep("EpochEndReceived", ({ broker, topic, partition, endOffset }) => {
+      epochEnds.set(`${broker} ${topic}-${partition}`, endOffset);
+    });
+    return firstSeen((fact, at) => {
+      if (fact.kind !== "LogTruncated" || fact.reason !== "divergence") return null;
+      const name = `${fact.topic}-${fact.partition}`;
+      const end = epochEnds.get(`${fact.broker} ${name}`) ?? 0;
+      if (fact.to >= end) return null;
+      return `broker ${fact.broker} truncated ${name} to offset ${fact.to} at ${seconds(at)}, although its leader returned the end offset ${end}`;
+    })(trial);
+  };
+}
+
 function sentToFormerLeader(): Witness {
   return firstSeen((fact, at) => {
     if (fact.kind !== "ProduceAnswered" || fact.errorCode !== NOT_LEADER_OR_FOLLOWER) return null;
@@ -165,6 +182,7 @@ export const WITNESSES = {
   "useless leader kept": uselessLeaderKept(),
   "left the ISR between 1 and 1.5 lag times": leftInTime(),
   "joined behind the leader's end": joinedBehind(),
+  "truncated below the leader's end offset": truncatedBelowEpochEnd(),
   "sent to a former leader": sentToFormerLeader(),
   ...GROUP_WITNESSES,
   ...TRANSACTION_WITNESSES,

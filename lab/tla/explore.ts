@@ -2,7 +2,7 @@
  * Exhaustive breadth-first search of a protocol's reachable states, which finds the shortest path
  * to a property violation.
  */
-import { StateSet } from "../../explore/engine/state-set.ts";
+import { StateSet } from "../../src/explore/engine/state-set.ts";
 import type { Property } from "./properties.ts";
 import type { Protocol } from "./protocol.ts";
 import { Layout, type Sizes, State } from "./state.ts";

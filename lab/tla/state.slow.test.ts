@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { StateSet } from "../../explore/engine/state-set.ts";
+import { StateSet } from "../../src/explore/engine/state-set.ts";
 import { Layout, State } from "./state.ts";
 
 const layout = new Layout({ replicas: 3, logSize: 3, maxRecords: 3, maxLeaderEpoch: 2 });

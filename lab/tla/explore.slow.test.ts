@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { soakOnly } from "../../util/testing/samples.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 import { compareDecisions } from "./agreement.ts";
 import { explore } from "./explore.ts";
 import { AS_KAFKA_HAS_IT, hasDecreasingEpochs, MODEL } from "./model-protocols.ts";

@@ -6,24 +6,24 @@
  * in this state would carry, every follower has exceeded the lag time, and a log's leader
  * epoch cache is derived from its records.
  */
-import { electPreferred } from "../../model/kafka/controller/elections.ts";
+import { electPreferred } from "../../src/model/kafka/controller/elections.ts";
 import {
   assignEpoch,
   type EpochEntry,
   endOffsetFor,
   truncateEpochsFromEnd,
-} from "../../model/kafka/log/leader-epoch-cache.ts";
-import { isNewerLeaderEpoch, leaderEpochError } from "../../model/kafka/replica/fencing.ts";
-import { highWatermarkCandidate } from "../../model/kafka/replica/high-watermark.ts";
+} from "../../src/model/kafka/log/leader-epoch-cache.ts";
+import { isNewerLeaderEpoch, leaderEpochError } from "../../src/model/kafka/replica/fencing.ts";
+import { highWatermarkCandidate } from "../../src/model/kafka/replica/high-watermark.ts";
 import {
   mayJoin,
   membersToRemove,
   newReplicaProgress,
   type ReplicaProgress,
-} from "../../model/kafka/replica/isr.ts";
-import { findDivergence, truncationPoint } from "../../model/kafka/replica/truncation.ts";
-import { RECOVERED } from "../../protocol/constants.ts";
-import { ErrorCode } from "../../protocol/errors.ts";
+} from "../../src/model/kafka/replica/isr.ts";
+import { findDivergence, truncationPoint } from "../../src/model/kafka/replica/truncation.ts";
+import { RECOVERED } from "../../src/protocol/constants.ts";
+import { ErrorCode } from "../../src/protocol/errors.ts";
 import { cutByTailMatch, hasReachedOwnEpoch, isCaughtUpToEpoch } from "./module-protocols.ts";
 import { type Decision, NOT_NOW, type Protocol } from "./protocol.ts";
 import type { State } from "./state.ts";
