@@ -1,5 +1,7 @@
 /** Reads a file as Kafka does, which uses `java.util.Properties`. */
 
+import { isUtf8 } from "node:buffer";
+import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 import { isSimulated, isVariable, meaningOf } from "../../src/scenario/settings/names/spelling.ts";
 import type { FileContents } from "./contents.ts";
 import type { Placed } from "./names/owners.ts";
@@ -17,16 +19,9 @@ const PLACES = ["producer", "consumer", "topic", "broker"] as const;
 type Encoding = "Latin-1" | "UTF-8" | "UTF-8 with a byte order mark" | "UTF-16";
 
 export function encodingOf(bytes: Uint8Array): Encoding {
-  const [first, second, third] = bytes;
-  if (first === 0xef && second === 0xbb && third === 0xbf) return "UTF-8 with a byte order mark";
-  const isMarked = (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
-  if (isMarked || first === 0 || second === 0) return "UTF-16";
-  try {
-    new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-    return "UTF-8";
-  } catch {
-    return "Latin-1";
-  }
+  const marked = getBOMEncoding(bytes);
+  if (marked !== null) return marked === "utf-8" ? "UTF-8 with a byte order mark" : "UTF-16";
+  return isUtf8(bytes) ? "UTF-8" : "Latin-1";
 }
 
 /** Returns null if Kafka gets the entry as it was read. */

@@ -1,10 +1,11 @@
 /** One line of progress on stderr: in place on a terminal, and otherwise a new line every ten seconds. */
 import { ESCAPE } from "../ui/report/terminal/safe-output.ts";
+import { screenWidth } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
 
 const SILENT_MS = 1000;
-const REDRAW_MS = 200;
-export const PLAIN_LINE_MS = 10_000;
+export const REDRAW_MS = 200;
+const PLAIN_LINE_MS = 10_000;
 
 const BAR_WIDTH = 20;
 
@@ -43,7 +44,7 @@ export class ProgressLine {
     if (at - this.#shownAt < (terminal ? REDRAW_MS : PLAIN_LINE_MS)) return;
     this.#shownAt = at;
     const text = format(at - this.#from);
-    err(terminal ? `${ESCAPE}[G${ESCAPE}[K${text.slice(0, 78)}` : `${text}\n`);
+    err(terminal ? `${ESCAPE}[G${ESCAPE}[K${text.slice(0, screenWidth() - 2)}` : `${text}\n`);
     this.#isDrawn = terminal;
   }
 

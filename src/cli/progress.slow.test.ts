@@ -20,7 +20,7 @@ test.each([
   ["--seeds 1..3 --set expect=known-bug", "2 failures"],
   ["--seeds 1..2 --with acks=1,all --fail-on outage>1ms", "3 failures"],
 ])("before the last trial of a campaign with %s, it counts %s", async (flags, count) => {
-  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
   const { run } = Trial.prototype;
   const spy = vi.spyOn(Trial.prototype, "run").mockImplementation(function (this: Trial) {
     vi.advanceTimersByTime(10_000);
@@ -28,7 +28,7 @@ test.each([
   });
   try {
     const { err } = await folder.trial(...`campaign ./crash.yaml --workers 0 ${flags}`.split(" "));
-    expect(err).toMatch(new RegExp(`^(2/3|3/4) trials .* ${count}$`, "m"));
+    expect(err).toMatch(new RegExp(`^(2/3|3/4) trials  ${count}  `, "m"));
   } finally {
     spy.mockRestore();
     vi.useRealTimers();

@@ -1,14 +1,8 @@
-/**
- * Shows a campaign's progress on stderr: a progress bar on a terminal, otherwise a line every ten
- * seconds.
- */
-import type { SingleBar } from "cli-progress";
+/** Shows a campaign's progress. */
 import type { CampaignSummary } from "../campaign/results/summary.ts";
 import { compact, grouped, plural } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
-import { PLAIN_LINE_MS } from "./progress-line.ts";
-
-const REDRAW_MS = 200;
+import { ProgressLine, progressBar, REDRAW_MS } from "./progress-line.ts";
 
 export interface ProgressOptions {
   readonly io: Io;
@@ -27,45 +21,27 @@ export class Progress {
   readonly #from: number;
   /** Counts from before a resume, which are excluded from the rates. */
   readonly #before: { readonly trials: number; readonly events: number };
-  #bar: SingleBar | null = null;
+  readonly #line: ProgressLine;
   #timer: NodeJS.Timeout | null = null;
 
   constructor(options: ProgressOptions) {
     this.#options = options;
     this.#from = options.io.now();
+    this.#line = new ProgressLine(options.io);
     const { trials, events } = options.summary;
     this.#before = { trials, events };
   }
 
-  async start(): Promise<void> {
-    const { io } = this.#options;
-    if (!io.terminal) {
-      this.#timer = setInterval(() => io.err(`${this.#words()}\n`), PLAIN_LINE_MS);
-      this.#timer.unref();
-      return;
-    }
-    const { default: cliProgress } = await import("cli-progress");
-    this.#bar = new cliProgress.SingleBar({
-      format: "{bar} {words}",
-      barsize: 20,
-      hideCursor: true,
-      clearOnComplete: true,
-      stopOnComplete: false,
-      // The campaign handles Ctrl-C.
-      gracefulExit: false,
-    });
-    this.#bar.start(1000, 0, { words: this.#words() });
-    this.#timer = setInterval(() => this.#draw(), REDRAW_MS);
+  start(): void {
+    const format = (): string =>
+      this.#options.io.terminal ? `${progressBar(this.#share())} ${this.#words()}` : this.#words();
+    this.#timer = setInterval(() => this.#line.show(format), REDRAW_MS);
     this.#timer.unref();
   }
 
   stop(): void {
     if (this.#timer !== null) clearInterval(this.#timer);
-    this.#bar?.stop();
-  }
-
-  #draw(): void {
-    this.#bar?.update(Math.floor(this.#share() * 1000), { words: this.#words() });
+    this.#line.clear();
   }
 
   /** Returns the progress from 0 to 1, by time or by trials, whichever is further along. */
@@ -89,12 +65,13 @@ export class Progress {
     const failures = summary.failures.length + requirements.unmet;
     const shrinking = jobs?.shrinking ? [`shrinking ${plural(jobs.shrinking, "failure")}`] : [];
     if (summary.end !== null && shrinking.length > 0) return [done, ...shrinking].join("  ");
+    // A narrow terminal cuts off the end of the line.
     return [
       done,
+      failures === 0 ? "no failures" : plural(failures, "failure"),
+      left === null ? "ETA -" : `ETA ${left}s`,
       `${((summary.trials - before.trials) / seconds).toFixed(1)}/s`,
       `${compact((summary.events - before.events) / seconds)} events/s`,
-      left === null ? "ETA -" : `ETA ${left}s`,
-      failures === 0 ? "no failures" : plural(failures, "failure"),
       ...(runner?.threads === undefined ? [] : [plural(runner.threads, "remote thread")]),
     ].join("  ");
   }

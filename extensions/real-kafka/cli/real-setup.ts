@@ -1,6 +1,7 @@
 /** Sets up real Kafka for a command. This module is only imported when real Kafka is used. */
 
 import type { Io } from "../../../src/cli/io.ts";
+import { progressBar } from "../../../src/cli/progress-line.ts";
 import type { Backend } from "../../../src/cli/request/extension.ts";
 import { changesOf, type JvmStart, type RealKafka } from "../../../src/cluster/backend.ts";
 import { CannotRunKafka } from "../../../src/cluster/errors.ts";
@@ -12,8 +13,6 @@ import { progressLines } from "../install/progress-lines.ts";
 import { checkLogsFolder } from "../logs-folder.ts";
 import { jvmStartOf } from "../nodes/kafka-jvm.ts";
 import { onRealKafka } from "../real-trial.ts";
-
-const BAR_WIDTH = 20;
 
 /** See `backendFor`. */
 export async function realBackend(
@@ -43,7 +42,7 @@ export async function realBackend(
 export function installOptions(start: JvmStart, io: Pick<Io, "err" | "terminal">): InstallOptions {
   const say = (text: string) => io.err(`${text}\n`);
   const drawBar = (task: string, percent: number) => {
-    const bar = "█".repeat(Math.floor((percent * BAR_WIDTH) / 100)).padEnd(BAR_WIDTH, "░");
+    const bar = progressBar(percent / 100);
     io.err(`${ESCAPE}[G${ESCAPE}[K${percent === 100 ? "" : `${bar} ${percent}%  ${task}`}`);
   };
   return { start, say, progress: io.terminal ? drawBar : progressLines(say) };

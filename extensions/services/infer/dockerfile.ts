@@ -1,5 +1,6 @@
 /** Reads the command that a Dockerfile's image starts with. */
 import { posix } from "node:path";
+import { DockerfileParser, From, type Instruction, JSONInstruction } from "dockerfile-ast";
 import { jsonOf } from "../../../src/util/or-else.ts";
 import { splitCommand } from "../secrets/compose-command.ts";
 import type { ProjectFiles } from "./project-files.ts";
@@ -58,28 +59,46 @@ export interface Copy {
   readonly target: string;
 }
 
-/** A target may name the copy or its folder, so each source is listed both ways. */
-function copiesIn(stage: string): Copy[] {
-  let workdir = "/";
-  return [...stage.matchAll(/^(WORKDIR|COPY|ADD) +(?!.*--from=)(?:--\S+ +)*(.+)/gim)].flatMap(
-    ([, instruction = "", text = ""]) => {
-      const listed = jsonOf(text);
-      const paths = Array.isArray(listed) ? listed.map(String) : splitCommand(text);
-      const target = posix.resolve(workdir, paths.pop() ?? "");
-      if (instruction.toUpperCase() === "WORKDIR") workdir = target;
-      return paths.flatMap((source) => [
-        { source, target: posix.join(target, posix.basename(source)) },
-        { source, target },
-      ]);
-    },
-  );
+function pathsOf(instruction: Instruction): string[] {
+  const text = instruction
+    .getArguments()
+    .map((argument) => argument.getValue())
+    .join(" ");
+  // The library's getJSONStrings() drops the spaces in a path.
+  const listed = jsonOf(text);
+  return Array.isArray(listed) ? listed.map(String) : splitCommand(text);
 }
 
-/** The text of the named or last stage, after that of the stages that it is built on. */
-function stageOf(stages: readonly string[], name: string | undefined): string {
-  const index = stages.findLastIndex((text) => !name || /^.* AS +(\S+)/i.exec(text)?.[1] === name);
-  const stage = stages[index];
-  return stage === undefined ? "" : stageOf(stages.slice(0, index), stage.split(/\s/)[0]) + stage;
+/** A target may name the copy or its folder, so each source is listed both ways. */
+function filesOf(stage: readonly Instruction[]): { workdir: string; copies: Copy[] } {
+  let workdir = "/";
+  const copies: Copy[] = [];
+  for (const instruction of stage) {
+    const keyword = instruction.getKeyword();
+    if (keyword === "WORKDIR") workdir = posix.resolve(workdir, pathsOf(instruction).join(" "));
+    if (!(instruction instanceof JSONInstruction) || !["COPY", "ADD"].includes(keyword)) continue;
+    if (instruction.getFlags().some((flag) => flag.getName() === "from")) continue;
+    const sources = pathsOf(instruction);
+    const target = posix.resolve(workdir, sources.pop() ?? "");
+    for (const source of sources)
+      copies.push(
+        { source, target: posix.join(target, posix.basename(source)) },
+        { source, target },
+      );
+  }
+  return { workdir, copies };
+}
+
+/** The instructions of the named or last stage, after those of the stages that it is built on. */
+function stageOf(all: readonly Instruction[], name: string | undefined): Instruction[] {
+  const start = all.findLastIndex(
+    (one) => one instanceof From && (!name || one.getBuildStage() === name),
+  );
+  const from = all[start];
+  if (!(from instanceof From)) return [];
+  const end = all.findIndex((one, i) => i > start && one instanceof From);
+  const own = all.slice(start, end < 0 ? undefined : end);
+  return [...stageOf(all.slice(0, start), from.getImage() ?? "scratch"), ...own];
 }
 
 /** The ENTRYPOINT and CMD of the last stage. Empty if the folder has no Dockerfile, or that has neither. */
@@ -92,23 +111,23 @@ export function imageOf(
   dockerfile: string,
   { target, entrypoint, command }: Overrides = {},
 ): { readonly base: string; readonly command: string[]; readonly copies: Copy[] } {
-  const stage = stageOf(dockerfile.replaceAll("\\\n", " ").split(/^FROM +(?:--\S+ +)*/im), target);
-  const workdir = [...stage.matchAll(/^WORKDIR +(\/\S*[^\s/])/gim)].at(-1)?.[1];
+  const stage = stageOf(DockerfileParser.parse(dockerfile).getInstructions(), target);
+  const { workdir, copies } = filesOf(stage);
   // The folder stands in for the image's working directory.
   const inFolder = (word: string): string =>
     word.startsWith(`${workdir}/`) ? word.replace(`${workdir}`, ".") : word;
-  const last = (form: RegExp): string[] => {
-    const instruction = [...stage.matchAll(form)].at(-1)?.[1];
-    return instruction === undefined ? [] : wordsOf(instruction.trim());
+  const last = (keyword: string): string[] => {
+    const text = stage.findLast((one) => one.getKeyword() === keyword)?.getArgumentsContent();
+    return text ? wordsOf(text) : [];
   };
   // Another entry point also discards the image's command.
   const words = [
-    ...(entrypoint ?? last(/^ENTRYPOINT +(.+)/gim)),
-    ...(command ?? (entrypoint ? [] : last(/^CMD +(.+)/gim))),
+    ...(entrypoint ?? last("ENTRYPOINT")),
+    ...(command ?? (entrypoint ? [] : last("CMD"))),
   ];
   return {
-    base: stage.split(/\s/)[0] ?? "",
+    base: stage.find((one) => one instanceof From)?.getImage() ?? "",
     command: withoutShell(words).map(inFolder),
-    copies: copiesIn(stage),
+    copies,
   };
 }

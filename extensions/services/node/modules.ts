@@ -7,10 +7,10 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { getOrCreate } from "../../../src/util/maps.ts";
 import { miss } from "./missed-features.ts";
-import { aliased } from "./path-aliases.ts";
 import { type Paths, REAL_PATHS } from "./paths.ts";
 import type { Realm } from "./realm.ts";
 import { type CompiledModule, compileModule, FOR_REQUIRE } from "./source.ts";
+import { aliased } from "./typescript.ts";
 
 interface Module {
   readonly id: string;

@@ -1,57 +1,48 @@
-/**
- * Reads a project's `tsconfig.json` compiler options, and uses the project's own compiler for
- * decorators.
- */
-import { existsSync, readFileSync } from "node:fs";
+/** Reads a project's `tsconfig.json`, and uses the project's own compiler for decorators. */
 import * as nodeModule from "node:module";
-import { dirname, join, resolve } from "node:path";
-import { runInNewContext } from "node:vm";
+import { dirname } from "node:path";
+import {
+  createPathsMatcher,
+  findTsconfig,
+  type PathsMatcher,
+  parseTsconfig,
+  type TsConfigJson,
+} from "get-tsconfig";
+import { firstLineOf } from "../../../src/util/first-line.ts";
 import { getOrCreate } from "../../../src/util/maps.ts";
 import { orElse } from "../../../src/util/or-else.ts";
 
-export interface CompilerOptions {
-  readonly module?: string;
-  readonly esModuleInterop?: boolean;
-  readonly experimentalDecorators?: boolean;
-  readonly baseUrl?: string;
-  readonly paths?: { readonly [pattern: string]: readonly string[] };
-  readonly [name: string]: unknown;
+interface Project {
+  readonly options: TsConfigJson.CompilerOptions;
+  readonly matchPaths: PathsMatcher | null;
 }
 
-interface Settings {
-  readonly extends?: string | readonly string[];
-  readonly compilerOptions?: CompilerOptions;
+const projects = new Map<string, Project | null>();
+
+/** Reads the `tsconfig.json` that is nearest to a folder. Returns null if there is none. */
+function projectAt(folder: string): Project | null {
+  return getOrCreate(projects, folder, () => {
+    const path = findTsconfig(folder);
+    if (path === undefined) return null;
+    try {
+      const config = parseTsconfig(path);
+      return {
+        options: config.compilerOptions ?? {},
+        matchPaths: createPathsMatcher({ path, config }),
+      };
+    } catch (error) {
+      throw new Error(`${path}: ${firstLineOf(error)}`);
+    }
+  });
 }
 
-/** Returns a function that applies `read` to a folder's nearest `tsconfig.json`, or gives null without one. */
-export function ofNearestConfig<T>(read: (file: string) => T): (folder: string) => T | null {
-  const known = new Map<string, T | null>();
-  const find = (folder: string): T | null =>
-    getOrCreate(known, folder, () => {
-      const file = join(folder, "tsconfig.json");
-      if (existsSync(file)) return read(file);
-      return dirname(folder) === folder ? null : find(dirname(folder));
-    });
-  return find;
+export function compilerOptionsAt(folder: string): TsConfigJson.CompilerOptions | null {
+  return projectAt(folder)?.options ?? null;
 }
 
-/** Returns a file's own options, and the paths of the files that it extends. */
-export function readConfig(file: string): { own: CompilerOptions; parents: string[] } {
-  if (!existsSync(file)) return { own: {}, parents: [] };
-  // Evaluate it as an expression, because it may have comments and trailing commas.
-  const settings = runInNewContext(`(${readFileSync(file, "utf8")}\n)`) as Settings;
-  const parents = [settings.extends ?? []]
-    .flat()
-    .filter((one) => one.startsWith("."))
-    .map((parent) => resolve(dirname(file), parent.replace(/(\.json)?$/, ".json")));
-  return { own: settings.compilerOptions ?? {}, parents };
-}
-
-export const compilerOptionsAt = ofNearestConfig(optionsOf);
-
-function optionsOf(file: string): CompilerOptions {
-  const { own, parents } = readConfig(file);
-  return Object.assign({}, ...parents.map(optionsOf), own) as CompilerOptions;
+/** Returns the paths that `paths` and `baseUrl` give an import, without file extensions. */
+export function aliased(from: string, name: string): string[] {
+  return projectAt(dirname(from))?.matchPaths?.(name) ?? [];
 }
 
 /** True if the sources compile to CommonJS, which provides `require` and `__dirname`. */

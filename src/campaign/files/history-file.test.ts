@@ -107,16 +107,22 @@ describe("text", () => {
   test.each([
     ["UTF-8 with a mark", Buffer.from("\ufeffZürich")],
     ["UTF-16 with a mark", utf16("Zürich", true)],
-    ["UTF-16 without one", utf16("Zürich", false)],
     ["UTF-16, high bytes first", utf16("Zürich", true).swap16()],
   ])("%s", (_, bytes) => {
     expect(decodeText(bytes, "x")).toBe("Zürich");
   });
 
-  test("an unsupported encoding is reported with its line", () => {
-    expect(() => decodeText(Buffer.from("a\nb\nZ\xfcrich", "latin1"), "x.yaml")).toThrow(
-      "x.yaml:3: expected UTF-8, found the byte 0xfc, which suggests Windows-1252 or Latin-1",
-    );
+  test.each([
+    [Buffer.from("a\nb\nZ\xfcrich", "latin1"), /^x:3: .* not valid UTF-8\. Save the file as UTF-8/],
+    [utf16("a\r\nb\ud800c", true), /^x:2: .* not valid UTF-16LE/],
+    [utf16("name: a", false), /^x:1: .* UTF-16 without a byte order mark/],
+    [utf16("name: a", false).swap16(), /^x:1: .* UTF-16 without a byte order mark/],
+  ])("a file that cannot be decoded is reported with its line (%#)", (bytes, message) => {
+    expect(() => decodeText(bytes, "x")).toThrow(message);
+  });
+
+  test("a replacement character in a valid file is text", () => {
+    expect(decodeText(Buffer.from("a\ufffd"), "x")).toBe("a\ufffd");
   });
 });
 

@@ -365,7 +365,7 @@ export async function conduct(
   const kept = "The finished trials are in the journal.";
   const release = stopOrQuit(io, () => campaign.interrupt(), kept);
   try {
-    await progress.start();
+    progress.start();
     summary.end = await campaign.run();
     if (summary.end.reason !== "interrupted") await settled();
   } finally {

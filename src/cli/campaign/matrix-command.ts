@@ -1,5 +1,5 @@
 /** `trial claims --matrix` and `--planes`: which settings keep acknowledged records under which failure. */
-import Table from "cli-table3";
+import { tableLines } from "../../analysis/summary/table.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { type Paint, paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -74,14 +74,13 @@ export async function showMatrix(
 
 function matrixLines(matrix: MeasuredCells, kafka: string, colors: Paint): string[] {
   const failures = FAILURES.map(({ words }) => words.replace(/ (?=\w+$)/, "\n"));
-  const table = tableOf(["acks", "RF", "min\nISR", "unclean", ...failures]);
-  for (const row of MATRIX_ROWS) {
+  const rows = MATRIX_ROWS.map((row) => {
     const cells = cellsOf(row).map((cell) => painted(matrix.cells[cellName(cell)], colors));
     const { acks, replicationFactor, minInsyncReplicas } = row;
-    table.push([acks, replicationFactor, minInsyncReplicas, electionLabel(row), ...cells]);
-  }
+    return [acks, replicationFactor, minInsyncReplicas, electionLabel(row), ...cells];
+  });
   const title = `DURABILITY  does Kafka ${kafka} lose an acknowledged record?   build ${matrix.build}`;
-  return linesAround(title, matrix, table);
+  return linesAround(title, matrix, ["acks", "RF", "min\nISR", "unclean", ...failures], rows);
 }
 
 // --- by control plane -----------------------------------------------------------------------------------
@@ -118,13 +117,12 @@ export async function showPlanes(
 
 function planesLines(planes: Measured["planes"], colors: Paint): string[] {
   const heads = PLANES.map(({ short }) => short);
-  const table = tableOf(["acks", "min\nISR", "unclean", "failure", ...heads]);
-  for (const row of PLANE_ROWS) {
+  const rows = PLANE_ROWS.map((row) => {
     const cells = planeCellsOf(row).map(({ name }) => painted(planes.cells[name], colors));
-    table.push([row.acks, row.minInsyncReplicas, electionLabel(row), row.words, ...cells]);
-  }
+    return [row.acks, row.minInsyncReplicas, electionLabel(row), row.words, ...cells];
+  });
   const title = `DURABILITY BY CONTROL PLANE  with three replicas   build ${planes.build}`;
-  return linesAround(title, planes, table);
+  return linesAround(title, planes, ["acks", "min\nISR", "unclean", "failure", ...heads], rows);
 }
 
 // --- both -------------------------------------------------------------------------------------------------
@@ -150,23 +148,28 @@ function checkMeasured(measured: MeasuredCells | undefined, option: string): ass
   );
 }
 
-function tableOf(head: string[]): Table.Table {
-  const style = { head: [], border: [], compact: true, "padding-left": 0 };
-  return new Table({ head, style });
-}
-
 function painted(cell: MeasuredCell | undefined, colors: Paint): string {
   const text = cellLabel(cell);
   if (lossClause(cell) !== null) return colors.yellow(text);
   return cell?.explored === undefined ? text : colors.green(text);
 }
 
-function linesAround(title: string, measured: MeasuredCells, table: Table.Table): string[] {
+function linesAround(
+  title: string,
+  measured: MeasuredCells,
+  headings: readonly string[],
+  rows: readonly (readonly (string | number)[])[],
+): string[] {
   const entry = ([label, meaning]: readonly [string, string]): string =>
     `  ${label.padEnd(6)} ${wrap(meaning, screenWidth(), 9)}`;
   return [
     title,
-    table.toString(),
+    "",
+    ...tableLines({
+      columns: headings.map((heading) => [heading, "left"]),
+      cells: rows.map((row) => row.map(String)),
+    }),
+    "",
     ...passesOf(measured).map(entry),
     "  More faults can still lose records, and so can what the search leaves out,",
     "  such as one power loss just after a segment rolls (gap-between-segments).",

@@ -4,7 +4,7 @@ import { modelRunner } from "../../campaign/workers/work.ts";
 import { grouped } from "../../ui/report/terminal/text.ts";
 import type { SearchOptions } from "../../validate/claims/search.ts";
 import type { Io } from "../io.ts";
-import { PLAIN_LINE_MS } from "../progress-line.ts";
+import { ProgressLine } from "../progress-line.ts";
 import { stopOrQuit } from "../quit.ts";
 
 /** Ctrl-C ends the search and returns the results so far. */
@@ -17,22 +17,20 @@ export async function conducted<Result>(
   const runner = await modelRunner(workers, io.extensions);
   let interrupted = false;
   let trials = 0;
-  const from = io.now();
-  let reported = from;
+  const line = new ProgressLine(io);
   const release = stopOrQuit(io, () => {
     interrupted = true;
   });
   const onTrial = () => {
     trials++;
-    if (io.now() - reported < PLAIN_LINE_MS) return;
-    reported = io.now();
     const of = total === null ? "" : ` of ${grouped(total)}`;
-    io.err(`${grouped(trials)}${of} trials, ${Math.round((reported - from) / 1000)} s\n`);
+    line.show((elapsedMs) => `${grouped(trials)}${of} trials, ${Math.round(elapsedMs / 1000)} s`);
   };
   try {
     return { value: await run({ runner, onTrial, stopped: () => interrupted }), interrupted };
   } finally {
     release();
+    line.clear();
     await runner.close();
   }
 }

@@ -61,8 +61,8 @@ describe("trial claims", () => {
     const { out } = await folder.trial("claims", "--matrix");
     expect(out).toContain("\n  C-8    a replica outside the ISR was elected\n");
     expect(out).toMatch(/^ {2}ok ≤3 +no loss in an exhaustive search of up to 3 faults \(2 if/m);
-    expect(out).not.toMatch(/│ok +│/);
-    expect(out).toMatch(/│C-4 +│/);
+    expect(out).not.toMatch(/ {2}ok( {2}|$)/m);
+    expect(out).toMatch(/^1 .* {2}C-4 {2}/m);
   });
 
   it("--matrix shows what was measured, with the command of each cell that lost", async () => {
@@ -88,7 +88,7 @@ describe("trial claims", () => {
   it("marks a verdict or a cell that rests on a sample", async () => {
     const { out } = await folder.trial("claims", "C-12", "--seeds", "1", "--workers", "0");
     expect(out).toContain("holds in a sample of 1 trial");
-    expect((await folder.trial("claims", "--planes")).out).toMatch(/last ISR member.*│sample/);
+    expect((await folder.trial("claims", "--planes")).out).toMatch(/last ISR member.* {2}sample/);
   });
 
   it("--planes compares control planes, with the command of each cell that lost", async () => {
