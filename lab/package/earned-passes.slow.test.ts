@@ -270,7 +270,7 @@ describe.each(["run", "campaign"])("the outputs of %s agree", (name) => {
     expect(err).toMatch(new RegExp(`^${label}  `, "m"));
     expect(statusLabel(pageOf("result.html"))).toBe(label);
     const junit = readFileSync("result.xml", "utf8");
-    expect(junit).toContain(`<property name="status" value="${status}"/>`);
+    expect(junit).toContain(`\nstatus: ${status}\n`);
     expect(junit).toContain(`failures="${Math.min(exitCode, 1)}"`);
     if (exitCode !== 1) return;
     const [, reproduce] = /Reproduce +npx --no -- trial (.*)/.exec(err);

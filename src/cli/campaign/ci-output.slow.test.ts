@@ -1,5 +1,6 @@
 /** Tests the output for CI: GitHub annotations and JUnit XML. */
 import { expect, test } from "vitest";
+import { JUNIT } from "../../campaign/files/output-kinds.ts";
 import { decide } from "../../trial/gate/decide.ts";
 import { type Status, statusLabel } from "../../trial/status.ts";
 import { leaving } from "../../ui/report/terminal/safe-output.ts";
@@ -57,23 +58,31 @@ test("JUnit XML has each trial's status and command, and a failure only where on
   expect(
     junitXml([caseOf(1, ['"a" < b']), caseOf(2, [], "known-bug")]),
   ).toBe(`<?xml version="1.0" encoding="UTF-8"?>
-<testsuites tests="2" failures="1" time="3.000">
-  <testsuite name="kafka-trial" tests="2" failures="1" time="3.000">
-    <testcase classname="kafka-trial" name="shop seed 1" file="shop.yaml" time="1.500">
-      <properties><property name="status" value="expected"/></properties>
-      <failure message="&quot;a&quot; &lt; b" type="expected">&quot;a&quot; &lt; b
+<testsuites tests="2" failures="1" errors="0" time="3.000">
+  <testsuite name="kafka-trial" tests="2" failures="1" errors="0" time="3.000">
+    <testcase classname="kafka-trial" name="shop seed 1" time="1.500">
+      <failure message="&quot;a&quot; &lt; b" type="expected">"a" &lt; b
 npx --no -- trial run shop.yaml --seed 1</failure>
       <system-out>EXPECTED  3 lost
-npx --no -- trial run shop.yaml --seed 1</system-out>
+npx --no -- trial run shop.yaml --seed 1
+status: expected
+file: shop.yaml</system-out>
     </testcase>
-    <testcase classname="kafka-trial" name="shop seed 2" file="shop.yaml" time="1.500">
-      <properties><property name="status" value="known-bug"/></properties>
+    <testcase classname="kafka-trial" name="shop seed 2" time="1.500">
       <system-out>KNOWN KAFKA BUG  3 lost
-npx --no -- trial run shop.yaml --seed 2</system-out>
+npx --no -- trial run shop.yaml --seed 2
+status: known-bug
+file: shop.yaml</system-out>
     </testcase>
   </testsuite>
 </testsuites>
 `);
+});
+
+test("JUnit XML escapes any text, and a later run may replace the file", () => {
+  const xml = junitXml([caseOf(1, ["a[b[0]]>1 && a[b[1]]>1 &amp; \u001b"])]);
+  expect(xml).toContain(">a[b[0]]&gt;1 &amp;&amp; a[b[1]]&gt;1 &amp;amp; ?\n");
+  expect(xml).toMatch(JUNIT.mark);
 });
 
 test("an inconclusive trial fails in JUnit, unless the scenario expects that verdict", () => {

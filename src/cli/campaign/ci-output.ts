@@ -1,6 +1,7 @@
 /** Output for CI pipelines: unmet requirements, JUnit XML and GitHub annotations. */
 
 import { resolve } from "node:path";
+import xmlbuilder from "xmlbuilder";
 import { JUNIT } from "../../campaign/files/output-kinds.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
 import { areOfZooKeeper } from "../../checks/bugs/releases.ts";
@@ -146,44 +147,35 @@ function property(text: string): string {
   return data(text).replaceAll(":", "%3A").replaceAll(",", "%2C");
 }
 
+/** Follows `junit-10.xsd` of Jenkins's xUnit plugin, which has no place for a case's status or file. */
 export function junitXml(cases: readonly Case[]): string {
-  const failed = cases.filter((one) => one.failures.length > 0).length;
-  const time = cases.reduce((sum, { wallMs }) => sum + wallMs, 0) / 1000;
-  const totals = `tests="${cases.length}" failures="${failed}" time="${time.toFixed(3)}"`;
-  const lines = cases.flatMap((one) => {
-    const { name, file, wallMs, status, failures: messages } = one;
-    const open = `    <testcase classname="kafka-trial" name="${xml(name)}" file="${xml(file)}" time="${(wallMs / 1000).toFixed(3)}"`;
-    const text = xml([...messages, one.command].join("\n"));
-    const failure = `<failure message="${xml(messages[0] ?? "")}" type="${status}">${text}</failure>`;
-    return [
-      `${open}>`,
-      `      <properties><property name="status" value="${status}"/></properties>`,
-      ...(messages.length === 0 ? [] : [`      ${failure}`]),
-      `      <system-out>${xml(`${one.headline}\n${one.command}`)}</system-out>`,
-      "    </testcase>",
-    ];
-  });
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites ${totals}>`,
-    `  <testsuite name="kafka-trial" ${totals}>`,
-    ...lines,
-    "  </testsuite>",
-    "</testsuites>",
-    "",
-  ].join("\n");
-}
-
-const ENTITIES: { readonly [character: string]: string } = {
-  "&": "&amp;",
-  "<": "&lt;",
-  ">": "&gt;",
-  '"': "&quot;",
-};
-
-/** Escapes text for XML, replacing characters that XML forbids with `?`. */
-function xml(text: string): string {
-  return text
-    .replace(/[&<>"]/g, (character) => ENTITIES[character] as string)
-    .replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, "?");
+  const seconds = (ms: number): string => (ms / 1000).toFixed(3);
+  const totals = {
+    tests: cases.length,
+    failures: cases.filter((one) => one.failures.length > 0).length,
+    errors: 0,
+    time: seconds(cases.reduce((sum, { wallMs }) => sum + wallMs, 0)),
+  };
+  const suite = xmlbuilder
+    .create("testsuites", { encoding: "UTF-8", invalidCharReplacement: "?" })
+    .attribute(totals)
+    .element("testsuite", { name: "kafka-trial", ...totals });
+  for (const { name, file, wallMs, status, headline, failures, command } of cases) {
+    const test = suite.element("testcase", {
+      classname: "kafka-trial",
+      name,
+      time: seconds(wallMs),
+    });
+    if (failures.length > 0)
+      test.element(
+        "failure",
+        { message: failures[0], type: status },
+        [...failures, command].join("\n"),
+      );
+    test.element(
+      "system-out",
+      [headline, command, `status: ${status}`, `file: ${file}`].join("\n"),
+    );
+  }
+  return `${suite.end({ pretty: true })}\n`;
 }

@@ -116,7 +116,7 @@ test.each([
     code: 0,
     out: expect.stringMatching(/^KNOWN KAFKA BUG /),
   });
-  expect(junit()).toMatch(/failures="0".*<property name="status" value="known-bug"\/>/s);
+  expect(junit()).toMatch(/failures="0".*\nstatus: known-bug\n/s);
   expect(await folder.trial(...argv, "--fail-on", "known-bug")).toMatchObject({
     code: 1,
     out: expect.stringMatching(/^FAILED .*known Kafka bug: former-replica-eligible/),
