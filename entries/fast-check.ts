@@ -2,7 +2,6 @@
  * Property-based testing of Kafka with fast-check: generators for trials, a property that runs them, and a
  * cluster handle for model-based tests. It uses the fast-check that your project has installed.
  */
-import type fc from "fast-check";
 import { realKafkaFor } from "../extensions/real-kafka/properties.ts";
 import type { GeneratedTrial } from "../src/api/fast-check/generated-scenario.ts";
 import { readExamples } from "../src/api/fast-check/stored-examples.ts";
@@ -12,6 +11,7 @@ import {
   type TrialPredicate,
   type TrialPropertyOptions,
 } from "../src/api/fast-check/trial-property.ts";
+import type { Property } from "../src/api/fast-check/versions.ts";
 import { EXTENSIONS } from "./extensions.ts";
 
 export * from "../src/api/fast-check/index.ts";
@@ -35,7 +35,7 @@ export * from "../src/api/fast-check/index.ts";
  * @param predicate Your claim about the result. It also sees losses that are expected or due to a known bug.
  * @returns A synchronous property for `assertProperty` or `fc.assert`.
  * @example
- * fc.assert(
+ * await fc.assert(
  *   trialProperty(
  *     { settings: settings({ acks: "all" }), faults: faultPlans({ kinds: ["kill", "partition"] }) },
  *     (result) => result.outcome.lost === 0,
@@ -46,7 +46,7 @@ export function trialProperty(
   arbitraries: TrialArbitraries,
   predicate: TrialPredicate,
   options: TrialPropertyOptions = {},
-): fc.IPropertyWithHooks<[GeneratedTrial]> {
+): Property<[GeneratedTrial]> {
   return coreProperty(arbitraries, predicate, options, { extensions: EXTENSIONS, realKafkaFor });
 }
 
@@ -58,7 +58,7 @@ export function trialProperty(
  * @returns A value for fast-check's `examples` parameter. Examples count toward `numRuns`.
  * @throws If a path has no failure file, or a file is invalid.
  * @example
- * fc.assert(property, { examples: storedExamples("test/counterexamples") });
+ * await fc.assert(property, { examples: storedExamples("test/counterexamples") });
  */
 export function storedExamples(...paths: string[]): [GeneratedTrial][] {
   return readExamples(paths, EXTENSIONS);

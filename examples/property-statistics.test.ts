@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { faultPlans, type OwnCheck, TrialStatistics, trialProperty } from "kafka-trial/fast-check";
 import { test } from "vitest";
 
@@ -11,11 +11,11 @@ const onlyCleanElections: OwnCheck = {
   },
 };
 
-test("network faults alone cause no unclean election", () => {
+test("network faults alone cause no unclean election", async () => {
   const statistics = new TrialStatistics();
   const options = { invariants: [onlyCleanElections], statistics };
   const faults = faultPlans({ kinds: ["partition", "loss"] });
   const property = trialProperty({ faults }, (result) => result.outcome.lost === 0, options);
-  fc.assert(property, { seed: 1, numRuns: 10 });
+  await fc.assert(property, { seed: 1, numRuns: 10 });
   console.log(statistics.toString());
 }, 120_000);

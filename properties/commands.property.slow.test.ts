@@ -1,5 +1,5 @@
 /** A model-based test: under any sequence of commands, the partition contains every acknowledged value. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   clusterProperty,
   clusters,
@@ -7,7 +7,7 @@ import {
   type SimulatedCluster,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { inTemporaryFolder, RUNS } from "./support/runs.js";
+import { failureOf, RUNS } from "./support/runs.js";
 
 interface Model {
   sent: number;
@@ -61,15 +61,16 @@ function property(settings: KafkaSettings, cwd = ".") {
   return clusterProperty({ cluster, commands }, run, { cwd });
 }
 
-test("acks=all keeps every acknowledged value", () => {
-  fc.assert(property({ acks: "all", "min.insync.replicas": 2 }), RUNS);
+test("acks=all keeps every acknowledged value", async () => {
+  await fc.assert(property({ acks: "all", "min.insync.replicas": 2 }), RUNS);
 });
 
-test("acks=1 loses a value in a few commands", () => {
-  const { counterexample } = inTemporaryFolder((cwd) =>
-    fc.check(property({ acks: 1 }, cwd), { seed: 1, numRuns: 300 }),
-  );
-  const steps = [...(counterexample?.[1] ?? [])].map(String);
+test("acks=1 loses a value in a few commands", async () => {
+  const { values } = await failureOf((cwd) => property({ acks: 1 }, cwd), {
+    seed: 1,
+    numRuns: 300,
+  });
+  const steps = [...values[1]].map(String);
   expect(steps).toContain("produce");
   expect(steps.length).toBeLessThanOrEqual(4);
 });

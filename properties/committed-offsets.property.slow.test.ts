@@ -1,5 +1,5 @@
 /** A consumer group's committed offsets survive failures, and the group skips no record. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   assertChecksHeld,
   faultPlans,
@@ -24,11 +24,11 @@ function keepsOffsets(result: TrialResult) {
   expect(result.outcome.skipped).toBe(0);
 }
 
-test("committed offsets survive the failure of coordinators and members", () => {
-  fc.assert(trialProperty({ faults, workload }, keepsOffsets, PAST_KNOWN_BUGS), RUNS);
+test("committed offsets survive the failure of coordinators and members", async () => {
+  await fc.assert(trialProperty({ faults, workload }, keepsOffsets, PAST_KNOWN_BUGS), RUNS);
 });
 
-test("a consumer that commits before processing does skip records when it crashes", () => {
+test("a consumer that commits before processing does skip records when it crashes", async () => {
   const commitsFirst = workloads({ producers: 1, rate: 20 }).map(
     (clients): Workload => ({
       ...clients,
@@ -36,13 +36,13 @@ test("a consumer that commits before processing does skip records when it crashe
     }),
   );
   const crashes = faultPlans({ kinds: ["kill"], targets: ["c1"], maxFaults: 1 });
-  const found = counterexample({ faults: crashes, workload: commitsFirst }, keepsOffsets);
+  const found = await counterexample({ faults: crashes, workload: commitsFirst }, keepsOffsets);
   expect(found.error).toMatch(/expected \d+ to be \+?0/);
 });
 
 test.each(["offset-commit-before-replication", "committed-offset-ignored"])(
   "catches %s",
-  (variant) => {
-    expect(replay(variant, keepsOffsets)).toContain("The built-in check");
+  async (variant) => {
+    expect(await replay(variant, keepsOffsets)).toContain("The built-in check");
   },
 );

@@ -1,5 +1,5 @@
 /** The same scenario and seed always give the same events, whatever the faults are. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { runTrial } from "kafka-trial";
 import {
   faultPlans,
@@ -17,11 +17,11 @@ const everything = {
   }),
 };
 
-test("a trial repeats exactly, also from its recorded plan and with frozen messages", () => {
+test("a trial repeats exactly, also from its recorded plan and with frozen messages", async () => {
   const repeats = ({ scenario, seed, plan, fingerprint, events }: TrialResult) => {
     const trial = { scenario: { scenario, drawn: [] }, seed };
     expect(runTrial({ ...trial, checked: true })).toMatchObject({ fingerprint, events });
     expect(runTrial({ ...trial, plan })).toMatchObject({ fingerprint, events });
   };
-  fc.assert(trialProperty(everything, repeats), runs(15, 1));
+  await fc.assert(trialProperty(everything, repeats), runs(15, 1));
 });

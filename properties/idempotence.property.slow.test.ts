@@ -1,5 +1,5 @@
 /** An idempotent producer's retries never store a record twice. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   assertChecksHeld,
   faultPlans,
@@ -17,24 +17,27 @@ function storesEachRecordOnce(result: TrialResult) {
   assertChecksHeld(result, "duplicate");
 }
 
-test("retries create no duplicates", () => {
+test("retries create no duplicates", async () => {
   const idempotent = settings({ "enable.idempotence": true });
-  fc.assert(
+  await fc.assert(
     trialProperty({ faults, settings: idempotent }, storesEachRecordOnce, PAST_KNOWN_BUGS),
     RUNS,
   );
 });
 
-test("without idempotence, one fault is enough for a duplicate", () => {
+test("without idempotence, one fault is enough for a duplicate", async () => {
   const plain = settings({ "enable.idempotence": false });
   const lostResponses = [{ "drop-messages": "p1", type: "Produce.response", at: "1s", for: "1s" }];
-  const found = counterexample(
+  const found = await counterexample(
     { ...SMALL, faults: lostResponses, settings: plain },
     (result) => result.outcome.duplicated === 0,
   );
   expect(found.error).toContain("The predicate returned false");
 });
 
-test.each(["no-duplicate-detection", "producer-state-not-rebuilt"])("catches %s", (variant) => {
-  expect(replay(variant, storesEachRecordOnce)).toContain("The built-in check");
-});
+test.each(["no-duplicate-detection", "producer-state-not-rebuilt"])(
+  "catches %s",
+  async (variant) => {
+    expect(await replay(variant, storesEachRecordOnce)).toContain("The built-in check");
+  },
+);

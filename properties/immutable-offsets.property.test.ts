@@ -1,5 +1,5 @@
 /** Once a record is committed at an offset, no reader ever sees another record there. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   assertChecksHeld,
   faultPlans,
@@ -23,7 +23,7 @@ function offsetsAreImmutable(result: TrialResult) {
 
 test.each(CONTROL_PLANES)(
   "offsets are immutable on %s, even if flushed brokers lose power",
-  (_, cluster) => {
+  async (_, cluster) => {
     const faults = faultPlans({
       dense: true,
       kinds: [
@@ -38,27 +38,27 @@ test.each(CONTROL_PLANES)(
       ],
     });
     const flushed = settings({ "min.insync.replicas": 2, "flush.messages": 1 });
-    fc.assert(
+    await fc.assert(
       trialProperty({ cluster, faults, settings: flushed }, offsetsAreImmutable, PAST_KNOWN_BUGS),
       runs(6, 1),
     );
   },
 );
 
-test("unclean leader election does give an offset to a second record", () => {
+test("unclean leader election does give an offset to a second record", async () => {
   const unclean = settings({ "unclean.leader.election.enable": true, "min.insync.replicas": 1 });
   // The followers fall out of the ISR, and then the leader dies.
   const outages = [
     { kill: "followers(orders-0)", at: "1s", for: "3s" },
     { kill: "leader(orders-0)", at: "3900ms", for: "4s" },
   ];
-  const found = counterexample(
+  const found = await counterexample(
     { ...SMALL, faults: outages, settings: unclean },
     offsetsAreImmutable,
   );
   expect(found.error).toMatch(/OffsetImmutability|inconsistent-offsets/);
 });
 
-test.each(["leader-reuses-offset", "expose-uncommitted"])("catches %s", (variant) => {
-  expect(replay(variant, offsetsAreImmutable)).toContain("The built-in check");
+test.each(["leader-reuses-offset", "expose-uncommitted"])("catches %s", async (variant) => {
+  expect(await replay(variant, offsetsAreImmutable)).toContain("The built-in check");
 });

@@ -1,5 +1,5 @@
 /** With acks=all, an acknowledged write is never lost while one in-sync replica keeps its data. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   assertChecksHeld,
   clusters,
@@ -20,30 +20,30 @@ function losesNothing(result: TrialResult) {
   assertChecksHeld(result, "NoAcknowledgedWriteLost");
 }
 
-test("acks=all loses no acknowledged write while an operator moves leaders", () => {
+test("acks=all loses no acknowledged write while an operator moves leaders", async () => {
   const actions = operatorActions({ kinds: ["elect", "add-partitions"] });
   const cluster = clusters({ extras: true });
-  fc.assert(
+  await fc.assert(
     trialProperty({ cluster, faults, actions, settings: durable }, losesNothing, PAST_KNOWN_BUGS),
     RUNS,
   );
 });
 
-test("acks=all survives the power loss of one broker", () => {
+test("acks=all survives the power loss of one broker", async () => {
   const powerLoss = faultPlans({
     kinds: ["power-off"],
     targets: ["leader(orders-0)", "b2"],
     maxFaults: 1,
   });
-  fc.assert(
+  await fc.assert(
     trialProperty({ faults: powerLoss, settings: durable }, losesNothing, PAST_KNOWN_BUGS),
     RUNS,
   );
 });
 
-test("acks=1 does lose writes, and one partition is enough", () => {
+test("acks=1 does lose writes, and one partition is enough", async () => {
   const cutOff = faultPlans({ kinds: ["partition"], maxFaults: 1 });
-  const found = counterexample(
+  const found = await counterexample(
     { ...SMALL, faults: cutOff, settings: settings({ acks: 1 }) },
     (result) => result.outcome.lost === 0,
   );
@@ -52,7 +52,7 @@ test("acks=1 does lose writes, and one partition is enough", () => {
 
 test.each(["acknowledge-before-commit", "leader-truncates-to-high-watermark"])(
   "catches %s",
-  (variant) => {
-    expect(replay(variant, losesNothing)).toContain("The built-in check");
+  async (variant) => {
+    expect(await replay(variant, losesNothing)).toContain("The built-in check");
   },
 );

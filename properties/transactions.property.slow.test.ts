@@ -1,5 +1,5 @@
 /** Transactions are atomic: money moves between accounts in several partitions, and the total never changes. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   assertChecksHeld,
   clusters,
@@ -24,8 +24,8 @@ function isAtomic(result: TrialResult) {
   expect(result.transfers).toMatchObject({ half: 0, twice: 0, sum: 0 });
 }
 
-test("a transfer takes effect completely or not at all when clients and brokers crash", () => {
-  fc.assert(
+test("a transfer takes effect completely or not at all when clients and brokers crash", async () => {
+  await fc.assert(
     trialProperty(
       { cluster, workload, faults, settings: settings(small) },
       isAtomic,
@@ -35,9 +35,9 @@ test("a transfer takes effect completely or not at all when clients and brokers 
   );
 });
 
-test("if every broker loses power at once, a transfer can take effect in part", () => {
+test("if every broker loses power at once, a transfer can take effect in part", async () => {
   const blackout = faultPlans({ kinds: ["power-off"], targets: ["brokers"], maxFaults: 2 });
-  const found = counterexample(
+  const found = await counterexample(
     {
       cluster: clusters({ kafka: "4.4", brokers: 3, quorum: 1, partitions: 3 }),
       workload,
@@ -55,7 +55,7 @@ test("if every broker loses power at once, a transfer can take effect in part", 
 
 test.each(["last-stable-offset-ignored", "aborted-transactions-not-listed"])(
   "catches %s",
-  (variant) => {
-    expect(replay(variant, isAtomic)).toContain("The built-in check");
+  async (variant) => {
+    expect(await replay(variant, isAtomic)).toContain("The built-in check");
   },
 );

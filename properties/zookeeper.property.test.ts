@@ -1,5 +1,4 @@
 /** A ZooKeeper ensemble keeps its guarantees to clients, whatever happens to its servers. */
-import fc from "fast-check";
 import {
   assertChecksHeld,
   assertProperty,
@@ -9,7 +8,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, inTemporaryFolder, PAST_KNOWN_BUGS, runs } from "./support/runs.js";
+import { counterexample, failureOf, PAST_KNOWN_BUGS, runs } from "./support/runs.js";
 
 const cluster = clusters({ brokers: 0 });
 const faults = faultPlans({ mixed: true });
@@ -24,21 +23,22 @@ test("ZooKeeper keeps its writes in order, and no session goes back in time", ()
   );
 });
 
-test("a session does go back in time if a server overwrites the snapshot from its leader", () => {
-  const details = inTemporaryFolder((cwd) => {
-    const holds = (result: TrialResult) => assertChecksHeld(result, "SingleSystemImage");
-    const property = trialProperty({ cluster, faults }, holds, { cwd });
-    return fc.check(property, { seed: 4, path: "313", numRuns: 1, endOnFailure: true });
-  });
-  expect(fc.defaultReportMessage(details)).toMatch(/Cause +zookeeper-snapshot-overwritten/);
+test("a session does go back in time if a server overwrites the snapshot from its leader", async () => {
+  const holds = (result: TrialResult) => assertChecksHeld(result, "SingleSystemImage");
+  const parameters = { seed: 4, path: "313", numRuns: 1, endOnFailure: true };
+  const { report } = await failureOf(
+    (cwd) => trialProperty({ cluster, faults }, holds, { cwd }),
+    parameters,
+  );
+  expect(report).toMatch(/Cause +zookeeper-snapshot-overwritten/);
 });
 
-test("a read can be stale if links are clogged", () => {
+test("a read can be stale if links are clogged", async () => {
   const parts = {
     cluster: clusters({ brokers: 0, quorum: 3 }),
     faults: faultPlans({ dense: true, kinds: ["clog"] }),
     workload: { duration: "4s", zookeeperClients: {} },
   };
-  const found = counterexample(parts, ({ znodes }) => znodes?.staleReads === 0);
+  const found = await counterexample(parts, ({ znodes }) => znodes?.staleReads === 0);
   expect(found.error).toContain("The predicate returned false");
 });

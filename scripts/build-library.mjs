@@ -28,7 +28,7 @@ export function entryOf(name) {
 };
 
 /** fast-check's two builds have separate classes and settings, so an ES module must get the one that its user has. */
-const USE_IMPORTED_FAST_CHECK = `import fc from "fast-check";
+const USE_IMPORTED_FAST_CHECK = `import * as fc from "fast-check";
 import { imported } from "./library.js";
 imported.set("fast-check", fc);
 `;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { faultPlans } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
 import { primaryBackup } from "./protocol.ts";
@@ -18,13 +18,16 @@ function run(seed, plan, fixed) {
   return { violation: simulation.run("6s"), acknowledged, fingerprint: simulation.fingerprint };
 }
 
-test("a property finds the bug, shrinks it to two faults and replays it", () => {
-  const property = fc.property(
-    faults,
-    seeds,
-    (plan, seed) => run(seed, plan, false).violation === null,
-  );
-  const [plan, seed] = fc.check(property, { seed: 1, numRuns: 500 }).counterexample;
+test("a property finds the bug, shrinks it to two faults and replays it", async () => {
+  // The last run that fails is the smallest.
+  let plan = [];
+  let seed = 0;
+  const property = fc.property(faults, seeds, (triedPlan, triedSeed) => {
+    const holds = run(triedSeed, triedPlan, false).violation === null;
+    if (!holds) [plan, seed] = [triedPlan, triedSeed];
+    return holds;
+  });
+  await expect(async () => fc.assert(property, { seed: 1, numRuns: 500 })).rejects.toThrow();
 
   // A slow disk opens the window, and the power loss falls into it.
   expect(plan).toHaveLength(2);
@@ -37,12 +40,12 @@ test("a property finds the bug, shrinks it to two faults and replays it", () => 
   expect(run(seed, plan, true).violation).toBeNull();
 });
 
-test("syncing before forwarding fixes it", () => {
+test("syncing before forwarding fixes it", async () => {
   const property = fc.property(
     faults,
     seeds,
     (plan, seed) => run(seed, plan, true).violation === null,
   );
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
   expect(run(1, [], true).acknowledged.size).toBeGreaterThan(50);
 });

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { faultPlans, settings, trialProperty } from "kafka-trial/fast-check";
 import { afterAll, expect, test } from "vitest";
 import commitOnMajority from "./commit-on-majority.ts";
@@ -29,24 +29,23 @@ test.each([
   { variant: voteForAnyLog, seed: 2, check: "QuorumKeepsCommitted" },
 ])(
   "$variant.name violates $check",
-  ({ variant, seed, check }) => {
+  async ({ variant, seed, check }) => {
     const property = trialProperty(generators, () => true, { variant, cwd });
-    const { counterexample } = fc.check(property, { seed, numRuns: 300, endOnFailure: true });
-    const report = fc.stringify(counterexample);
-    expect(report).toContain(`VIOLATED  ${check}`);
-    expect(report).toContain(`variants/${variant.name}.ts`);
+    const search = (async () => fc.assert(property, { seed, numRuns: 300, endOnFailure: true }))();
+    await expect(search).rejects.toThrow(`VIOLATED  ${check}`);
+    await expect(search).rejects.toThrow(`variants/${variant.name}.ts`);
   },
   300_000,
 );
 
 test.each([electLongestInIsr, followersFlush])(
   "$name holds",
-  (variant) => {
+  async (variant) => {
     const property = trialProperty(generators, ({ outcome }) => outcome.lost === 0, {
       variant,
       cwd,
     });
-    fc.assert(property, { seed: 1, numRuns: 3 });
+    await fc.assert(property, { seed: 1, numRuns: 3 });
   },
   300_000,
 );

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   clusters,
   faultPlans,
@@ -64,33 +64,51 @@ interface Search {
  * Returns the first counterexample and its error, because shrinking finds no bugs. Throws if there is
  * none.
  */
-export function counterexample(
+export async function counterexample(
   arbitraries: TrialArbitraries,
   predicate: TrialPredicate,
   { numRuns = 100, ...search }: Search = {},
-): GeneratedTrial & { readonly error: string } {
-  const details = inTemporaryFolder((cwd) => {
-    const property = trialProperty(arbitraries, predicate, { ...search, cwd });
-    return fc.check(property, { seed: 1, numRuns, endOnFailure: true });
-  });
-  const [trial] = details.counterexample ?? [];
-  if (trial === undefined) throw new Error(`no counterexample in ${details.numRuns} runs`);
-  return { ...trial, error: String(details.errorInstance) };
+): Promise<GeneratedTrial & { readonly error: string }> {
+  const { values, cause } = await failureOf(
+    (cwd) => trialProperty(arbitraries, predicate, { ...search, cwd }),
+    { seed: 1, numRuns, endOnFailure: true },
+  );
+  return { ...values[0], error: String(cause) };
 }
 
 /** Plants a bug, runs its stored counterexample, and returns the property's error. */
-export function replay(variant: string, predicate: TrialPredicate): string {
+export async function replay(variant: string, predicate: TrialPredicate): Promise<string> {
   const stored = COUNTEREXAMPLES.find(({ variants }) => variants.includes(variant));
   if (stored === undefined) throw new Error(`no counterexample is stored for ${variant}`);
-  return counterexample(stored.trial, predicate, { variant, numRuns: 1 }).error;
+  return (await counterexample(stored.trial, predicate, { variant, numRuns: 1 })).error;
 }
 
-/** An intended failure does not belong in the project's store. */
-export function inTemporaryFolder<Result>(run: (folder: string) => Result): Result {
+type Property<Values> = Parameters<typeof fc.assert<Values>>[0] & {
+  generate(random: fc.Random): fc.Value<Values>;
+};
+
+/**
+ * Runs a property that must fail, and returns its counterexample. An intended failure does not belong in the
+ * project's store, so `create` gets a temporary folder. Plugins need fast-check 4.10 or newer.
+ */
+export async function failureOf<Values>(
+  create: (cwd: string) => Property<Values>,
+  parameters: Pick<fc.Parameters, "seed" | "path" | "numRuns" | "endOnFailure">,
+): Promise<{ readonly values: Values; readonly report: string; readonly cause: unknown }> {
   const folder = mkdtempSync(join(tmpdir(), "counterexample-"));
+  let details: fc.RunDetails<Values> | undefined;
+  const keepDetails: fc.Plugin<Values> = () => ({
+    onAllRunsComplete(completed) {
+      details = completed;
+    },
+  });
   try {
-    return run(folder);
+    await fc.assert(create(folder), { ...parameters, plugins: [keepDetails] });
+  } catch (error) {
+    if (!details?.counterexample) throw error;
+    return { values: details.counterexample, report: String(error), cause: details.errorInstance };
   } finally {
     rmSync(folder, { recursive: true });
   }
+  throw new Error(`no counterexample in ${details?.numRuns} runs`);
 }

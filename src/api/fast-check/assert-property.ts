@@ -1,12 +1,14 @@
 /** Runs a property, and prints what its runs have reached. */
-import fc from "fast-check";
+import type * as fc from "fast-check";
 import { callerFrames, withUserStack } from "../user-stack.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import { PassSummary } from "./pass-summary.ts";
 import { searchOf } from "./trial-property.ts";
+import { assertSynchronously, type Property } from "./versions.ts";
 
 /**
- * Runs a property as `fc.assert` does. After a pass, it prints a few lines on standard output: the number of
+ * Runs a property as `fc.assert` does, but never returns a promise.
+ * After a pass, it prints a few lines on standard output: the number of
  * runs, what they reached, what never took effect, and how often your variant differed from Kafka. After a
  * run that fails without damaging a record, it tries further runs for a clearer failure.
  *
@@ -17,19 +19,15 @@ import { searchOf } from "./trial-property.ts";
  * assertProperty(trialProperty({ faults: faultPlans({ mixed: true }) }, predicate), { numRuns: 200 });
  */
 export function assertProperty(
-  property: fc.IProperty<[GeneratedTrial]>,
+  property: Property<[GeneratedTrial]>,
   parameters: fc.Parameters<[GeneratedTrial]> = {},
 ): void {
   const search = searchOf(property);
   if (search === undefined)
     throw new TypeError("assertProperty: expected the result of trialProperty");
-  // A reporter decides by itself whether a failure throws.
-  const { reporter, asyncReporter } = { ...fc.readConfigureGlobal(), ...parameters };
-  if (reporter !== undefined || asyncReporter !== undefined)
-    throw new TypeError("assertProperty: cannot have a reporter. Use fc.assert for that");
   search.summary = new PassSummary();
   try {
-    search.supervise(() => fc.assert(property, parameters));
+    search.supervise(() => assertSynchronously(property, parameters));
     if (search.summary.isEmpty)
       throw new Error("INCONCLUSIVE  no run counted, so the property tested nothing.");
   } catch (error) {

@@ -1,5 +1,5 @@
 /** Building blocks for the generators: choices that shrink well. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatDuration, type Micros } from "../../sim/index.ts";
 import { isArbitrary } from "./options.ts";
 

@@ -1,6 +1,6 @@
 /** A property that operates a `SimulatedCluster`, such as with `fc.commands`, and saves its failures. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { firstLineOf } from "../../util/first-line.ts";
 import { messageShape } from "../../util/message-shape.ts";
 import { noteBlocking } from "../blocked-worker.ts";
@@ -9,6 +9,7 @@ import { COMMANDS_FOLDER } from "./call-file.ts";
 import { folderFor } from "./counterexample.ts";
 import { checkOptions, isArbitrary, isPass } from "./options.ts";
 import { SimulatedCluster, type SimulatedClusterOptions } from "./simulated-cluster.ts";
+import type { Property, Shrinks } from "./versions.ts";
 
 /** What `clusterProperty` generates for each run. */
 export interface ClusterArbitraries<Commands> {
@@ -34,7 +35,7 @@ export function clusterProperty<Commands>(
   // biome-ignore lint/suspicious/noConfusingVoidType: assertion functions such as `expect` return void.
   test: (cluster: SimulatedCluster, commands: Commands) => boolean | void,
   options: { readonly cwd?: string } = {},
-): fc.IPropertyWithHooks<[SimulatedClusterOptions, Commands]> {
+): Property<[SimulatedClusterOptions, Commands]> {
   checkOptions("part of a cluster property", arbitraries, ["cluster", "commands"]);
   checkOptions("clusterProperty option", options, ["cwd"]);
   const { cluster: shape = {}, commands } = arbitraries;
@@ -98,7 +99,7 @@ class NewSearch<T> extends fc.Arbitrary<T> {
     return this.#values.canShrinkWithoutContext(value);
   }
 
-  shrink(value: T, context: unknown): fc.Stream<fc.Value<T>> {
+  shrink(value: T, context: unknown): Shrinks<T> {
     return this.#values.shrink(value, context);
   }
 }

@@ -1,6 +1,6 @@
 /** Verifies that everything a user wrote in a property takes effect. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Fault } from "../../faults/plan.ts";
 import { type Requirement, untested } from "../../scenario/requirement.ts";
 import { formatUnfired, whyNotInjected, whyUnfired } from "../../trial/judge/warnings.ts";

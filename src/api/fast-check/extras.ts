@@ -1,5 +1,5 @@
 /** Generates the names for `clusters({ extras })`. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { EXTRAS, FOLLOWER_READS_EXTRA } from "../../scenario/extras/list.ts";
 import { checkList, checkNames } from "./options.ts";
 import { Sublists } from "./shrink-list.ts";

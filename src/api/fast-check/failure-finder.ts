@@ -1,6 +1,6 @@
 /** Finds out whether a finished trial fails a property, and whether that refutes its claim. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Requirement } from "../../scenario/requirement.ts";
 import { harmFindings, ofCheck, type TrialFinding } from "../../trial/failure/findings.ts";
 import { HARMS, successOf } from "../../trial/failure/harms.ts";

@@ -1,6 +1,6 @@
 /** Validates the options of `faultPlans`, and selects the generator that they ask for. */
 
-import type fc from "fast-check";
+import type * as fc from "fast-check";
 import { LAYER_NAMES } from "../../faults/dense-layers.ts";
 import { FAULT_KINDS, type FaultKind } from "../../faults/plan.ts";
 import { parseTarget } from "../../faults/targets.ts";

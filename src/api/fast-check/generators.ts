@@ -1,5 +1,5 @@
 /** Generates a scenario's cluster and settings. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.ts";
 import type { BrokerConfig, ThrottledReplicasKey, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { releaseNamed } from "../../scenario/cluster/kafka-release.ts";

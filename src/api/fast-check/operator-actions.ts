@@ -1,5 +1,5 @@
 /** Generates operator actions, each after those that it needs in order to take effect. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
 import { formatDuration, MILLISECOND, type Micros } from "../../sim/index.ts";
 import { durations, oneOf } from "./choices.ts";

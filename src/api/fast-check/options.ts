@@ -1,5 +1,5 @@
 /** Validates the options of generators and clusters. It also works without fast-check installed. */
-import type fc from "fast-check";
+import type * as fc from "fast-check";
 import { MILLISECOND, type Micros, parseDuration } from "../../sim/index.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { suggestion } from "../../util/nearest.ts";

@@ -4,8 +4,9 @@
  * The parts of a trial are separate arbitraries, which users may wrap with `map`, `filter` or `fc.oneof`. Only
  * the source of randomness reaches them through every wrapper, so the pace is attached to it.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LOAD, type Pace } from "./pace.ts";
+import type { Shrinks } from "./versions.ts";
 
 const paces = new WeakMap<fc.Random, Pace>();
 
@@ -37,7 +38,7 @@ export class Paced<T> extends fc.Arbitrary<T> {
     return false;
   }
 
-  shrink(value: T, context: unknown): fc.Stream<fc.Value<T>> {
+  shrink(value: T, context: unknown): Shrinks<T> {
     const { source = this.#usual, inner } = (context ?? {}) as {
       source?: fc.Arbitrary<T>;
       inner?: unknown;

@@ -2,7 +2,7 @@
  * Turns the generators of fault plans into arbitraries that shrink. The generators themselves do not import
  * fast-check, because `trial explore` uses them where it is not installed.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { READABLE_PLAN } from "../../analysis/shrink/timings.ts";
 import type { FaultKind } from "../../faults/plan.ts";
 import type { Dice } from "../../scenario/situations/schedule.ts";
@@ -15,6 +15,7 @@ import { type RelatedLimits, RelatedPlans, relatedLimits, TARGETS } from "./rela
 import { shorterLists } from "./shrink-list.ts";
 import { simplerFields, simplerPlans } from "./shrink-plan.ts";
 import { diceOf } from "./situations.ts";
+import { type Shrinks, shrinksOf } from "./versions.ts";
 
 type Plan = readonly FaultFields[];
 type Shrinker = fc.Arbitrary<Plan>["shrink"];
@@ -69,20 +70,20 @@ function shrinkShortPlan(
   plan: Plan,
   context: unknown,
   { given, maxDuration }: RelatedLimits,
-): fc.Stream<fc.Value<Plan>> {
+): Shrinks<Plan> {
   const [simplest] = given.targets ?? TARGETS;
   const values = simplerPlans(plan, simplest as string, maxDuration).map(
     (simpler, i) => new fc.Value(simpler, i),
   );
   const from = typeof context === "number" ? context : 0;
-  return fc.Stream.of(...values.slice(from), ...values.slice(0, from));
+  return shrinksOf(values.slice(from), values.slice(0, from));
 }
 
 /** The context is the last removal, or else the position of the last simplification. */
-function shrinkLongPlan(plan: Plan, context: unknown): fc.Stream<fc.Value<Plan>> {
-  const shorter = fc.stream(shorterLists(plan, context, 1));
+function shrinkLongPlan(plan: Plan, context: unknown): Shrinks<Plan> {
+  const shorter = shorterLists(plan, context, 1);
   const from = typeof context === "number" ? context : 0;
   const values = simplerFields(plan).map((simpler, i) => new fc.Value(simpler, i));
-  const simpler = fc.Stream.of(...values.slice(from));
-  return typeof context === "number" ? simpler.join(shorter) : shorter.join(simpler);
+  const simpler = values.slice(from);
+  return typeof context === "number" ? shrinksOf(simpler, shorter) : shrinksOf(shorter, simpler);
 }

@@ -1,6 +1,6 @@
 /** Decides which runs of a property count, and which one it fails on. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatSummary } from "../../analysis/summary/summary.ts";
 import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
 import { decide } from "../../trial/gate/decide.ts";

@@ -1,5 +1,6 @@
 /** Shrinks a long list by removing ever smaller runs of its entries. */
-import fc from "fast-check";
+import * as fc from "fast-check";
+import { type Shrinks, shrinksOf } from "./versions.ts";
 
 /** The last removal that succeeded: `size` entries, ending before the index `end`. */
 interface Removal {
@@ -51,7 +52,7 @@ export class Sublists<T> extends fc.Arbitrary<readonly T[]> {
     return false;
   }
 
-  shrink(list: readonly T[], context: unknown): fc.Stream<fc.Value<readonly T[]>> {
-    return fc.stream(shorterLists(list, context, 0));
+  shrink(list: readonly T[], context: unknown): Shrinks<readonly T[]> {
+    return shrinksOf(shorterLists(list, context, 0));
   }
 }

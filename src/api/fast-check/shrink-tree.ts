@@ -1,6 +1,6 @@
 /** Lists the moves from a generated trial, and applies them to the values of its parts. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { READABLE_PLAN } from "../../analysis/shrink/timings.ts";
 import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import { type Micros, RandomStream, SECOND } from "../../sim/index.ts";

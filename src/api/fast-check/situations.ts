@@ -1,5 +1,5 @@
 /** Offers situations from the library to the generators, which take only what the user's options allow. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Fields } from "../../scenario/fields.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { SITUATIONS } from "../../scenario/situations/index.ts";
@@ -7,6 +7,7 @@ import { unmetNeed } from "../../scenario/situations/needs.ts";
 import type { Dice } from "../../scenario/situations/schedule.ts";
 import { shapeOf } from "../../scenario/situations/shape.ts";
 import { type Played, Stage } from "../../scenario/situations/stage.ts";
+import { type Shrinks, shrinksOf } from "./versions.ts";
 
 export function diceOf(random: fc.Random): Dice {
   return {
@@ -71,8 +72,8 @@ export class Whole<Entry> extends fc.Arbitrary<Entry[]> {
     return false;
   }
 
-  shrink(entries: Entry[]): fc.Stream<fc.Value<Entry[]>> {
-    return fc.Stream.of(...entries.map((_, i) => new fc.Value(entries.toSpliced(i, 1), undefined)));
+  shrink(entries: Entry[]): Shrinks<Entry[]> {
+    return shrinksOf(entries.map((_, i) => new fc.Value(entries.toSpliced(i, 1), undefined)));
   }
 }
 

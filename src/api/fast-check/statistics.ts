@@ -12,7 +12,7 @@ import type { Attempt } from "./effectiveness.ts";
  *
  * @example
  * const statistics = new TrialStatistics();
- * fc.assert(trialProperty({}, (result) => result.outcome.lost === 0, { statistics }));
+ * await fc.assert(trialProperty({}, (result) => result.outcome.lost === 0, { statistics }));
  * console.log(statistics.toString());
  */
 export class TrialStatistics {

@@ -2,7 +2,7 @@
 
 import { readdirSync } from "node:fs";
 import { basename } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { CodeGate } from "../../campaign/code/code-gate.ts";
 import type { Extension } from "../../campaign/extension.ts";

@@ -1,6 +1,6 @@
 /** Turns generated scenarios and a predicate into a fast-check property. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { VARIANT_FILES } from "../../campaign/variants/variant-files.ts";
 import { keepingUserStack } from "../user-stack.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
@@ -13,6 +13,7 @@ import {
 import { PropertySearch } from "./property-search.ts";
 import { storedExampleOf } from "./stored-examples.ts";
 import { type TrialArbitraries, Trials } from "./trials.ts";
+import type { Property } from "./versions.ts";
 
 export type { TrialArbitraries, TrialPredicate, TrialPropertyOptions };
 
@@ -31,7 +32,7 @@ export function trialProperty(
   predicate: TrialPredicate,
   options: TrialPropertyOptions = {},
   host: PropertyHost = MODEL_ONLY,
-): fc.IPropertyWithHooks<[GeneratedTrial]> {
+): Property<[GeneratedTrial]> {
   checkPropertyOptions(options);
   if (typeof predicate !== "function")
     throw new TypeError("trialProperty: expected a predicate function");

@@ -1,6 +1,6 @@
 /** Combines the parts of a trial into one arbitrary. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { DENSE_LOAD, drawDenseSetup } from "./dense-plans.ts";
@@ -23,6 +23,7 @@ import type { Move } from "./shrink-moves.ts";
 import { MAX_SEED, type Node, ShrinkTree } from "./shrink-tree.ts";
 import { diceOf, drawSituation, type SituationsTried } from "./situations.ts";
 import { survivableLosses } from "./survivable-losses.ts";
+import { type Shrinks, shrinksOf } from "./versions.ts";
 import { endingAt, workloads } from "./workloads.ts";
 
 /** An arbitrary or a fixed value for each part of a trial. A missing part gets its default generator. */
@@ -208,9 +209,9 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     return false;
   }
 
-  shrink(trial: GeneratedTrial, context: unknown): fc.Stream<fc.Value<GeneratedTrial>> {
+  shrink(trial: GeneratedTrial, context: unknown): Shrinks<GeneratedTrial> {
     const node = this.#contexts.get(trial) ?? (context as Node);
-    return fc.stream(this.#candidates(trial, node));
+    return shrinksOf(this.#candidates(trial, node));
   }
 
   *#candidates(parent: GeneratedTrial, node: Node): Generator<fc.Value<GeneratedTrial>> {

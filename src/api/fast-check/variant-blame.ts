@@ -1,6 +1,6 @@
 /** Finds out whether a failed run says anything about a user's variant. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isWaived, lossesOf } from "../../trial/judge/losses.ts";
 import type { HarmName } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";

@@ -1,5 +1,5 @@
 /** Generates the clients of a scenario. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ScenarioInput } from "../../scenario/schema/scenario-schema.ts";
 import { formatDuration, type Micros } from "../../sim/index.ts";
 import { COMMIT_POLICIES } from "../../workloads/consume-in-group.ts";
@@ -9,6 +9,7 @@ import { originOf, withDefaultCommit, withOrigin } from "./origins.ts";
 import type { Pace } from "./pace.ts";
 import { Paced } from "./paced.ts";
 import { shorterTimes } from "./shrink-plan.ts";
+import { type Shrinks, shrinksOf } from "./versions.ts";
 
 /** The clients of a scenario, and how long they run. */
 export type Workload = Pick<
@@ -151,16 +152,16 @@ class Workloads extends fc.Arbitrary<Workload> {
     return false;
   }
 
-  shrink(workload: Workload, context: unknown): fc.Stream<fc.Value<Workload>> {
+  shrink(workload: Workload, context: unknown): Shrinks<Workload> {
     const smaller = [
       ...(this.#choices.duration === undefined ? shorterLoads(workload) : []),
       ...(this.#choices.rate === undefined ? slowerLoads(workload) : []),
     ];
     for (const one of smaller) reduced.add(one);
-    const values = fc.Stream.of(...smaller.map((one) => new fc.Value(one, undefined)));
+    const values = smaller.map((one) => new fc.Value(one, undefined));
     const all = reduced.has(workload)
-      ? values
-      : this.#generated.shrink(workload, context).join(values);
+      ? shrinksOf(values)
+      : shrinksOf(this.#generated.shrink(workload, context), values);
     return all.map((value) => this.#marked(value));
   }
 
