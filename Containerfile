@@ -1,6 +1,6 @@
 # Two images, for amd64 and arm64. The default one runs `trial serve` (docs/reference/your-clients.md).
 # The target `full` runs every command, and `trial --container` builds it (docs/reference/platforms.md).
-FROM docker.io/library/node:20.20.2-bookworm-slim AS build
+FROM docker.io/library/node:24.24.0-bookworm-slim AS build
 WORKDIR /build
 # The context is either a checkout, or the built package that `trial --container` passes.
 COPY . .
@@ -11,7 +11,7 @@ RUN if [ -d src ]; then \
       npm pkg delete devDependencies && npm install --ignore-scripts --no-audit --no-fund; \
     fi
 
-FROM docker.io/library/node:20.20.2-bookworm-slim AS full
+FROM docker.io/library/node:24.24.0-bookworm-slim AS full
 # Trials create their own databases, so Postgres needs no default one.
 RUN mkdir -p /etc/postgresql-common /usr/share/man/man1 && \
     echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.conf && \
@@ -43,7 +43,7 @@ STOPSIGNAL SIGINT
 ENTRYPOINT ["tini", "--"]
 CMD ["trial", "doctor"]
 
-FROM docker.io/library/node:20.20.2-bookworm-slim
+FROM docker.io/library/node:24.24.0-bookworm-slim
 WORKDIR /opt/kafka-trial
 COPY --from=build /build/package.json ./
 COPY --from=build /build/node_modules node_modules

@@ -16,6 +16,18 @@ it("offers every subject, and the workflow has a job for each", () => {
   expect(JSON.parse(jobs)).toEqual(SUBJECTS);
 });
 
+it("the image and the workflow use one release of Node, which the gate also tests", () => {
+  const text = read("Containerfile") + read(".github/workflows/ci.yml");
+  const versions = new Set(text.match(/(?<=node:|node-version: )[\d.]+/g));
+  expect(versions.size).toBe(1);
+  const [, tested] = /for version in (.*); do/.exec(read(".ci/tools.sh"));
+  expect(tested.split(" ")).toEqual(expect.arrayContaining(["20.19.0", ...versions]));
+});
+
+it("the job in a container lets Git read a checkout that another user owns", () => {
+  expect(read(".github/workflows/ci.yml")).toMatch(/container:.*safe\.directory.*run: \.ci\/run/s);
+});
+
 it("compares each subject that ran with its stored time, including its steps", () => {
   const now = parseCpuTimes(
     "1.00 src/a.test.ts\n9.00 core: npm test: a\n3 lab/services/b.test.ts\n",

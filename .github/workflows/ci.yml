@@ -30,7 +30,7 @@ jobs:
       - uses: actions/checkout@v6.0.2
       - uses: actions/setup-node@v6.3.0
         with:
-          node-version: 20.20.2
+          node-version: 24.24.0
           cache: npm
       - run: npm ci
       - run: npm start
@@ -49,10 +49,12 @@ jobs:
     timeout-minutes: ${{ matrix.subject == 'soak' && 300 || 90 }}
     # .ci/run installs Debian's packages as root. The runtimes need to trace processes and to fix their addresses.
     container:
-      image: node:20.20.2-bookworm
+      image: node:24.24.0-bookworm
       options: --init --cap-add SYS_PTRACE --security-opt seccomp=unconfined
     steps:
       - uses: actions/checkout@v6.0.2
+      # The runner's user owns the checkout, and actions/checkout trusts it only during its own step.
+      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: |
           apt-get update
           apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven python3-pip python3-venv
