@@ -121,6 +121,10 @@ describe("text", () => {
     expect(() => decodeText(bytes, "x")).toThrow(message);
   });
 
+  test("a carriage return also ends the last line", () => {
+    expect(decodeText(Buffer.from("a: 1\rb: 2\r"), "x")).toBe("a: 1\nb: 2\n");
+  });
+
   test("a replacement character in a valid file is text", () => {
     expect(decodeText(Buffer.from("a\ufffd"), "x")).toBe("a\ufffd");
   });

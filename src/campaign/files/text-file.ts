@@ -33,7 +33,7 @@ class TextReader {
     if (isFirst && text.slice(0, 2).includes("\0"))
       throw this.#error("a zero byte, as in UTF-16 without a byte order mark");
     // A lone carriage return also ends a line, unless it ends the chunk, where a line feed may follow.
-    text = text.replace(/\r(?=[^\n])/g, "\n");
+    text = text.replace(last ? /\r(?!\n)/g : /\r(?=[^\n])/g, "\n");
     for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) this.#line++;
     return text;
   }
