@@ -37,6 +37,7 @@ import {
 } from "./clients.ts";
 import { withMachines } from "./machines.ts";
 import { addUpNodes, impliedRelease, type Nodes, nodeFilesOf, placeNodes } from "./nodes.ts";
+import { withOlderProducers } from "./older-producers.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { Remarks } from "./remarks.ts";
 import { ASSUMED_TOPIC, addUpTopics, fieldOf, type Topics, topicsOf } from "./topics.ts";
@@ -383,7 +384,8 @@ function resolvedAsReported(
 
 function resolved(written: object, overrides: readonly Override[], from: string) {
   try {
-    return resolveScenario(parseScenarioFile(JSON.stringify(written), GENERATED), "1", overrides);
+    const file = parseScenarioFile(JSON.stringify(written), GENERATED);
+    return resolveScenario(file, "1", withOlderProducers(overrides));
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     const moved = error.problems.flatMap((problem) => located(problem, overrides) ?? []);
