@@ -1,6 +1,7 @@
 name: offline-while-stopping
 description: A partition counts as offline while its leader shuts down.
 timeouts: fast
+phase: 0
 duration: 16s
 converge: 1m
 cluster:
@@ -48,14 +49,14 @@ consumers:
       isolation.level: read_uncommitted
       metadata.max.age.ms: 5000
 faults:
-  - { latency: zk1, at: 1s, for: 6767872us, direction: in, by: 50ms }
-  - { partition: b1, at: 1776478us, for: 4180ms, peers: "b1, b2, b3" }
-  - { latency: zk2, at: 7767872us, for: 11021658us, peers: "b1, b2, b3", by: 2ms }
-  - { latency: zk3, at: 7767872us, for: 11021658us, peers: "zk1, zk2, zk3", direction: out, by: 10ms }
-  - { stop: b1, at: 8117471us, for: 500ms }
-  - { stop: b3, at: 8147848us, for: 500ms }
-  - { partition: b3, at: 9843ms, for: 1624ms, peers: b2, direction: in }
-  - { kill: b3, at: 10577ms, for: 1858ms }
-  - { stop: b3, at: 12710227us, for: 500ms }
-  - { stop: b2, at: 12714875us, for: 500ms }
+  - { latency: zk1, at: 300ms, for: 6767872us, direction: in, by: 50ms }
+  - { partition: b1, at: 1076478us, for: 4180ms, peers: "b1, b2, b3" }
+  - { latency: zk2, at: 7067872us, for: 11021658us, peers: "b1, b2, b3", by: 2ms }
+  - { latency: zk3, at: 7067872us, for: 11021658us, peers: "zk1, zk2, zk3", direction: out, by: 10ms }
+  - { stop: b1, at: 7417471us, for: 500ms }
+  - { stop: b3, at: 7447848us, for: 500ms }
+  - { partition: b3, at: 9143ms, for: 1624ms, peers: b2, direction: in }
+  - { kill: b3, at: 9877ms, for: 1858ms }
+  - { stop: b3, at: 12010227us, for: 500ms }
+  - { stop: b2, at: 12014875us, for: 500ms }
 checkRecovery: true

@@ -2,6 +2,7 @@ name: past-torn-batch
 description: A consumer is past a torn batch, and skips the hole after it.
 timeouts: fast
 kafka: "4.4"
+phase: 0.2
 duration: 15s
 converge: 1m
 cluster:
@@ -47,14 +48,14 @@ faults:
   - { power-off: b1, at: 1806ms, for: 743ms }
   - { latency: b1, at: 3122385us, for: 404925us, direction: in, by: 200ms }
   - { latency: ctl5, at: 3122385us, for: 404925us, peers: "b1, b2, b3", by: 10ms }
-  - { latency: ctl1, at: 3282652us, for: 1097ms, by: 5ms, jitter: 5ms }
-  - { session-expiry: b2, at: 3297097us, for: 1395533us }
-  - { lying-fsync: b2, at: 3450ms, for: 1950ms }
-  - { latency: ctl3, at: 3527310us, for: 11472690us, peers: "b1, b2, b3", direction: out, by: 200ms }
-  - { latency: ctl2, at: 3527310us, for: 11472690us, direction: out, by: 200ms }
-  - { kill: ctl1, at: 4781086us, for: 755ms }
-  - { kill: b3, at: 5703ms, for: 492ms }
-  - { kill: ctl4, at: 5703ms, for: 492ms }
-  - { clock-drift: ctl3, at: 7660ms, for: 4117ms, ppm: -50000 }
-  - { power-off: b2, at: 9221256us, for: 113ms }
+  - { latency: ctl1, at: 4282652us, for: 1097ms, by: 5ms, jitter: 5ms }
+  - { session-expiry: b2, at: 4297097us, for: 1395533us }
+  - { lying-fsync: b2, at: 4450ms, for: 1950ms }
+  - { latency: ctl3, at: 4527310us, for: 11472690us, peers: "b1, b2, b3", direction: out, by: 200ms }
+  - { latency: ctl2, at: 4527310us, for: 11472690us, direction: out, by: 200ms }
+  - { kill: ctl1, at: 5781086us, for: 755ms }
+  - { kill: b3, at: 6703ms, for: 492ms }
+  - { kill: ctl4, at: 6703ms, for: 492ms }
+  - { clock-drift: ctl3, at: 8660ms, for: 4117ms, ppm: -50000 }
+  - { power-off: b2, at: 10221256us, for: 113ms }
 checkRecovery: true
