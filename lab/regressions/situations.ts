@@ -119,7 +119,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "isolated-coordinator-reports": { seed: "2", waiver: "member-without-session" },
   "isr-grows-during-election": { seed: "700792", detect: offlineWithCandidate },
   "isr-left-offline": { seed: "8971", detect: isrLeftToOfflineBroker },
-  "last-leader-reassigned": { seed: "7000062", waiver: "nobody-eligible" },
+  "last-leader-reassigned": { seed: "905", waiver: "nobody-eligible" },
   "late-coordinator-reports": { seed: "2", waiver: "member-without-session" },
   "leader-start-goes-back": { seed: "910492", waiver: "log-start-forgotten" },
   "left-before-sync": { seed: "50186", detect: leavesBeforeSync },

@@ -2,6 +2,7 @@ name: last-leader-reassigned
 description: The last leader is reassigned away, and no successor takes over.
 timeouts: medium
 kafka: "4.4"
+phase: 0
 duration: 30s
 converge: 2m
 cluster:
@@ -54,7 +55,7 @@ faults:
   - { loss: b3, at: 8671ms, for: 45ms, rate: 17.4% }
   - { kill: ctl1, at: 9811917us, for: 6158ms }
   - { fast-restart: b2, at: 10881ms, for: 230ms }
-  - { latency: b1, at: 12085555us, for: 1021554us, by: 2ms }
+  - { latency: b1, at: 12068555us, for: 1021554us, by: 2ms }
   - { latency: b5, at: 12085555us, for: 1021554us, by: 200ms }
   - { latency: ctl1, at: 13107109us, for: 12748004us, direction: in, by: 2ms }
   - { latency: b1, at: 13107109us, for: 12748004us, by: 50ms }
