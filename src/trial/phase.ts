@@ -1,6 +1,6 @@
 /**
- * A fault on a real cluster falls anywhere between two heartbeats. A simulated cluster has only just booted, so
- * without a phase, every seed would strike at the same point of its timers.
+ * A fault on a real cluster falls anywhere between two heartbeats. A simulated cluster has only just booted,
+ * so without a phase, every seed would strike at the same point of its timers.
  */
 import { brokerConfigOf, type ClusterSpec, zooKeeperConfigOf } from "../cluster/backend.ts";
 import { MILLISECOND, type Micros, RandomStream } from "../sim/index.ts";

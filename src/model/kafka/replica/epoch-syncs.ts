@@ -9,9 +9,9 @@
  * 3. Broker 2 responds with UNKNOWN_LEADER_EPOCH, so broker 3 waits for `replica.fetch.backoff.ms`.
  *    No write with acks=all is acknowledged before then.
  *
- * The model changes the roles at once. A healthy disk delays only replication, and not for the first leader of
- * a new topic, so that a trial's load can start at once. On a slow disk, each partition also waits for its turn
- * before it serves clients.
+ * The model changes the roles at once. A healthy disk delays only replication, and not for the first
+ * leader of a new topic, so that a trial's load can start at once. On a slow disk, each partition also
+ * waits for its turn before it serves clients.
  */
 import { type Micros, SyncingThread } from "../../../sim/index.ts";
 import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
