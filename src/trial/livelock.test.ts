@@ -41,7 +41,7 @@ function recover(
     context.after(SECOND, send);
   });
   const guard = new LivelockGuard(world, () => world.events * operationsPerEvent);
-  guard.watchRecovery(() => bug);
+  guard.watchRecovery(() => bug && `after the bug ${bug}`);
   world.runUntil(messages * interval);
   return guard;
 }

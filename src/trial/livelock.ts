@@ -97,10 +97,10 @@ export class LivelockGuard {
   }
 
   /**
-   * Called when the faults end. A loop that outlasts them would fill every wait for recovery. If `bugBehind`
-   * names a known bug for it, the loop is slowed down instead, so that the trial can still be checked.
+   * Called when the faults end. A loop that outlasts them would fill every wait for recovery. If `explain`
+   * knows why Kafka has it too, the loop is slowed down instead, so that the trial can still be checked.
    */
-  watchRecovery(bugBehind: (route: Route) => string | null = () => null): void {
+  watchRecovery(explain: (route: Route) => string | null = () => null): void {
     const world = this.#world;
     const elapsed: Micros = Math.max(world.now, SECOND);
     const allowed = RECOVERY_EVENTS + world.events * Math.max(2, RECOVERY_TIME / elapsed);
@@ -119,7 +119,7 @@ export class LivelockGuard {
       const isBusy = EVENTS_PER_OPERATION * (this.#operations() - operations) >= length;
       const isSpinning = loop !== null && loop.perSecond >= SPINNING_RATE && !isBusy;
       const isLasting: boolean = isSpinning && wasSpinning;
-      if (isSpinning && isLasting && !this.#slowDownBug(loop, bugBehind))
+      if (isSpinning && isLasting && !this.#slowDownKnown(loop, explain))
         this.#cutShort(`it was in a loop: ${loop.description}`);
       wasSpinning = isSpinning && !isLasting;
       windowEnd = world.events + length;
@@ -138,11 +138,11 @@ export class LivelockGuard {
     );
   }
 
-  /** Returns false if no known bug explains the loop, or if its link has been slowed down before. */
-  #slowDownBug({ route, description }: Loop, bugBehind: (route: Route) => string | null): boolean {
-    const bug = route === undefined ? null : bugBehind(route);
-    if (route === undefined || bug === null) return false;
-    return this.slowDown(route, `${description} after the bug ${bug}`);
+  /** Returns false if nothing explains the loop, or if its link has been slowed down before. */
+  #slowDownKnown({ route, description }: Loop, explain: (route: Route) => string | null): boolean {
+    const why = route === undefined ? null : explain(route);
+    if (route === undefined || why === null) return false;
+    return this.slowDown(route, `${description} ${why}`);
   }
 
   /** Delays the messages of a loop, and notes the reason. Returns false if they are already delayed. */

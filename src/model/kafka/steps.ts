@@ -260,6 +260,11 @@ export interface FetchRead extends ReplicaStep {
   readonly epochs: readonly EpochEntry[];
 }
 
+/** A consumer's fetch is beyond its read limit, and gets its empty response at once [REP-65]. */
+export interface FetchedBeyondLimit extends ReplicaStep {
+  readonly kind: "FetchedBeyondLimit";
+}
+
 /** A consumer's fetch starts at a corrupt batch. */
 export interface CorruptBatchFetched extends ReplicaStep {
   readonly kind: "CorruptBatchFetched";
@@ -378,6 +383,7 @@ export type PartitionStep =
   | FetchEpochChecked
   | FetchWithoutEpoch
   | FetchRead
+  | FetchedBeyondLimit
   | CorruptBatchFetched
   | EpochEndServed
   | OffsetListed

@@ -20,7 +20,7 @@ import {
   watchBlockingSettings,
 } from "./blocking-settings.ts";
 import { withOpenTransactions } from "./blocking-transactions.ts";
-import { bugBehindLoop } from "./known-loops.ts";
+import { watchKnownLoops } from "./known-loops.ts";
 import { retryFailedProducers } from "./producers.ts";
 import { CatchingUp } from "./readers.ts";
 import { checksRecovery, probeRecovery, stalledStreams, unfulfilled } from "./recovery-probe.ts";
@@ -95,7 +95,7 @@ export class Ending {
     }
     this.#finishRollout(hasFault);
     const { cluster, view } = this.#parts;
-    reporter.livelock.watchRecovery((route) => bugBehindLoop(cluster, view, route));
+    reporter.livelock.watchRecovery(watchKnownLoops(cluster, view));
     const until = world.now + LATE_LOAD_LIMIT;
     const isBlocked = this.#parts.lateLoad.watchBlockedWriters();
     const written = (): boolean => reporter.stopped || !isBlocked();

@@ -301,7 +301,10 @@ export class FetchHandler implements FetchCompletion {
     const end = isFollower
       ? logEndOffset
       : this.visibleEnd(into.partition as Partition, isolationLevel);
-    if (this.endsWait(log, fetchOffset, end)) this.#urgent = true;
+    if (this.endsWait(log, fetchOffset, end)) {
+      this.#urgent = true;
+      reportStep(log, { kind: "FetchedBeyondLimit" });
+    }
     if (fetchOffset >= end) return ErrorCode.NONE;
     const isWithheld = this.withholds(into);
     if (into.replica !== undefined)
