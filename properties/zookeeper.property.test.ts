@@ -25,7 +25,7 @@ test("ZooKeeper keeps its writes in order, and no session goes back in time", ()
 
 test("a session does go back in time if a server overwrites the snapshot from its leader", async () => {
   const holds = (result: TrialResult) => assertChecksHeld(result, "SingleSystemImage");
-  const parameters = { seed: 4, path: "313", numRuns: 1, endOnFailure: true };
+  const parameters = { seed: 4, path: "1140", numRuns: 1, endOnFailure: true };
   const { report } = await failureOf(
     (cwd) => trialProperty({ cluster, faults }, holds, { cwd }),
     parameters,

@@ -80,7 +80,7 @@ consumers: [{}]
 faults:
   - { kill: any(followers(orders-0)), at: 100ms, for: 1.5s }
   - { partition: isr(orders-0), at: 1.5s, for: 3s, peers: servers }`;
-  const seed = "42575";
+  const seed = "2";
   const result = runTrial({
     scenario: resolveScenario(parseScenarioFile(text, "overtaken"), seed),
     seed,
@@ -171,8 +171,8 @@ faults:
   - { partition: b2, at: 4s, for: 2s, peers: "zk1, b1, b3" }
   - { kill: b1, at: 6s, for: 1s }
 `;
-  const scenario = resolveScenario(parseScenarioFile(text, "corrupt-leader.yaml"), "2");
-  const { violations, outside, phases } = runTrial({ scenario, seed: "2" });
+  const scenario = resolveScenario(parseScenarioFile(text, "corrupt-leader.yaml"), "3");
+  const { violations, outside, phases } = runTrial({ scenario, seed: "3" });
   expect([...violations, ...outside]).toEqual([]);
   const { from, to } = phases.at(-1);
   expect(to - from).toBeGreaterThan(4_000_000);

@@ -31,7 +31,7 @@ faults:
   - { kill: b1, at: 4500ms, for: 5s }
 `;
 /** With this seed b1 is also the controller, and shrinks the ISR while b2 is unreachable. */
-const SEED = "2";
+const SEED = "8";
 const scenario = resolveScenario(parseScenarioFile(TEXT, "twice.yaml"), SEED);
 const trial: TrialOptions = { scenario, seed: SEED };
 

@@ -246,7 +246,7 @@ describe("a run does not refute a variant", () => {
       cluster: { ...CLUSTER, kafka: "3.9", mode: "zookeeper", quorum: 3 },
       settings: { "enable.idempotence": false },
       workload: { duration: "3s", producers: [{ rate: 20 }] },
-      faults: [{ kill: "leader(orders-0)", at: "200ms", for: "2800ms" }],
+      faults: [{ kill: "leader(orders-0)", at: "202ms", for: "2800ms" }],
     };
     const { failed, numSkips } = check(parts, predicate, {
       numRuns: 40,

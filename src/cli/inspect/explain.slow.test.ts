@@ -188,7 +188,7 @@ test("--at begins with the user's topics, and sums up the empty internal partiti
     "--seed",
     "1",
     "--at",
-    "4s",
+    "5s",
     "--json",
   );
   expect(err).toMatch(/^AT .*\n {2}accounts-0 /m);

@@ -137,7 +137,7 @@ describe.each([
   });
 });
 
-test.each(["2", "4"])(
+test.each(["3", "4"])(
   "with seed %s, the view follows the servers that serve after a commit was bypassed",
   (seed) => {
     const { violations, outcome } = runTrial({

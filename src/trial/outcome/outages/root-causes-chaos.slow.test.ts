@@ -66,6 +66,20 @@ function observed(seed: string) {
     if (kind === "NodeKilled") sample();
     if (CHANGES.test(kind)) world.afterEvent = sample;
   });
+  const absences: { node: string; from: Micros; to: Micros }[] = [];
+  const left = (node: string, from: Micros) => void absences.push({ node, from, to: Infinity });
+  const returned = ({ broker }: { broker: number }, _node: number, at: Micros) => {
+    for (const one of absences) if (one.node === `b${broker}`) one.to = Math.min(one.to, at);
+  };
+  world.observers.on("BrokerFenced", ({ broker }, _node, at) => left(`b${broker}`, at));
+  world.observers.on("BrokerStarting", ({ broker }, _node, at) => left(`b${broker}`, at));
+  world.observers.on(
+    trial.scenario.cluster.controllers ? "BrokerUnfenced" : "BrokerRegistered",
+    returned,
+  );
+  /** Goes back to the start of the time in which a broker had yet to rejoin the cluster. */
+  const beforeAbsence = (node: string, at: Micros): Micros =>
+    absences.find((one) => one.node === node && one.from < at && at <= one.to)?.from ?? at;
   const { outages } = trial.run().outcome;
   const wasFaulty = (node: string, kind: RootCause["kind"], from: Micros, to: Micros) =>
     samples.some(({ at, nodes }, i) => {
@@ -85,7 +99,7 @@ function observed(seed: string) {
       ({ kind, targets, at }) =>
         /^clock-(jump|offset)$/.test(kind) && targets.includes(node) && at <= before,
     );
-  return { outages, wasFaulty, hadClockFault };
+  return { outages, wasFaulty, hadClockFault, beforeAbsence };
 }
 
 test(`a root cause was really faulty at the time, in ${SEEDS.length} swarm seeds`, () => {
@@ -93,18 +107,19 @@ test(`a root cause was really faulty at the time, in ${SEEDS.length} swarm seeds
   const time = { all: 0, unknown: 0 };
   let roots = 0;
   for (const seed of SEEDS) {
-    const { outages, wasFaulty, hadClockFault } = observed(String(seed));
+    const { outages, wasFaulty, hadClockFault, beforeAbsence } = observed(String(seed));
     const check = ({ from, to, root, reason }: Cause, start: Micros) => {
       time.all += to - from;
       if (reason.startsWith("cause unknown")) time.unknown += to - from;
       if (root == null) return;
       roots++;
       if (reason.startsWith("the clock of") && hadClockFault(root.nodes[0], to)) return;
-      const since = root.isOver ? start : from;
-      if (root.nodes.every((node) => wasFaulty(node, root.kind, since, to))) return;
+      const since = (node: string) => (root.isOver ? beforeAbsence(node, start) : from);
+      if (root.nodes.every((node) => wasFaulty(node, root.kind, since(node), to))) return;
       wronglyBlamed.push(`seed ${seed}, ${from} to ${to}: ${reason}`);
     };
-    // A fault that has ended can be blamed only if it lasted until shortly before the outage.
+    // A fault that has ended can be blamed only if it lasted until shortly before the outage, or if its
+    // broker had not rejoined the cluster by then.
     for (const outage of outages)
       for (const cause of causesOf(outage)) check(cause, outage.from - 2 * SECOND);
   }
