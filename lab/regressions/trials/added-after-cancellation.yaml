@@ -3,6 +3,7 @@ description: A leader that is shutting down adds a replica to the ISR after a re
 timeouts: fast
 scaleTcp: true
 kafka: "2.8"
+phase: 0
 duration: 16s
 converge: 60s
 checkRecovery: true

@@ -2,6 +2,7 @@ name: commit-after-abort-marker
 description: A coordinator writes abort markers for an unreplicated decision, and its successor commits.
 timeouts: fast
 kafka: "4.4"
+phase: 0
 duration: 20s
 converge: 1m
 cluster:

@@ -2,6 +2,7 @@ name: committed-offset-missing
 description: >-
   A former coordinator acknowledges a commit after its successor has removed that offset with its topic.
 timeouts: fast
+phase: 0
 duration: 13s
 converge: 1m
 cluster:

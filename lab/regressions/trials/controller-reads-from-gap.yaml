@@ -2,6 +2,7 @@ name: controller-reads-from-gap
 description: A ZooKeeper server leads with a gap in its transactions, and a new controller reads an outdated partition state.
 timeouts: fast
 kafka: "3.9"
+phase: 0
 duration: 12s
 converge: 1m
 checkRecovery: true

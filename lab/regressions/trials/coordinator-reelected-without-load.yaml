@@ -1,6 +1,7 @@
 name: coordinator-reelected-without-load
 description: A transaction coordinator misses its successor's term, and keeps its state when it is reelected.
 timeouts: fast
+phase: 0
 duration: 8s
 converge: 1m
 cluster:

@@ -3,6 +3,7 @@ description: A transaction completes without markers for a deleted topic, and a 
 timeouts: fast
 scaleTcp: true
 kafka: "3.9"
+phase: 0
 duration: 9s
 converge: 3m
 checkRecovery: true

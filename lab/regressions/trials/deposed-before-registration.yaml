@@ -1,6 +1,7 @@
 name: deposed-before-registration
 description: A transaction coordinator loads a shortened log, and is deposed before its broker registers.
 timeouts: fast
+phase: 0
 duration: 20s
 converge: 1m
 cluster:

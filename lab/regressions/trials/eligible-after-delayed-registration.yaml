@@ -2,6 +2,7 @@ name: eligible-after-delayed-registration
 description: A registration from a broker's previous incarnation is committed after a power loss, and the broker becomes eligible to lead before the controller learns of its restart.
 timeouts: fast
 kafka: "4.4"
+phase: 0
 duration: 20s
 cluster:
   zookeeper: 0

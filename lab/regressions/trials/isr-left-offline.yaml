@@ -2,6 +2,7 @@ name: isr-left-offline
 description: A canceled reassignment leaves the ISR to an offline broker.
 timeouts: fast
 kafka: "4.4"
+phase: 0
 duration: 10s
 converge: 1m
 cluster:

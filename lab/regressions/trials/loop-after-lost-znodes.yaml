@@ -3,6 +3,7 @@ description: After ZooKeeper has lost transactions, the controller repeats a rej
 timeouts: fast
 scaleTcp: true
 kafka: "3.6"
+phase: 0
 duration: 2592ms
 converge: 3m
 checkRecovery: true

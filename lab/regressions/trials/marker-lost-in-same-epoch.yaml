@@ -2,6 +2,7 @@ name: marker-lost-in-same-epoch
 description: A leader loses a marker and leads again in the same epoch, so a consumer waits for the reopened transaction.
 timeouts: fast
 kafka: "3.9"
+phase: 0
 duration: 14s
 converge: 1m
 checkRecovery: true

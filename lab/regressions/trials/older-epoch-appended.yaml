@@ -2,6 +2,7 @@ name: older-epoch-appended
 description: A former leader appends more batches of an older epoch.
 timeouts: fast
 kafka: "4.4"
+phase: 0
 duration: 28s
 converge: 1m
 cluster:

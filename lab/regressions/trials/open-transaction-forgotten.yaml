@@ -3,6 +3,7 @@ description: A replica whose producers have expired truncates a marker, and does
 timeouts: fast
 scaleTcp: true
 kafka: "3.9"
+phase: 0
 duration: 14s
 converge: 3m
 checkRecovery: true

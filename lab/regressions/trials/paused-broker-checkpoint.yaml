@@ -4,6 +4,7 @@ description: >-
   is stopped.
 scaleTcp: true
 kafka: "3.9"
+phase: 0
 duration: 14.5s
 converge: 6m
 checkRecovery: true

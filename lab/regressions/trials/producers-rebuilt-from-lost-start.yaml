@@ -3,6 +3,7 @@ description: A truncation rebuilds the producer state from a log start that a cr
 timeouts: fast
 scaleTcp: true
 kafka: "3.6"
+phase: 0
 duration: 6.5s
 converge: 3m
 checkRecovery: true

@@ -2,6 +2,7 @@ name: registered-again-after-removal
 description: A late copy of a registration arrives after the broker was unregistered, and gives the same incarnation a new epoch.
 timeouts: fast
 kafka: "3.9"
+phase: 0
 duration: 5s
 cluster:
   zookeeper: 0

@@ -3,6 +3,7 @@ description: A restarted broker registers, replays metadata in which it was alon
 timeouts: fast
 scaleTcp: true
 kafka: "4.2"
+phase: 0
 duration: 14s
 converge: 3m
 checkRecovery: true

@@ -2,6 +2,7 @@ name: rot-cut-before-crash
 description: Recovery cuts a corrupt log, and the broker crashes before it has opened that log.
 timeouts: fast
 kafka: "3.9"
+phase: 0
 duration: 6s
 converge: 1m
 checkRecovery: true

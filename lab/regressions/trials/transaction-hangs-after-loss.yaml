@@ -4,6 +4,7 @@ description: >-
   offsets, and stays open.
 timeouts: fast
 kafka: "2.8"
+phase: 0
 duration: 19719743us
 converge: 1m
 checkRecovery: true

@@ -3,6 +3,7 @@ description: A follower truncates to the first batch that compaction has left, s
 timeouts: fast
 scaleTcp: true
 kafka: "4.0"
+phase: 0
 duration: 16s
 converge: 3m
 checkRecovery: true
