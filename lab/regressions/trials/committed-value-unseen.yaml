@@ -4,6 +4,7 @@ description: >-
   left its buffer.
 timeouts: fast
 kafka: "3.9"
+phase: 0
 duration: 9.5s
 converge: 1m
 checkRecovery: true
@@ -23,7 +24,8 @@ producers:
       - { at: 4060ms, to: payments-0 }
       - { at: 5810ms, to: payments-0 }
       - { at: 6060ms, to: payments-0 }
-      - { at: 7060ms, to: payments-0 }
+      - { at: 6300ms, to: payments-0 }
+      - { at: 7070ms, to: payments-0 }
 streams:
   count: 2
   from: payments
@@ -54,7 +56,7 @@ faults:
       times: 1,
       by: 1s
     }
-  - { kill: s2, at: 7.1s, for: 1.4s }
+  - { kill: s2, at: 7150ms, for: 1.4s }
 owed:
   waivers: []
   sends: true
