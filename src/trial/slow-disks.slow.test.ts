@@ -55,3 +55,24 @@ test("a broker cannot finish its checkpoints and stop while its disk is stalled"
   const { times } = run(`duration: 10s\ntopics: ${topics}\nfaults: [${faults}]`, "BrokerStopped");
   expect(times[0]).toBeGreaterThanOrEqual(6);
 });
+
+test.each(["3.9", "4.4"])(
+  "a new coordinator on %s completes a decided transaction while its disk is slow",
+  (kafka) => {
+    const fields = `kafka: ${kafka}
+timeouts: fast
+duration: 8s
+checkRecovery: true
+cluster: { brokers: 4, config: { transaction.state.log.num.partitions: 1 } }
+topics: [{ name: accounts, replicationFactor: 1, replicas: [[4]] }]
+transfers: { count: 1, rate: 5 }
+admin: [{ at: 0s, reassign: __transaction_state-0, to: [1, 2, 3] }]
+faults:
+  - { slow-disk: "b1, b2, b3", by: 300ms, at: 2s, for: 4s }
+  - { delay-messages: brokers, type: WriteTxnMarkers.response, by: 3s, at: 1500ms, for: 500ms }
+  - { stop: leader(__transaction_state-0), at: 2500ms }`;
+    const { times } = run(fields, "TransactionChanged");
+    // Healing would elect another coordinator, so the transactions must continue before then.
+    expect(times.filter((at) => at > 6 && at < 8)).not.toEqual([]);
+  },
+);

@@ -14,7 +14,7 @@ import type {
 } from "../../../protocol/messages/data.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import { DiskError } from "../../../sim/index.ts";
-
+import { isInternal } from "../../protocol/internal-topics.ts";
 import { CLIENT } from "../log/appender.ts";
 import type { ProduceAnswered } from "../observations.ts";
 import type { ReplicaDecisions } from "./decisions.ts";
@@ -173,7 +173,8 @@ export class ProduceHandler implements ProduceCompletion {
       return failed(this.#table.missing(topic, index));
     }
     if (partition.offline) return failed(ErrorCode.KAFKA_STORAGE_ERROR);
-    if (partition.isTakingOver && !appender.isCoordinator)
+    // Kafka elects a coordinator only after the takeover, so none ever sees this error from its own log.
+    if (partition.isTakingOver && !appender.isCoordinator && !isInternal(topic))
       return failed(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     try {
       const outcome = partition.append(batch, acks, appender);
