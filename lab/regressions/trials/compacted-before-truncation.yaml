@@ -3,6 +3,7 @@ description: A follower truncates to just above a record that it has compacted a
 timeouts: fast
 scaleTcp: true
 kafka: "3.9"
+phase: 0
 duration: 16.5s
 converge: 3m
 checkRecovery: true
@@ -41,8 +42,7 @@ faults:
       by: 61ms
     }
   - { stop: b1, at: 1s, for: 600ms }
-  - { slow-disk: b3, at: 5s, for: 2.5s, by: 727ms }
-  - { new-address: b3, at: 5s, for: 2.5s, down: 422ms, stale: clients }
+  - { stop: b3, at: 5000ms, for: 5s }
   - { kill: b2, at: 8.5s, for: 3s }
   - { kill: b1, at: 9.5s, for: 1s }
-  - { stop: b1, at: 15.2s, for: 100ms }
+  - { stop: b1, at: 13000ms, for: 100ms }

@@ -3,6 +3,7 @@ description: Before 0.11, a follower that missed two elections fetches from its 
 timeouts: fast
 scaleTcp: true
 kafka: "3.6"
+phase: 0
 duration: 6s
 converge: 3m
 checkRecovery: true
@@ -18,12 +19,17 @@ topics:
       min.insync.replicas: 2
     replicas: [ [ 1, 2, 0 ] ]
 producers:
-  - sends:
+  - config: { acks: "1", linger.ms: 0 }
+    sends:
       - { at: 100ms, to: orders-0 }
-      - { at: 430ms, to: orders-0 }
-      - { at: 870ms, to: orders-0 }
+      # b2 misses this record, and gets the next one at the same offset.
+      - { at: 1100ms, to: orders-0 }
+      - { at: 1400ms, to: orders-0 }
 faults:
-  - { clog: b1, at: 560ms, for: 1290ms, direction: out }
-  - { pause: b0, at: 1s, for: 2s }
-  - { power-off: b2, at: 2s, for: 2s }
-  - { clog: b0, at: 3430ms, for: 1270ms, direction: in }
+  - { delay-messages: b1, peers: b2, type: Fetch.request, by: 1s, at: 400ms, for: 750ms }
+  - { delay-messages: b0, type: LeaderAndIsr.request, by: 3s, at: 1s, for: 2s }
+  - { delay-messages: b1, peers: b0, type: Fetch.request, by: 1110ms, at: 1090ms, for: 100ms }
+  - { stop: b2, at: 1880ms, for: 2s }
+admin:
+  - { at: 200ms, reassign: orders-0, to: [2, 1, 0] }
+  - { at: 1150ms, elect: preferred }
