@@ -21,7 +21,7 @@ import { Completion, type Flow, FlowRun } from "./flow.ts";
 import { EventKind, type Kernel, type Task } from "./kernel.ts";
 import type { ConnectionMisrouted, Network } from "./network.ts";
 import type { Observation } from "./observation.ts";
-import { RandomStream } from "./random.ts";
+import type { RandomStream } from "./random.ts";
 import type { Micros } from "./time.ts";
 import { Timer } from "./timer.ts";
 
@@ -67,7 +67,11 @@ interface Waiting {
   readonly since: Micros;
 }
 
-const PHASE_STEPS = 10_000;
+/**
+ * How often a timer passes through its period while the phase goes from 0 to 1. The load's start does so once,
+ * so a few dozen evenly spread phases cover the combinations of both.
+ */
+const TIMER_CYCLES = 6;
 
 /** The prefix of the names of the random streams that a machine's processes get. */
 export const streamsOfProcesses = (machine: string): string => `process/${machine}/`;
@@ -183,12 +187,10 @@ export class ProcessContext {
    * Returns the delay until the first run of a periodic task, which is `delay` after a restart. A node's first
    * process stands for one that has been up for long, so it may be anywhere in the task's period.
    */
-  firstDelay(task: string, delay: Micros, period: Micros = delay): Micros {
-    const { phase } = this.kernel;
-    if (phase === 0 || this.incarnation > 1) return delay;
-    const share = new RandomStream(`${this.name}/${task}`, String(phase)).below(PHASE_STEPS);
-    const elapsed = Math.floor((period / PHASE_STEPS) * share);
-    return delay - elapsed + (elapsed < delay ? 0 : period);
+  firstDelay(delay: Micros, period: Micros = delay): Micros {
+    if (this.incarnation > 1) return delay;
+    const elapsed = Math.floor(period * ((this.kernel.phase * TIMER_CYCLES) % 1));
+    return delay - elapsed + (elapsed > 0 && elapsed >= delay ? period : 0);
   }
 
   /** Accepts connections to `service` at this node until the process ends. */

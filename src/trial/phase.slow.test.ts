@@ -7,13 +7,13 @@ import { sized, subset } from "../util/testing/samples.ts";
 import { phaseOfSeed } from "./phase.ts";
 import { runTrial } from "./trial.ts";
 
-function run(fields, seed) {
+function run(fields, seed, onWorld = undefined) {
   const text = `name: phases
 topics: [{ name: orders, partitions: 1, config: { min.insync.replicas: 2 } }]
 producers: [{ rate: 10 }]
 ${fields}`;
   const scenario = resolveScenario(parseScenarioFile(text, "phases.yaml"), seed);
-  return runTrial({ scenario, seed });
+  return runTrial({ scenario, seed, onWorld });
 }
 
 const seedsFrom = (first, count) => Array.from({ length: count }, (_, i) => String(first + i));
@@ -39,6 +39,24 @@ test("a result keeps the phase that its seed chose", () => {
     chosen.fingerprint,
   );
 });
+
+test.each(["classic", "consumer"])(
+  "seeds cover the heartbeats of a %s group's member",
+  (protocol) => {
+    const fields = `kafka: "4.4"\nduration: 12s\nconsumers: [{ group: g, config: { group.protocol: ${protocol} } }]`;
+    const ages = seedsFrom(1, 8).map((seed) => {
+      const sent = [];
+      const result = run(fields, seed, ({ world }) =>
+        world.observers.onStep("RequestHandled", ({ frame }, _node, at) => {
+          if (frame.api.endsWith("Heartbeat")) sent.push(at);
+        }),
+      );
+      const now = loadStart(result) + 11 * SECOND;
+      return now - sent.findLast((at) => at < now);
+    });
+    expect(Math.max(...ages) - Math.min(...ages)).toBeGreaterThan(2 * SECOND);
+  },
+);
 
 const GATES = ["3.9", "4.4"].flatMap((kafka) =>
   [

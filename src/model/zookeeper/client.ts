@@ -95,7 +95,7 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     this.#reconnectTimer = context.timer(() => this.#connect());
     this.#observeState();
     this.#connect();
-    const firstPing = context.firstDelay("ping", this.#pingInterval);
+    const firstPing = context.firstDelay(this.#pingInterval);
     if (firstPing < this.#pingInterval) context.after(firstPing, () => this.#ping());
   }
 

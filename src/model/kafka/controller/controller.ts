@@ -357,7 +357,7 @@ export class Controller {
       if (this.#options.config["auto.leader.rebalance.enable"]) {
         // A later controller starts the task when it is elected.
         const period = epoch === 1 ? this.#balancePeriod : 0;
-        this.#balance.set(this.#process.firstDelay("leader-balance", FIRST_BALANCE_DELAY, period));
+        this.#balance.set(this.#process.firstDelay(FIRST_BALANCE_DELAY, period));
       }
     } catch (error) {
       if (error instanceof ControllerMoved) yield* this.#maybeResign();

@@ -39,7 +39,7 @@ export class GroupCleanup {
   /** Starts the expiration timer unless it is already running. */
   start(): void {
     if (this.#timer.armed) return;
-    this.#timer.set(this.#parts.context.firstDelay("group-expiration", this.#period));
+    this.#timer.set(this.#parts.context.firstDelay(this.#period));
   }
 
   get #period(): Micros {

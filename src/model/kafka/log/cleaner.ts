@@ -74,7 +74,7 @@ export class LogCleaner {
     this.#backoffMs = config["log.cleaner.backoff.ms"];
     this.#host = host;
     this.#timer = this.#context.timer(() => this.#next());
-    this.#timer.set(this.#context.firstDelay("log-cleaner", this.#backoff));
+    this.#timer.set(this.#context.firstDelay(this.#backoff));
   }
 
   stop(): void {

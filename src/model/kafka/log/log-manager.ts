@@ -356,7 +356,7 @@ export class LogManager {
     const timer = this.#context.timer(() => afterSyncs(this.#context, syncs, run));
     // No task starts later than on a broker that has just started.
     const period = isPeriodic ? Math.min(intervalMs, firstMs) * 1000 : 0;
-    timer.set(this.#context.firstDelay(`log-task-${this.#tasks.length}`, firstMs * 1000, period));
+    timer.set(this.#context.firstDelay(firstMs * 1000, period));
     this.#tasks.push(timer);
   }
 

@@ -286,15 +286,14 @@ export class ActiveController {
     const { config, context, decisions } = this.#term;
     const always = decisions.electsPeriodically();
     // A later controller starts its tasks when it is elected.
-    const delay = (task: string, period: Micros): Micros =>
-      always && this.#isFirst ? context.firstDelay(task, period) : period;
+    const delay = (period: Micros): Micros =>
+      always && this.#isFirst ? context.firstDelay(period) : period;
     if (config["auto.leader.rebalance.enable"] && !this.#balance.armed) {
       const interval = config["leader.imbalance.check.interval.seconds"];
-      if (always || this.#partitions.isUnbalanced)
-        this.#balance.set(delay("leader-balance", interval * SECOND));
+      if (always || this.#partitions.isUnbalanced) this.#balance.set(delay(interval * SECOND));
     }
     if (this.#unclean.armed || !(always || this.#partitions.isLeaderless)) return;
     const interval = config["unclean.leader.election.interval.ms"];
-    this.#unclean.set(delay("unclean-election", interval * MILLISECOND));
+    this.#unclean.set(delay(interval * MILLISECOND));
   }
 }

@@ -107,7 +107,7 @@ export class ReplicaManager implements DataPlane {
     this.#isrTimer = options.context.timer(() => this.#checkIsrs());
     this.#checkpointTimer = options.context.timer(() => this.#checkpoint());
     options.logs.onDirectoryFailed = (home) => this.#directoryFailed(home);
-    this.#isrTimer.set(options.context.firstDelay("isr-expiration", this.#isrPeriod));
+    this.#isrTimer.set(options.context.firstDelay(this.#isrPeriod));
   }
 
   get logDirOffline(): boolean {
@@ -394,9 +394,7 @@ export class ReplicaManager implements DataPlane {
     if (this.#hasCheckpoints || this.#shuttingDown) return;
     this.#hasCheckpoints = true;
     const { context } = this.#options;
-    this.#checkpointTimer.set(
-      context.firstDelay("highwatermark-checkpoint", this.#checkpointPeriod),
-    );
+    this.#checkpointTimer.set(context.firstDelay(this.#checkpointPeriod));
   }
 
   #checkpoint(): void {

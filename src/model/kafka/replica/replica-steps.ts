@@ -13,6 +13,7 @@ import type {
   CorruptBatchFetched,
   EpochEndReceived,
   EpochEndServed,
+  FetchedBeyondLimit,
   FollowersReviewed,
   HeldWriteAcknowledged,
   IsrProposalFailed,
@@ -31,6 +32,7 @@ type RareStep =
   | BatchRejected
   | HeldWriteAcknowledged
   | CorruptBatchFetched
+  | FetchedBeyondLimit
   | EpochEndReceived
   | EpochEndServed
   | IsrProposalFailed

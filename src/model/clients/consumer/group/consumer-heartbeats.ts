@@ -51,6 +51,7 @@ export class ConsumerHeartbeats implements Membership {
   /** Fields are sent only when they change, and again after an error [CGP-10]. */
   #sendsAll = true;
   #sendsOwned = false;
+  #hasSettled = false;
   #sentRegex = "";
 
   constructor(parts: GroupClientParts, link: CoordinatorLink, topics: Topics) {
@@ -168,8 +169,12 @@ export class ConsumerHeartbeats implements Membership {
     this.phase = "member";
     if (memberEpoch !== this.generation.id)
       this.generation = { ...this.generation, id: memberEpoch };
-    if (!this.#sendsOwned)
-      this.#sendAt = sentAt + decisions.heartbeatDelayMs(heartbeatIntervalMs) * MILLISECOND;
+    if (!this.#sendsOwned) {
+      const interval = decisions.heartbeatDelayMs(heartbeatIntervalMs) * MILLISECOND;
+      this.#sendAt = sentAt + (this.#hasSettled ? interval : network.context.firstDelay(interval));
+      // A new assignment is acknowledged at once, which starts the interval again.
+      this.#hasSettled ||= assignment === null;
+    }
     if (assignment === null) return;
     const target = partitionKeys(assignment.topicPartitions);
     if (this.target !== null && sameItems(target, this.target)) return;

@@ -38,6 +38,7 @@ export class Heartbeats {
   #lastPollAt: Micros = 0;
   /** FENCED_INSTANCE_ID: the next poll throws it. */
   fatalError: number = ErrorCode.NONE;
+  #hasStarted = false;
 
   constructor(
     context: ProcessContext,
@@ -70,7 +71,9 @@ export class Heartbeats {
   start(): void {
     const now = this.#context.now();
     this.#lastSignAt = now;
-    this.#sendAt = now + this.#interval;
+    this.#sendAt =
+      now + (this.#hasStarted ? this.#interval : this.#context.firstDelay(this.#interval));
+    this.#hasStarted = true;
     reportTried(this.#context, this.#clientId);
     this.#run();
   }

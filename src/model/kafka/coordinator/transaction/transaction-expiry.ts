@@ -36,8 +36,8 @@ export class TransactionExpiry {
   start(): void {
     if (this.#timeouts.armed) return;
     const { context } = this.#parts;
-    this.#timeouts.set(context.firstDelay("transaction-abort", this.#timeoutPeriod));
-    this.#expiry.set(context.firstDelay("transactional-id-expiration", this.#expiryPeriod));
+    this.#timeouts.set(context.firstDelay(this.#timeoutPeriod));
+    this.#expiry.set(context.firstDelay(this.#expiryPeriod));
   }
 
   stop(): void {
