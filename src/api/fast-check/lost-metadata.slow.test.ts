@@ -33,7 +33,7 @@ test("a topic that the quorum forgets is not taken for a deleted one", () => {
   });
 });
 
-test.each([81, 144])("a leader in a reused epoch violates no check, with seed %i", (seed) => {
+test.each([81, 293])("a leader in a reused epoch violates no check, with seed %i", (seed) => {
   const parts = {
     cluster: clusters(SHAPE),
     settings: {

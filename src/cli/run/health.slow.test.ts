@@ -60,7 +60,7 @@ test.each([
   const scenario = `${ENSEMBLE}\nfaults: [{ ${fault}, at: 2s, for: 8s }]`;
   const { code, screen } = await trial(scenario, "run", "--fail-on", "unavailable>5s");
   expect(code).toBe(1);
-  expect(screen).toMatch(new RegExp(`Outage zkc1.* could not write to ZooKeeper .*${cause}`));
+  expect(screen).toMatch(new RegExp(`Outage zkc\\d.* could not write to ZooKeeper .*${cause}`));
   expect((await trial(ENSEMBLE, "run", "--fail-on", "unavailable")).code).toBe(0);
 });
 

@@ -18,6 +18,10 @@ export class HistoryChecker {
   readonly committed: Committed[] = [];
   /** The last index that each server reported. */
   readonly #reached = new Map<number, number>();
+  /** By server: the hash of its whole log. */
+  readonly #logged = new Map<number, number>();
+  /** A new leader takes a snapshot of its whole log, which may never be committed. */
+  readonly #ledWith = new Set<string>();
   readonly #leaderOfEpoch = new Map<number, number>();
   readonly #zxidOfSession = new Map<number, number>();
 
@@ -42,11 +46,21 @@ export class HistoryChecker {
         }
         return;
       }
+      case "ZkLogged":
+      case "ZkLogLoaded":
+        this.#logged.set(fact.server, fact.prefixHash);
+        return;
+      case "ZkStateChanged":
+        if (fact.state === "LEADING")
+          this.#ledWith.add(`${fact.server} ${this.#logged.get(fact.server)}`);
+        return;
       case "ZkSnapshotInstalled": {
         this.#reached.set(fact.server, fact.index);
         const known = this.committed[fact.index - 1];
         // The snapshot can be ahead of the committed history if its leader is not serving yet.
-        if (known !== undefined && known.prefixHash !== fact.prefixHash) {
+        const isOwn =
+          fact.source === "disk" && this.#ledWith.has(`${fact.server} ${fact.prefixHash}`);
+        if (known !== undefined && known.prefixHash !== fact.prefixHash && !isOwn) {
           this.#violated(`snapshot of ${fact.server} from ${fact.source} is another history`);
         }
         return;
