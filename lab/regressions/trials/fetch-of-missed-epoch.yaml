@@ -11,6 +11,7 @@ cluster:
   zookeeper: 1
   firstBroker: 0
   config:
+    auto.leader.rebalance.enable: false
     log.flush.interval.messages: 1
     feature.truncation: hw
 topics:
@@ -21,15 +22,14 @@ topics:
 producers:
   - config: { acks: "1", linger.ms: 0 }
     sends:
-      - { at: 100ms, to: orders-0 }
       # b2 misses this record, and gets the next one at the same offset.
       - { at: 1100ms, to: orders-0 }
       - { at: 1400ms, to: orders-0 }
 faults:
   - { delay-messages: b1, peers: b2, type: Fetch.request, by: 1s, at: 400ms, for: 750ms }
   - { delay-messages: b0, type: LeaderAndIsr.request, by: 3s, at: 1s, for: 2s }
-  - { delay-messages: b1, peers: b0, type: Fetch.request, by: 1110ms, at: 1090ms, for: 100ms }
-  - { stop: b2, at: 1880ms, for: 2s }
+  - { delay-messages: b1, peers: b0, type: Fetch.request, by: 900ms, at: 1090ms, for: 100ms }
+  - { stop: b2, at: 1800ms, for: 2s }
 admin:
   - { at: 200ms, reassign: orders-0, to: [2, 1, 0] }
   - { at: 1150ms, elect: preferred }
