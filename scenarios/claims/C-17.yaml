@@ -3,6 +3,7 @@ name: c-17
 description: >-
   Two replicas diverge below their high watermarks (C-17).
 timeouts: fast
+phase: 0
 duration: 11s
 cluster:
   config:

@@ -3,6 +3,7 @@ name: c-20
 description: >-
   A deposed leader serves a consumer (C-20).
 timeouts: fast
+phase: 0.98
 duration: 30s
 topics:
   - name: orders
@@ -18,4 +19,4 @@ producers:
 consumers:
   - reassignEvery: 5s
 faults:
-  - { pause: b3, at: 3517ms, for: 1773ms }
+  - { pause: b3, at: 3569ms, for: 1773ms }

@@ -2,6 +2,7 @@
 name: c-21-follower
 description: A follower's high watermark moves backward (C-21).
 timeouts: fast
+phase: 0
 duration: 30s
 topics:
   - name: orders

@@ -1,8 +1,9 @@
-# npx --no -- trial run scenarios/claims/C-8.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-8.yaml --seed 2
 name: c-8
 description: >-
   An out-of-sync replica is elected, and the records it lacks are lost (C-8).
 timeouts: fast
+phase: 0.64
 duration: 7s
 cluster:
   zookeeper: 1

@@ -1,9 +1,10 @@
-# npx --no -- trial run scenarios/claims/matrix-C-8-partition.yaml --seed 2
+# npx --no -- trial run scenarios/claims/matrix-C-8-partition.yaml --seed 10
 name: matrix-c-8-partition
 description: >-
   Network partitions lose an acknowledged record (C-8). Shrunk from acks=all, rf=2, min=1, unclean
   elections.
 timeouts: fast
+phase: 0
 duration: 5s
 cluster:
   zookeeper: 1

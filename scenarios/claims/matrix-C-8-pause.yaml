@@ -1,8 +1,9 @@
-# npx --no -- trial run scenarios/claims/matrix-C-8-pause.yaml --seed 1
+# npx --no -- trial run scenarios/claims/matrix-C-8-pause.yaml --seed 2
 name: matrix-c-8-pause
 description: >-
   Pauses lose an acknowledged record (C-8). Shrunk from acks=all, rf=3, min=2, unclean elections.
 timeouts: fast
+phase: 0
 duration: 9s
 cluster:
   zookeeper: 1
