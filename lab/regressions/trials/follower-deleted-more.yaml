@@ -2,6 +2,7 @@ name: follower-deleted-more
 description: A follower has deleted more than its leader.
 timeouts: fast
 kafka: "3.9"
+phase: 0
 duration: 7s
 converge: 1m
 cluster:

@@ -2,6 +2,7 @@ name: group-removed-without-tombstones
 description: A log that mixes two histories has a classic group's tombstone after the members of a consumer group, which removes them.
 timeouts: fast
 kafka: "4.4"
+phase: 0
 duration: 20s
 converge: 1m
 cluster:

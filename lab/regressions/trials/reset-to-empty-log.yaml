@@ -56,4 +56,5 @@ faults:
   - { partition: "ctl1, b1, b4", at: 2309ms, for: 228ms, peers: "ctl2, ctl3, b2, b3", direction: out }
   - { clock-jump: b3, at: 19244ms, by: +515s }
 checkRecovery: true
+phase: 0
 duration: 24s
