@@ -249,3 +249,21 @@ faults: [{ disk-stall: ${target}, at: 2s, for: 6s }]
     expect(runTrial({ scenario, seed: "1" }).violations).toEqual([]);
   },
 );
+
+test.each(["3.9", "4.4"])(
+  "on %s, a broker follows only after it has taken over many partitions",
+  (kafka) => {
+    const text = `
+name: many
+kafka: "${kafka}"
+timeouts: fast
+duration: 5s
+topics:
+  - { name: many, replicas: [${Array(250).fill("[1, 2, 3]")}] }
+  - { name: one, replicas: [[1, 3, 2]] }
+producers: [{ rate: 5, topics: [one] }]
+faults: [{ kill: b1, at: 500ms }]`;
+    const scenario = resolveScenario(parseScenarioFile(text, "many.yaml"), "1");
+    expect(runTrial({ scenario, seed: "1" }).violations).toEqual([]);
+  },
+);

@@ -10,6 +10,9 @@ import { trackBrokers } from "./running-brokers.ts";
 
 const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
+/** The time that a healthy disk takes for one leader epoch checkpoint [EPO-1]. */
+const EPOCH_SYNC = 4 * MILLISECOND;
+
 export const FETCHER_DUTIES = {
   guarantees: {
     FollowersKeepFetching: stepRule(
@@ -34,6 +37,8 @@ interface Fetchers {
   readonly backoff: Micros;
   readonly timeout: Micros;
   readonly links: Map<number, Link>;
+  /** When a healthy disk has synced the epochs of its new leaderships. It starts to follow only then. */
+  syncedAt: Micros;
   isRegistered: boolean;
   isStopping: boolean;
 }
@@ -46,6 +51,7 @@ function fetchersOf({ broker: id, config }: BrokerConfigured): Fetchers {
     timeout:
       Math.max(config["request.timeout.ms"], config["replica.socket.timeout.ms"]) * MILLISECOND,
     links: new Map<number, Link>(),
+    syncedAt: 0,
     isRegistered: false,
     isStopping: false,
   };
@@ -76,6 +82,10 @@ function trackFetchers(
   observers.on("BrokerRegistered", (_, node) => {
     const broker = brokers.get(node);
     if (broker !== undefined) broker.isRegistered = true;
+  });
+  observers.on("BecameLeader", (_, node, at) => {
+    const broker = brokers.get(node);
+    if (broker !== undefined) broker.syncedAt = Math.max(broker.syncedAt, at) + EPOCH_SYNC;
   });
   observers.on("NodeStopping", (_, node) => {
     const broker = brokers.get(node);
@@ -108,7 +118,7 @@ function watchFetchers(context: CheckContext): void {
       const omission = () => `broker ${broker.id} ${what} its leader, broker ${leader},`;
       deadlines.begin(node, leader, {
         since,
-        within: waits ? broker.timeout : broker.backoff,
+        within: waits ? broker.timeout : broker.backoff + Math.max(0, broker.syncedAt - since),
         omission,
       });
     }

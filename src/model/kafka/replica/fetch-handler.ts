@@ -301,10 +301,7 @@ export class FetchHandler implements FetchCompletion {
     const end = isFollower
       ? logEndOffset
       : this.visibleEnd(into.partition as Partition, isolationLevel);
-    if (this.endsWait(log, fetchOffset, end)) {
-      this.#urgent = true;
-      reportStep(log, { kind: "FetchedBeyondLimit" });
-    }
+    if (this.endsWait(log, fetchOffset, end)) this.#respondAtOnce(log);
     if (fetchOffset >= end) return ErrorCode.NONE;
     const isWithheld = this.withholds(into);
     if (into.replica !== undefined)
@@ -335,6 +332,11 @@ export class FetchHandler implements FetchCompletion {
       if (isCut && segment === log.segmentAt(fetchOffset)) into.partialBytes = budget - bytes;
     }
     return ErrorCode.NONE;
+  }
+
+  #respondAtOnce(log: Log): void {
+    this.#urgent = true;
+    reportStep(log, { kind: "FetchedBeyondLimit" });
   }
 
   // --- responses ---------------------------------------------------------------------------------
