@@ -245,8 +245,11 @@ describe("a run does not refute a variant", () => {
     const parts = {
       cluster: { ...CLUSTER, kafka: "3.9", mode: "zookeeper", quorum: 3 },
       settings: { "enable.idempotence": false },
-      workload: { duration: "3s", producers: [{ count: 2, rate: 20 }] },
-      faults: [{ kill: "leader(orders-0)", at: "201ms", for: "2800ms" }],
+      workload: { duration: "3s", producers: [{ rate: 20 }] },
+      faults: [
+        { loss: "leader(orders-0)", rate: "20%", at: "100ms", for: "100ms" },
+        { kill: "leader(orders-0)", at: "202ms", for: "2800ms" },
+      ],
     };
     const { failed, numSkips } = check(parts, predicate, {
       numRuns: 40,

@@ -31,9 +31,9 @@ const SHOWN: { readonly [id in OfTransactions]: readonly [scenario: string, seed
   "decided-commit-aborted-at-failover": ["transfers", 9],
   "open-transaction-inherited": ["stream-application", 6],
   "fenced-end-answered-as-success": ["transfers", 7],
-  "transactional-offsets-count-at-once": ["stream-application", 30],
-  "offsets-of-aborted-transactions-count": ["stream-application", 8],
-  "transactional-commits-unfenced": ["stream-application", 8],
+  "transactional-offsets-count-at-once": ["stream-application", 77],
+  "offsets-of-aborted-transactions-count": ["stream-application", 64],
+  "transactional-commits-unfenced": ["stream-application", 23],
 };
 
 const UNMODIFIED = new Map<string, string>();
