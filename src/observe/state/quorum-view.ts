@@ -7,7 +7,11 @@
  * records are then dropped from the sequence.
  */
 import type { QuorumRole } from "../../model/kafka/quorum/observations.ts";
-import { endOfBatch, type MetadataBatch } from "../../model/protocol/metadata-records.ts";
+import {
+  endOfBatch,
+  type MetadataBatch,
+  type MetadataRecord,
+} from "../../model/protocol/metadata-records.ts";
 import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
 
@@ -23,6 +27,8 @@ export class VoterView {
   hasRole = false;
   /** Whether it can vote with its current disk. */
   hasVote = true;
+  /** True if any voter set that lists it means a disk that it no longer has [KRA-27]. */
+  hasNewDisk = false;
   /** Its whole log, as observed. */
   readonly log: MetadataBatch[] = [];
   /** When its process last started, or -1 if never. */
@@ -37,6 +43,13 @@ export class VoterView {
   get endOffset(): number {
     const last = this.log[this.log.length - 1];
     return last === undefined ? 0 : endOfBatch(last);
+  }
+
+  /** The latest voter set in its log, which applies even if it is uncommitted. Null if there is none. */
+  get knownVoters(): number[] | null {
+    const isSet = (record: MetadataRecord): boolean => record.type === "Voters";
+    const set = this.log.findLast(({ records }) => records.some(isSet))?.records.findLast(isSet);
+    return set?.type === "Voters" ? set.voters.map(({ voterId }) => voterId) : null;
   }
 
   /** Truncates the log and returns the removed batches. */
@@ -77,7 +90,9 @@ export class QuorumView {
     observers.on("QuorumRoleChanged", (o, node) => {
       const { role, epoch, leader } = o;
       const hasVote = o.isObserver !== true;
-      Object.assign(this.voter(o.controller), { node, role, epoch, leader, hasVote });
+      const voter = Object.assign(this.voter(o.controller), { node, role, epoch, leader, hasVote });
+      // An observer that is still listed as a voter is listed with its previous disk.
+      if (voter.knownVoters?.includes(voter.id) ?? true) voter.hasNewDisk = !hasVote;
     });
     observers.on("QuorumVotersChanged", ({ voters }) => {
       for (const id of voters) if (!this.voterIds.includes(id)) this.voter(id).hasVote = true;
@@ -109,7 +124,16 @@ export class QuorumView {
     }
     observers.on("MetadataAppended", ({ controller, batches }, node) => {
       writing.get(node)?.splice(0);
-      this.voter(controller).log.push(...batches);
+      const voter = this.voter(controller);
+      const changesVoters =
+        voter.role === "leader" &&
+        batches.some(({ records }) => records.some(({ type }) => type === "Voters"));
+      const before = changesVoters ? voter.knownVoters : null;
+      voter.log.push(...batches);
+      if (before === null) return;
+      // A leader adds a voter with its current disk.
+      for (const id of voter.knownVoters ?? [])
+        if (!before.includes(id)) this.voter(id).hasNewDisk = false;
     });
     observers.on("MetadataTruncated", ({ controller, to }) => {
       if (controller >= 0) this.voter(controller).cutTo(to);

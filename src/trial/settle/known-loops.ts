@@ -1,7 +1,7 @@
 /** Finds the loops between two nodes that Kafka has too. */
 
 import type { CheckName } from "../../checks/catalogue.ts";
-import { blockingVoters } from "../../checks/causes/quorum/voters-without-disks.ts";
+import { lostMajority } from "../../checks/causes/quorum/voters-without-disks.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import { brokerName, controllerName } from "../../observe/state/roles.ts";
@@ -59,11 +59,9 @@ export function slowDownFutileVotes(
   { quorum }: ClusterView,
   guard: LivelockGuard,
 ): void {
-  world.observers.on("QuorumRoleChanged", ({ isObserver }) => {
-    // A voter with a new disk returns as an observer.
-    if (isObserver !== true) return;
-    const gone = blockingVoters(quorum);
-    for (const voter of quorum.voterIds.filter((id) => !gone.includes(id))) {
+  world.observers.on("QuorumRoleChanged", () => {
+    const { candidates = [], gone = [] } = lostMajority(quorum) ?? {};
+    for (const voter of candidates) {
       for (const id of gone) {
         const [from, to] = [voter, id].map((one) => world.nodeNamed(controllerName(one)));
         if (from !== undefined && to !== undefined) guard.slowDown({ from, to }, FUTILE_VOTES);
