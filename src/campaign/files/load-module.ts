@@ -8,7 +8,9 @@ import { defineVariant } from "../../trial/variant/variant.ts";
 import { orElse } from "../../util/or-else.ts";
 import { CompiledModule } from "./compiled-module.ts";
 import { checkImports, type Link } from "./missing-imports.ts";
+import { relativePath } from "./paths.ts";
 import { isEsModule, isOnlyTypes, resolveImport } from "./resolve-import.ts";
+import { decodeText, isUtf16 } from "./text-file.ts";
 import { effectImports, typeImports } from "./written-imports.ts";
 
 interface Module {
@@ -33,9 +35,15 @@ const KAFKA_TRIAL = new Proxy(
   },
 );
 
-/** Returns null if there is no such file. Line endings depend on the checkout, so they do not count. */
+/**
+ * Returns null if there is no such file. Line endings depend on the checkout, so they do not count. UTF-8 is
+ * read as Node reads it, because stored digests depend on that. Throws UsageError for invalid UTF-16.
+ */
 export function sourceAt(path: string): string | null {
-  return orElse(() => readFileSync(path, "utf8").replaceAll("\r\n", "\n"), null);
+  const bytes = orElse(() => readFileSync(path), null);
+  if (bytes === null) return null;
+  const text = isUtf16(bytes) ? decodeText(bytes, relativePath(".", path)) : bytes.toString();
+  return text.replaceAll("\r\n", "\n");
 }
 
 /** One evaluation of a file and of the user's files that it imports. Installed packages are left to Node. */

@@ -49,6 +49,11 @@ export function decodeText(bytes: Uint8Array, argument: string): string {
   return new TextReader(argument).read(bytes, true);
 }
 
+/** True if the bytes start as UTF-16 does, with a byte order mark or without one. */
+export function isUtf16(bytes: Uint8Array): boolean {
+  return (getBOMEncoding(bytes) ?? "utf-8") !== "utf-8" || bytes.subarray(0, 2).includes(0);
+}
+
 /**
  * Calls `visit` with each line until it returns false. Handles files larger than the maximum string
  * length. Throws UsageError if the file is not text.

@@ -4,18 +4,29 @@
  * The hook is called directly. Through `require`, it fails on Deno, is bypassed on Bun, and cannot find a
  * package that has only an `import` entry.
  */
-import { accessSync, constants, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import {
+  accessSync,
+  constants,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { extname, join } from "node:path";
 import { compileFunction, runInThisContext } from "node:vm";
 import type * as Tsx from "tsx/cjs/api";
 import { orElse } from "../../util/or-else.ts";
 import { foldersAbove, relativePath } from "./paths.ts";
+import { isUtf16 } from "./text-file.ts";
 
 /** Returns code with an inline source map, or the text itself if it is plain CommonJS. */
 export function compileWithTsx(path: string, text: string): string {
   // tsx goes by the extension, and takes a question mark for the start of a query.
   if (!/^[^?]*\.([cm]?[jt]s|[jt]sx)$/.test(path)) return compileCopy(path, text);
+  // tsx reads only UTF-8.
+  if (isUtf16(readFileSync(path))) return compileCopy(path, text, extname(path));
   try {
     const code = runHook(path, path);
     // tsx passes CommonJS on without parsing it.
@@ -29,12 +40,12 @@ export function compileWithTsx(path: string, text: string): string {
   }
 }
 
-/** Compiles the text as TypeScript, whatever its file is called. */
-function compileCopy(path: string, text: string): string {
+/** Compiles the text as a file with this extension, whatever its own file is called. */
+function compileCopy(path: string, text: string, extension = ".ts"): string {
   const folder = mkdtempSync(join(tmpdir(), "trial-module-"));
   try {
-    writeFileSync(join(folder, "copy.ts"), text);
-    return runHook(join(folder, "copy.ts"), path);
+    writeFileSync(join(folder, `copy${extension}`), text);
+    return runHook(join(folder, `copy${extension}`), path);
   } catch (error) {
     throw asSyntaxError(error, path);
   } finally {

@@ -1,6 +1,6 @@
 /** A variant means what it means when tsx runs it as an ES module. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -29,6 +29,27 @@ it.each(Object.entries(VALID))("computes the same value as tsx: %s", (_, project
   const { status, stdout, stderr } = underTsx(path);
   expect(status, stderr).toBe(0);
   expect(JSON.stringify(loadVariant(path).variant.joinIsr())).toBe(stdout.trim());
+});
+
+it.each([
+  ["little-endian", "unusual names", (bytes) => bytes],
+  ["big-endian", "import attributes", (bytes) => bytes.swap16()],
+  ["little-endian", "sloppy CommonJS", (bytes) => bytes],
+])("reads files in %s UTF-16 as it reads them in UTF-8: %s", (_, name, ordered) => {
+  const plain = loadVariant(write(VALID[name]));
+  const path = write(VALID[name]);
+  for (const file of ["main.ts", ...Object.keys(VALID[name][1])]) {
+    const own = join(dirname(path), file);
+    writeFileSync(own, ordered(Buffer.from(`\ufeff${readFileSync(own, "utf8")}`, "utf16le")));
+  }
+  const { variant, digest } = loadVariant(path);
+  expect([variant.joinIsr(), digest]).toEqual([plain.variant.joinIsr(), plain.digest]);
+});
+
+it("names the encoding of a file in UTF-16 without a byte order mark", () => {
+  const path = write(["const value = 5;"]);
+  writeFileSync(path, readFileSync(path, "utf8"), "utf16le");
+  expect(() => loadVariant(path)).toThrow(/main\.ts:1: .*UTF-16.* Save the file as UTF-8/);
 });
 
 it.each(Object.entries(MISSPELLED))("rejects a missing %s, as tsx does", (_, project) => {
