@@ -1,10 +1,11 @@
 /** Runs a stored failure again in a campaign, and says what became of it. */
 
-import { mayRunOtherCode } from "../../analysis/replay/earlier-model.ts";
+import { mayBeFixedByCode } from "../../analysis/replay/earlier-model.ts";
 import { type FailureFile, parseFailureFile } from "../../analysis/replay/failure-file.ts";
 import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
 import { twinOptions } from "../../analysis/twins/twin.ts";
 import { hasDemands, unmetDemands } from "../../trial/failure/requirements.ts";
+import type { TrialResult } from "../../trial/result.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import { DEFAULT_VARIATIONS, planAsRun, variationsOf } from "../twins/variations.ts";
 import { variantDigest } from "../variants/variant-files.ts";
@@ -24,8 +25,11 @@ export function rerunStored(
   const failedAgain = isFailure(trial) || missesDemand(recorded, trial);
   const sameFingerprint = trial.fingerprint === recorded.fingerprint;
   const rerun = { file, failedAgain, sameFingerprint, isExtra: true };
-  if (failedAgain || !onlyModelHasChanged(recorded)) return { ...trial, rerun };
-  const varied = failingVariation(recorded, run, backend);
+  if (failedAgain || !isFailureOfEarlierModel(recorded)) return { ...trial, rerun };
+  // A summary lacks the plan, and what the applications did.
+  const result = runTrial({ ...recordedOptions(recorded), ...backend });
+  if (mayBeFixedByCode(recorded, result)) return { ...trial, rerun };
+  const varied = failingVariation(recorded, result, run);
   return varied === null
     ? { ...trial, rerun: { ...rerun, isUnrepeatable: true } }
     : { ...varied, rerun: { ...rerun, failedAgain: true } };
@@ -39,22 +43,16 @@ function missesDemand(recorded: FailureFile, trial: TrialSummary): boolean {
 }
 
 /** A trial that passed when it was recorded, or was only inconclusive, has no failure to look for. */
-function onlyModelHasChanged(file: FailureFile): boolean {
+function isFailureOfEarlierModel(file: FailureFile): boolean {
   return (
     file.isOfEarlierModel === true &&
     (file.verdict === "violated" || hasDemands(file)) &&
-    !mayRunOtherCode(file) &&
     variantDigest(file.variant) === file.variantDigest
   );
 }
 
-function failingVariation(
-  file: FailureFile,
-  run: Run,
-  backend: Partial<TrialOptions>,
-): TrialSummary | null {
-  // A summary lacks the plan.
-  const plan = planAsRun(file, runTrial({ ...recordedOptions(file), ...backend }));
+function failingVariation(file: FailureFile, result: TrialResult, run: Run): TrialSummary | null {
+  const plan = planAsRun(file, result);
   const twins = variationsOf({ ...file, plan }, new Map(), []);
   for (let tried = 0; tried < DEFAULT_VARIATIONS; tried++) {
     const twin = twins.next().value;

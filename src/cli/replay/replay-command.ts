@@ -1,7 +1,7 @@
 /** `trial replay`: repeats the trial in a failure file, and reports whether it still runs the same way. */
 
 import { formatChange } from "../../analysis/replay/changed-scenario.ts";
-import { mayRunOtherCode, OF_EARLIER_MODEL } from "../../analysis/replay/earlier-model.ts";
+import { mayBeFixedByCode, OF_EARLIER_MODEL } from "../../analysis/replay/earlier-model.ts";
 import { Exposure } from "../../analysis/replay/exposure.ts";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
@@ -146,7 +146,7 @@ async function replayFailure(
     differences.push(`${file.variant} has changed since the recording, and runs as it is now`);
   const below = [
     field("Replayed", compareWithRecording(file, result)),
-    ...items("Note", file.isOfEarlierModel ? [earlierModelNote(replay)] : []),
+    ...items("Note", file.isOfEarlierModel ? [earlierModelNote(replay, verdict)] : []),
     ...items("Changed", differences),
   ];
   const commands = [...replayCommands(path, options), ...newestCommands(result, path, options)];
@@ -172,27 +172,33 @@ async function replayFailure(
 }
 
 /** The part of the screen that a list of replays shows. */
-function briefLines(
-  { file, result, hasFailed }: Replay,
-  { decision, summary, variations }: ReplayVerdict,
-): string[] {
+function briefLines(replay: Replay, verdict: ReplayVerdict): string[] {
+  const { file, result, hasFailed } = replay;
+  const { decision, summary, variations } = verdict;
   const isVaried = variations !== null && decision.status !== "inconclusive";
   return [
     isVaried ? describeVariations(variations) : (decision.failed[0]?.reason ?? summary.headline),
     ...(decision.status === "inconclusive"
       ? decision.untested.slice(0, 1).map(({ remedy }) => remedy)
       : []),
+    ...(isUnprovenPass(replay, verdict) ? [earlierModelNote(replay, verdict)] : []),
     ...(hasFailed ? [] : ["this file records no failure"]),
     ...summary.rows.flatMap(({ role, lines }) => (role === "property" ? lines : [])),
     ...result.warnings.filter((warning) => !file.warnings?.includes(warning)),
   ];
 }
 
-function earlierModelNote({ file, result }: Replay): string {
-  const caveat = mayRunOtherCode(file, result.dependencies)
-    ? ", so a pass shows a fix only if you have changed your code since"
-    : "";
-  return OF_EARLIER_MODEL + caveat;
+/** The former code cannot be run, so nothing shows whether it would pass on today's model too. */
+function isUnprovenPass(replay: Replay, { decision }: ReplayVerdict): boolean {
+  const { file, result, hasFailed, hasOtherCode } = replay;
+  if (!file.isOfEarlierModel || !hasFailed || decision.exitCode !== 0) return false;
+  return hasOtherCode || mayBeFixedByCode(file, result);
+}
+
+function earlierModelNote(replay: Replay, verdict: ReplayVerdict): string {
+  if (!isUnprovenPass(replay, verdict)) return OF_EARLIER_MODEL;
+  const tested = `the recorded faults${verdict.variations === null ? "" : " and their variations"}`;
+  return `${OF_EARLIER_MODEL}. Today's code passes ${tested}, which does not show that it fixed the failure`;
 }
 
 function recordingJson(file: FailureFile, result: TrialResult): object {

@@ -1,6 +1,6 @@
 /** Decides whether a replayed failure remains, is fixed, or was not tested. */
 
-import { mayRunOtherCode, NO_LONGER_OCCURS } from "../../analysis/replay/earlier-model.ts";
+import { mayBeFixedByCode, NO_LONGER_OCCURS } from "../../analysis/replay/earlier-model.ts";
 import { Exposure } from "../../analysis/replay/exposure.ts";
 import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
 import { RecordTimes } from "../../analysis/replay/record-times.ts";
@@ -120,8 +120,7 @@ async function isGoneByItself(
   io: Io,
 ): Promise<boolean> {
   const { file, trial, result, formerScenario, recordedVariant: variant } = replay;
-  if (!file.isOfEarlierModel || replay.hasOtherCode || mayRunOtherCode(file, result.dependencies))
-    return false;
+  if (!file.isOfEarlierModel || replay.hasOtherCode || mayBeFixedByCode(file, result)) return false;
   if (replay.changes.length === 0) return true;
   const asRecorded = { ...(control?.trial ?? trial), variant };
   const unchanged = {
