@@ -60,10 +60,11 @@ function withFailures(
   const { status, headline, rows } = summary;
   if (decided === "violated")
     return { ...summary, rows: [{ label: "Unmet", lines: failures }, ...rows] };
-  const isOrdinary = status === "passed" || status === "expected";
   // The trial's own headline starts with the figure that failed, and goes on with the other harms.
   if (summary.isAboutDemand && failures.length === 1) return { ...summary, hasFailed: true };
-  const result = isOrdinary ? headline : `${headline} (${status.replace("-", " ")})`;
+  // The rows name a known bug, which need not have caused the harm that the headline ends with.
+  const result =
+    status === "inconclusive" || status === "violated" ? `${headline} (${status})` : headline;
   return {
     ...summary,
     hasFailed: true,

@@ -36,14 +36,18 @@ export interface Printing {
   readonly verbose: boolean;
 }
 
-/** The rows about damage, stuck clients and waivers, in the order of their worst findings. */
-export function damageRows(printing: Printing): SummaryRow[] {
+/**
+ * The rows about damage, stuck clients and waivers, in the order of their worst findings. `hasOtherCause` says
+ * that no waiver explains the first line.
+ */
+export function damageRows(printing: Printing, hasOtherCause = false): SummaryRow[] {
   const { result, findings } = printing;
   const [first] = findings;
   const tier = first && tierOf(first, result);
   const flaws = flawPhrases(result);
   // Nothing links an application's flaw to a waiver, unless its own check reports it.
   const isCause =
+    !hasOtherCause &&
     first?.kind === "waived" &&
     result.verdict === "held" &&
     (flaws.length === 0 || tier === "severe" || tier === "damage");
@@ -114,7 +118,10 @@ function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow
   if (first.stuck) return { label, lines: stuckLines(parts, printing) };
   const { isReadBackSkipped } = printing.result.outcome;
   if (first.figure === "unreadable" && isReadBackSkipped)
-    return { label: "Unchecked", lines: [`${grouped(amountOf(parts))}: no final read was tried`] };
+    return {
+      label: "Unchecked",
+      lines: [`${grouped(amountOf(parts))}: no final read was completed`],
+    };
   const keyOf = ({ figure, cause, records }: TrialFinding): string =>
     `${figure} ${cause?.name} ${printing.verbose && `${cause?.reason} ${records?.partition}`}`;
   const lines = [...groupBy(parts, keyOf).values()].map((same) => {

@@ -7,7 +7,7 @@ import { formatFollowed } from "../../trial/applications/followed.ts";
 import { findingsOf, type TrialFinding } from "../../trial/failure/findings.ts";
 import { failedSends, formatRecords, formatWritten, HARMS } from "../../trial/failure/harms.ts";
 import { tierOf } from "../../trial/failure/ranking.ts";
-import { knownBugsOf } from "../../trial/judge/status-rules.ts";
+import { endedBeforeReadBack, knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import type { OutsideFinding, TrialResult } from "../../trial/result.ts";
 import { distinctBy } from "../../util/group-by.ts";
@@ -48,11 +48,7 @@ export function headlineOf(result: SummaryInput, findings = findingsOf(result)):
 /** Words the clients that never recovered, and all damage other than a loss. */
 function lastingHarms(result: SummaryInput, findings: readonly TrialFinding[]): string[] {
   const { outcome } = result;
-  // Records that the trial never read back are unchecked, which is no harm.
-  const counts =
-    outcome.isReadBackSkipped && result.verdict !== "held"
-      ? { ...outcome, unreadable: 0 }
-      : outcome;
+  const counts = endedBeforeReadBack(result) ? { ...outcome, unreadable: 0 } : outcome;
   const damage = [
     ...flawPhrases(result),
     ...damagePhrases(counts, (figure) => amountPhrase(figure, result, findings)),

@@ -10,7 +10,9 @@ import { formatTime } from "../../sim/index.ts";
 import { formatWork } from "../../trial/applications/work.ts";
 import { findingsOf, type Requirements } from "../../trial/failure/findings.ts";
 import { formatHealth, formatRedundancy } from "../../trial/failure/health.ts";
+import type { TrialFinding } from "../../trial/failure/trial-finding.ts";
 import { failsRun } from "../../trial/failure/trial-finding.ts";
+import { excusedConditions } from "../../trial/gate/question.ts";
 import { changeCoverageOf, otherTrialOf } from "../../trial/judge/change-coverage.ts";
 import { possibleBugsOf } from "../../trial/judge/possible-bugs.ts";
 import type { Backlog, Outcome } from "../../trial/outcome/outcome.ts";
@@ -95,7 +97,7 @@ export function summarize(
   const rows = [
     ...openingRows(result, verbose),
     ...table,
-    ...damageRows(printing),
+    ...damageRows(printing, failsWithoutBugs(result, about)),
     { label: "Your variant", lines: variantLines(result.variantReport, verbose) },
     ...guaranteeRows(result, required.property?.unevaluated),
     { label: "No effect", lines: verbose ? idleFaultLines(result) : [] },
@@ -138,6 +140,13 @@ export function summarize(
     ...(isRestated && about.figure === findings[0]?.figure && { isAboutDemand: true }),
     rows: rows.filter(({ lines }) => lines.some((line) => line !== "")),
   };
+}
+
+/** True if a trial with a known bug meets a `--fail-on` condition even without that bug's harm. */
+function failsWithoutBugs(result: SummaryInput, about: TrialFinding | undefined): boolean {
+  if (result.status !== "known-bug" || about?.condition === undefined) return false;
+  const question = { failOn: [about.condition], allowKnownBugs: true };
+  return excusedConditions(question, result).length === 0;
 }
 
 /** The rows that precede the harms: what failed, and what qualifies the whole result. */

@@ -101,7 +101,7 @@ export class ClusterRecords {
       facts: clusterFacts(this.#scenario),
       watch: this.#watch,
       faults: [],
-      final: { hasRead: () => true, hasBegun: true },
+      final: { hasRead: () => true, hasEnded: true },
       deletions: this.#deletions,
       metadataAges: metadataAges(this.#scenario),
       end: driver.world.now,

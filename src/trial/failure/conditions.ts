@@ -2,7 +2,7 @@
 
 import { isCheck } from "../../checks/catalogue.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
-import { areSuspected, knownBugsOf } from "../judge/status-rules.ts";
+import { areSuspected, endedBeforeReadBack, knownBugsOf } from "../judge/status-rules.ts";
 import { HARM_NAMES, type HarmName } from "../outcome/harm-names.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import { formatMemberOutage } from "../phrases.ts";
@@ -104,7 +104,8 @@ export function harmOf(failOn: FailOn): { harm: HarmName; limit: number } | null
     : { harm: failOn.of, limit: failOn.moreThan ?? 0 };
 }
 
-export interface FailOnInput extends Pick<TrialResult, "outside" | "followed" | "znodes"> {
+export interface FailOnInput
+  extends Pick<TrialResult, "verdict" | "outside" | "followed" | "znodes"> {
   readonly outcome: Outcome | null;
 }
 
@@ -120,14 +121,20 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
   const { outcome, outside } = trial;
   if (outcome === null) return null;
   const { scope } = failOn;
-  if (scope === undefined) return brokenIn(failOn, trial, outcome);
+  const isUnchecked = failOn.of === "loss" && endedBeforeReadBack(trial);
+  const shown = (own: Outcome): Outcome => (isUnchecked ? { ...own, unreadable: 0 } : own);
+  if (scope === undefined) return brokenIn(failOn, trial, shown(outcome));
   const [observed] = outcomesIn(scope, outcome).flatMap(
-    (own) => brokenIn(failOn, { outside, outcome: own }, own) ?? [],
+    (own) => brokenIn(failOn, { outside }, shown(own)) ?? [],
   );
   return observed === undefined ? null : `in ${scope}, ${observed}`;
 }
 
-function brokenIn(failOn: FailOn, trial: FailOnInput, outcome: Outcome): string | null {
+function brokenIn(
+  failOn: FailOn,
+  trial: Omit<FailOnInput, "verdict" | "outcome">,
+  outcome: Outcome,
+): string | null {
   if (failOn.of === "health") {
     const measure = HEALTH[failOn.measure];
     const health = healthOf(outcome);

@@ -127,7 +127,7 @@ export function formatRecords(
   count = counts[figure] ?? 0,
 ): string {
   if (figure === "unreadable" && counts.isReadBackSkipped)
-    return `${plural(count, "record")} not checked because no final read was tried`;
+    return `${plural(count, "record")} not checked because no final read was completed`;
   if (figure !== "lost") return `${plural(count, "record")} ${FATES[figure]}`;
   return `${grouped(count)} of ${formatWritten(counts)} ${count === 1 ? "was" : "were"} lost`;
 }

@@ -10,6 +10,7 @@ import { type FailOn, isOfReaders, parseFailOn } from "../failure/conditions.ts"
 import { failedSends } from "../failure/harms.ts";
 import { conditionsIn } from "../failure/requirements.ts";
 import { outcomesIn } from "../failure/scope.ts";
+import { endedBeforeReadBack } from "../judge/status-rules.ts";
 import { unsentByUser } from "../outcome/health/load.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
@@ -39,6 +40,7 @@ export function untestedConditions(
     if (empty !== null)
       return { ...(missingClients(condition, result.scenario) ?? empty), isOnceEnough: true };
     if (condition.of === "health") return healedWhileUnhealthy(condition, result);
+    if (condition.of === "loss") return unreadRecords(result);
     if (condition.of === "duplicate") return equalRecords(result);
     if (condition.of === "failed-send") return overfullSocket(condition, result);
     if (condition.of === "unavailable")
@@ -135,6 +137,14 @@ function skippedRecords({ scope }: FailOn, { outcome }: Trial): Lack | null {
   return {
     reason: `maxOpen skipped ${plural(skipped, "record")}, whose latency is unknown`,
     remedy: "Remove maxOpen",
+  };
+}
+
+function unreadRecords(trial: Trial): Lack | null {
+  if (!endedBeforeReadBack(trial)) return null;
+  return {
+    reason: "the trial ended before its records were read back",
+    remedy: "Run another seed",
   };
 }
 

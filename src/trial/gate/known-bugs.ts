@@ -4,12 +4,13 @@ import { ENSEMBLE } from "../../checks/waivers/groups-of-checks.ts";
 import { type FailedRequirement, failed } from "../../scenario/requirement.ts";
 import { plural } from "../../util/numbers.ts";
 import type { HarmedRecords } from "../judge/lost-records.ts";
+import { endedBeforeReadBack } from "../judge/status-rules.ts";
 import { HARM_OF_FIGURE, RECORD_FIGURES } from "../outcome/harm-names.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
 import { NO_LOSS_TO_BUGS } from "./decide.ts";
 
-type Harmed = Pick<TrialResult, "outcome" | "outside" | "harmedRecords" | "znodes">;
+type Harmed = Pick<TrialResult, "verdict" | "outcome" | "outside" | "harmedRecords" | "znodes">;
 
 const isStall = hasHarm("stall");
 
@@ -36,14 +37,16 @@ function bugOfZnodes(trial: Harmed): string | undefined {
 export function lossToBugs(trial: Harmed, expected: readonly string[] = []): FailedRequirement[] {
   const counts = (bug: string | undefined): bug is string =>
     bug !== undefined && !expected.includes(bug);
-  const parts = recordsOfBugs(trial).filter(
-    ({ figure, cause }) => HARM_OF_FIGURE[figure] === "loss" && counts(cause?.name),
-  );
+  const parts = recordsOfBugs(trial)
+    .filter(({ figure, cause }) => HARM_OF_FIGURE[figure] === "loss" && counts(cause?.name))
+    .filter(({ figure }) => figure === "lost" || !endedBeforeReadBack(trial));
   const bugs = [...parts.map(({ cause }) => cause?.name), bugOfZnodes(trial)].filter(counts);
   if (bugs.length === 0) return [];
   const records = parts.reduce((sum, part) => sum + part.records, 0);
   const what = records === 0 ? "writes to ZooKeeper" : plural(records, "record");
-  const reason = `${[...new Set(bugs)].join(" and ")} lost ${what}`;
+  const isUnreadable = records > 0 && parts.every(({ figure }) => figure === "unreadable");
+  const harm = isUnreadable ? `left ${what} unreadable` : `lost ${what}`;
+  const reason = `${[...new Set(bugs)].join(" and ")} ${harm}`;
   return [failed({ kind: "check", name: NO_LOSS_TO_BUGS }, reason)];
 }
 

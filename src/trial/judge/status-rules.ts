@@ -67,6 +67,11 @@ function isDamaged(outcome: Outcome | null): boolean {
   );
 }
 
+/** True if the trial ended before it could read its records back. They are then unchecked, and not lost. */
+export function endedBeforeReadBack(trial: Pick<StatusInput, "verdict" | "outcome">): boolean {
+  return trial.verdict !== "held" && trial.outcome?.isReadBackSkipped === true;
+}
+
 /** Returns the distinct known bugs behind a trial's waived findings. */
 export function knownBugsOf({ outside }: Pick<StatusInput, "outside">): KnownBug[] {
   const bugs = outside.flatMap(({ bug }) => bug ?? []);

@@ -35,7 +35,7 @@ export interface Outcome {
   readonly lostUnconfirmed?: number;
   /** Acknowledged records in partitions that could not be read to the end. */
   readonly unreadable: number;
-  /** Present if no final read was tried. `unreadable` then counts unchecked records, not damage. */
+  /** Present if no final read was completed. `unreadable` then counts unchecked records, not damage. */
   readonly isReadBackSkipped?: true;
   /** Acknowledged records removed by retention, compaction or an operator. */
   readonly deleted: number;

@@ -49,7 +49,7 @@ export interface TallyParts
   extends Omit<Circumstances, "errors" | "noWrites" | "stuck" | "readersEnd"> {
   readonly ops: HistoryTable;
   readonly phases: readonly TrialPhase[];
-  readonly final: Pick<FinalReads, "hasRead" | "hasBegun">;
+  readonly final: Pick<FinalReads, "hasRead" | "hasEnded">;
   readonly health?: HealthWatch;
   /** The sessions of the `zookeeperClients`. */
   readonly sessions?: readonly SessionHistory[];
@@ -267,7 +267,7 @@ export class Tally {
       lost: sum("lost"),
       ...(lostUnconfirmed > 0 && { lostUnconfirmed }),
       unreadable: sum("unreadable"),
-      ...(sum("unreadable") > 0 && !this.#parts.final.hasBegun && { isReadBackSkipped: true }),
+      ...(sum("unreadable") > 0 && !this.#parts.final.hasEnded && { isReadBackSkipped: true }),
       deleted: records.deleted,
       duplicated: sum("duplicated"),
       outOfOrder: sum("outOfOrder"),

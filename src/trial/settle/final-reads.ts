@@ -99,9 +99,9 @@ export class FinalReads {
     return sum;
   }
 
-  /** False if the trial ended early, or if no partition was left to read. */
-  get hasBegun(): boolean {
-    return this.#partitions.length > 0;
+  /** False if the trial ended before the reads did, or if no partition was left to read. */
+  get hasEnded(): boolean {
+    return this.#ends.size > 0;
   }
 
   get complete(): boolean {

@@ -1,0 +1,68 @@
+/** A known bug is blamed only for harm that was observed, and that it caused. */
+import { expect, test } from "vitest";
+import { withDecision } from "../../analysis/summary/decided-summary.ts";
+import { formatSummary, summarize } from "../../analysis/summary/summary.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { sized } from "../../util/testing/samples.ts";
+import { runTrial } from "../trial.ts";
+import { decideTrial } from "./question.ts";
+
+const optionsOf = (text) => ({
+  scenario: resolveScenario(parseScenarioFile(text, "case.yaml"), "1"),
+  seed: "1",
+});
+
+test("a trial that is cut short at any event has lost no records that it did not read", () => {
+  // The only replica returns with its disk, but a bug keeps the partition offline.
+  const options = optionsOf(`kafka: 4.4
+timeouts: fast
+duration: 8s
+converge: 10s
+cluster: { controllers: 1 }
+topics: [{ name: events, replicas: [[1, 2, 3]], config: { min.insync.replicas: 2 } }]
+producers: [{ rate: 5 }]
+admin: [{ at: 2s, reassign: events-0, to: [2] }]
+faults: [{ kill: b2, at: 5s, for: 1s }]`);
+  const whole = runTrial(options);
+  expect(decideTrial({}, whole)).toMatchObject({
+    exitCode: 1,
+    failed: [{ reason: expect.stringMatching(/ left \d+ records unreadable$/) }],
+  });
+  const cuts = sized(8, 100);
+  const results = Array.from({ length: cuts }, (_, i) => {
+    const maxEvents = Math.floor((whole.events * (i + 1)) / cuts) - 1;
+    return runTrial({ ...options, limits: { maxEvents } });
+  });
+  const isBlamed = ({ cause }) => cause?.status === "known-bug";
+  expect(results.some(({ harmedRecords }) => harmedRecords.some(isBlamed))).toBe(true);
+  for (const result of results) {
+    for (const failOn of [[], ["loss"], ["events:loss"]])
+      expect(decideTrial({ failOn }, result)).toMatchObject({ exitCode: 2, failed: [] });
+  }
+});
+
+test.each([
+  ["{ kill: brokers, at: 13s, for: 5s }", "unavailable>3s"],
+  ["{ pause: b2, at: 13s, for: 5s }", "p99>200ms"],
+])("a harmless bug is not named as the cause of what %s does", (fault, condition) => {
+  const result = runTrial(
+    optionsOf(`timeouts: fast
+duration: 20s
+cluster: { zookeeper: 1, brokers: 4 }
+topics: [{ name: orders, replicas: [[2, 1, 3]], config: { min.insync.replicas: 2 } }]
+producers: [{ rate: 5 }]
+faults:
+  - { new-address: b4, at: 1s, for: 11s, down: 1s, old: reused, stale: brokers }
+  - ${fault}
+admin:
+  - { at: 10s, reassign: orders-0, to: [2, 1, 3, 4] }
+  - { at: 11s, cancel-reassignment: orders-0 }`),
+  );
+  const screenOf = (question) =>
+    formatSummary(withDecision(summarize(result, false, question), decideTrial(question, result)));
+  const screen = screenOf({ failOn: [condition], allowKnownBugs: true });
+  expect(screen).toMatch(/^FAILED .*Waived +misrouted-stop/s);
+  expect(screen).not.toMatch(/\(known bug\)|Cause/);
+  expect(screenOf({ failOn: ["known-bug"] })).toMatch(/Cause +misrouted-stop/);
+});
