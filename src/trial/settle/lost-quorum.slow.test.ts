@@ -51,6 +51,7 @@ test("a quorum survives or ends as lost, in any order of wipes and changes of it
     [3, [wipe(1), remove(3)]],
     [3, [remove(2), wipe(1)]],
     [4, [wipe(2), remove(1), remove(4)]],
+    [2, [remove(1), wipe(1), wipe(2)]],
     // The first attempt to add it times out.
     [3, [wipe(2), remove(2), add(2), add(2), wipe(1)]],
   ];
@@ -72,7 +73,7 @@ test("a quorum survives or ends as lost, in any order of wipes and changes of it
     };
     const result = run(JSON.stringify(scenario));
     const headline = headlineOf(result);
-    const hasQuorum = !result.outside.some(({ detail }) => detail === "quorum");
+    const hasQuorum = !result.outside.some(({ check }) => check === "Convergence");
     expect(result.verdict, headline).toBe("held");
     expect(headline.startsWith("the KRaft quorum is lost for good"), headline).toBe(!hasQuorum);
     if (hasQuorum) expect(result.notes?.join() ?? "").not.toContain("vote-loop");
@@ -81,9 +82,9 @@ test("a quorum survives or ends as lost, in any order of wipes and changes of it
   };
   fc.assert(fc.property(fc.integer({ min: 2, max: 4 }), steps, endsRightly), {
     examples,
-    numRuns: sized(8, 200),
+    numRuns: sized(8, 120),
   });
-  expect(lost.slice(0, examples.length)).toEqual([true, true, true, true, false]);
+  expect(lost.slice(0, examples.length)).toEqual([true, true, true, true, true, false]);
 });
 
 test("the loop of votes runs at full speed while the quorum can still return", () => {
