@@ -19,6 +19,7 @@ const ATTEMPT = 100 * MILLISECOND;
 
 const FAULT_OF: { readonly [condition: string]: readonly FaultKind[] } = {
   "stalled disk": ["disk-stall"],
+  "slow disk": ["slow-disk"],
   "failing disk": ["io-error"],
   "hung disk": ["disk-hang"],
   "full disk": ["disk-full"],
@@ -86,8 +87,8 @@ export class Statements {
       ],
       [/(?:ZooKeeper|KRaft) has no quorum/, () => monitor.sample().noQuorum === 1],
       [
-        /\w+ waits for a stalled disk on (.*)/,
-        (voters) => this.#isTrue(`${voters} has a stalled disk`),
+        /\w+ waits for a (\w+ disk) on (\w+(?: and \w+)*)(?: to elect a leader)?/,
+        (disk, voters) => this.#isTrue(`${voters} has a ${disk}`),
       ],
       [
         /its coordinator ((b\d) .*)/,
@@ -184,6 +185,27 @@ export class Statements {
           ),
       ],
       [/has a (\w+ \w+)(?: to (\w+))?/, hasFault],
+      [
+        /is (?:syncing its \w+ \w+ to|starting on|shutting down on) a (\w+ disk)/,
+        (disk) => running && hasFault(disk, node),
+      ],
+      [
+        /is shutting down/,
+        () =>
+          running &&
+          trial.injector.inForce.some(
+            ({ kind, targets }) => actsLike(kind, "stop") && targets.includes(node),
+          ),
+      ],
+      [
+        /was killed while a (\w+ disk) held up its shutdown/,
+        (disk) =>
+          incarnation > 1 &&
+          trial.injector.applied.some(
+            ({ kind, targets }) =>
+              actsLike(kind, ...(FAULT_OF[disk] ?? [])) && targets.includes(node),
+          ),
+      ],
     ];
   }
 

@@ -295,7 +295,7 @@ export class Disk {
   /** Called at the start and at the end of each sync. It must not change the world. */
   onSync: ((path: string, hasEnded: boolean) => void) | null = null;
   /** Called when a fault adds `delay` to a sync. It must not change the world. */
-  onSlowSync: ((delay: Micros) => void) | null = null;
+  onSlowSync: ((delay: Micros, isCheckpoint: boolean) => void) | null = null;
   /** Whether power loss can tear the last surviving entry. */
   tearing = true;
   /** The chance of a torn entry in each file, per thousand. */
@@ -449,11 +449,11 @@ export class Disk {
     return this.syncLatency + this.addedSyncDelay(now);
   }
 
-  /** The part of that which is due to faults. */
-  addedSyncDelay(now: Micros): Micros {
+  /** The part of that which is due to faults. A checkpoint is a small file, as opposed to a log. */
+  addedSyncDelay(now: Micros, isCheckpoint = false): Micros {
     const stall = this.stalledUntil > now ? this.stalledUntil - now : 0;
     const added = stall + this.extraSyncLatency;
-    if (added > 0) this.onSlowSync?.(added);
+    if (added > 0) this.onSlowSync?.(added, isCheckpoint);
     return added;
   }
 

@@ -23,6 +23,12 @@ export {
   type PowerLoss,
   type UnsyncedOutcome,
 } from "./disk.ts";
+export {
+  awaitStartupSyncs,
+  beginDiskWait,
+  type DiskTask,
+  reportBacklog,
+} from "./disk-wait-steps.ts";
 export { DiskThreads, recoverFiles, startingFromDisk, whenDiskResponds } from "./disk-waits.ts";
 export { EventQueue } from "./event-queue.ts";
 export { Fingerprint } from "./fingerprint.ts";

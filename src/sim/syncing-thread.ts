@@ -32,7 +32,7 @@ export class SyncingThread {
       for (let i = 0; i < count; i++) this.#backlog.push(SYNC);
       return;
     }
-    const delay = context.disk.addedSyncDelay(context.kernel.now);
+    const delay = context.disk.addedSyncDelay(context.kernel.now, true);
     if (delay === 0) return;
     this.#backlog = [];
     this.sync(count - 1);

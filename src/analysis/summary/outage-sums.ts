@@ -26,6 +26,7 @@ export const STATE_NAMES: { readonly [State in BlockingState]: string } = {
   "follower-backoff": "a follower's backoff",
   network: "a faulty link",
   saturated: "a saturated network",
+  disk: "a slow or stalled disk",
   "read-replica": "a follower that they read from",
   "former-leader": "a former leader",
   "no-response": "a broker that did not respond",

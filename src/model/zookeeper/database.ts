@@ -9,7 +9,7 @@
  */
 
 import type { Cell, ProcessContext } from "../../sim/index.ts";
-import { SyncingThread } from "../../sim/index.ts";
+import { reportBacklog, SyncingThread } from "../../sim/index.ts";
 import type { ZooKeeperConfig } from "./config.ts";
 import { type ChangeListener, DataTree, type TxnResult } from "./data-tree.ts";
 import { emitObservation } from "./emit-observation.ts";
@@ -131,6 +131,7 @@ export class Database {
   #writeEpoch(file: Cell<number>, epoch: number): void {
     file.writeOrLeave(epoch, 8, this.#hasAtomicFiles ? epoch : EMPTY_FILE);
     this.thread.sync(1);
+    reportBacklog(this.#context, this.thread, "election");
   }
 
   get lastLoggedZxid(): Zxid {

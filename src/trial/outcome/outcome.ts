@@ -298,6 +298,7 @@ export type BlockingState =
   | "follower-backoff"
   | "network"
   | "saturated"
+  | "disk"
   | "read-replica"
   | "former-leader"
   | "no-response"

@@ -2,7 +2,7 @@
 
 import type { ProcessContext } from "../../../sim/index.ts";
 import {
-  awaitSyncs,
+  awaitStartupSyncs,
   Completion,
   DiskThreads,
   type Flow,
@@ -162,7 +162,7 @@ class Broker implements Process {
     this.#isRecovering = true;
     yield* recoverFiles(this.#context).wait();
     // Each recovered log gets a new producer snapshot.
-    yield* awaitSyncs(this.#context, logs.logs.length);
+    yield* awaitStartupSyncs(this.#context, logs.logs.length);
     this.#isRecovering = false;
   }
 

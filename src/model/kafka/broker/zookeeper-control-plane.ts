@@ -5,7 +5,7 @@
 
 import { ErrorCode } from "../../../protocol/errors.ts";
 import {
-  awaitSyncs,
+  awaitStartupSyncs,
   Completion,
   type Flow,
   MILLISECOND,
@@ -228,7 +228,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
     const clusterId = decodeClusterId(node.data);
     this.#clusterId = clusterId;
     yield* this.#parts.storage.untilUnblocked();
-    yield* awaitSyncs(this.#context, SYNCS_PER_CHECKPOINT);
+    yield* awaitStartupSyncs(this.#context, SYNCS_PER_CHECKPOINT);
     const properties = this.#context.disk.cell<{ readonly clusterId: string }>("meta.properties");
     const known = properties.read();
     if (known === null) this.#parts.logs.write(() => properties.write({ clusterId }));

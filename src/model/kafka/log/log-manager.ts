@@ -6,7 +6,13 @@
  * the last one fails. Not modeled: moving logs between directories, and delayed file deletion.
  */
 
-import { afterSyncs, DiskError, type ProcessContext, type Timer } from "../../../sim/index.ts";
+import {
+  afterSyncs,
+  beginDiskWait,
+  DiskError,
+  type ProcessContext,
+  type Timer,
+} from "../../../sim/index.ts";
 import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
 import { type BrokerConfig, isCompacted, NO_LIMIT } from "../config.ts";
 import type { TopicConfigs } from "../contracts.ts";
@@ -218,12 +224,14 @@ export class LogManager {
     for (const task of this.#tasks.splice(0)) task.cancel();
     this.#cleaner?.stop();
     const { logs } = this;
+    const endWait = beginDiskWait(this.#context, "shutdown");
     let waiting = logs.length + 1;
     const flushed = () => {
       waiting--;
       if (waiting > 0) return;
       // Each log has a producer snapshot, and each directory has three checkpoints and the marker.
       afterSyncs(this.#context, logs.length + 3 * SYNCS_PER_CHECKPOINT + 1, () => {
+        endWait();
         this.#each((directory) => directory.close(brokerEpoch));
         done();
       });

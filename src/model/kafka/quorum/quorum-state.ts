@@ -7,7 +7,7 @@
 
 import type { EpochEndOffset } from "../../../protocol/messages/data.ts";
 import type { Cell, ProcessContext } from "../../../sim/index.ts";
-import { SyncingThread } from "../../../sim/index.ts";
+import { reportBacklog, SyncingThread } from "../../../sim/index.ts";
 import type { QuorumResponse } from "../../protocol/quorum-messages.ts";
 import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
 import type { BrokerConfig } from "../config.ts";
@@ -370,6 +370,7 @@ export class QuorumState {
   #store(stored: Stored): void {
     this.#stored.write(stored);
     this.thread.sync(SYNCS_PER_CHECKPOINT);
+    reportBacklog(this.options.context, this.thread, "election");
   }
 
   #state(): void {

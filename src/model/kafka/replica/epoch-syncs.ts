@@ -13,7 +13,8 @@
  * leader of a new topic, so that a trial's load can start at once. On a slow disk, each partition also
  * waits for its turn before it serves clients.
  */
-import { type Micros, SyncingThread } from "../../../sim/index.ts";
+
+import { type Micros, reportBacklog, SyncingThread } from "../../../sim/index.ts";
 import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
 import type { Partition } from "./partition.ts";
@@ -42,6 +43,12 @@ export class EpochSyncs {
     this.thread.sync(SYNCS_PER_CHECKPOINT);
     if (!wasLeader) partition.isTakingOver = this.thread.isBlocked;
     if (!this.thread.isBlocked) return;
+    reportBacklog(
+      this.#options.context,
+      this.thread,
+      wasLeader ? "new-epoch" : "takeover",
+      partition,
+    );
     const { servesFollowersFrom } = partition;
     partition.servesFollowersFrom = Number.POSITIVE_INFINITY;
     const { timesDeposed } = partition;

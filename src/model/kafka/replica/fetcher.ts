@@ -21,6 +21,7 @@ import {
   type Flow,
   type FlowRun,
   type Micros,
+  reportBacklog,
   SyncingThread,
   type Timer,
 } from "../../../sim/index.ts";
@@ -124,6 +125,7 @@ export class ReplicaFetcher implements FollowerOperations {
     assertFollowing(state, this.leaderId);
     this.#insert(state);
     if (roles.isBlocked) {
+      reportBacklog(this.options.context, roles, "follow", partition);
       state.delayedUntil = Number.POSITIVE_INFINITY;
       roles.run(() => {
         state.delayedUntil = 0;
@@ -233,6 +235,8 @@ export class ReplicaFetcher implements FollowerOperations {
 
   #awaitDisk(): void {
     this.#busy = true;
+    for (const { partition } of this.#states)
+      reportBacklog(this.options.context, this.#thread, "follow", partition);
     this.#thread.run(() => this.#afterResponse(null));
   }
 

@@ -19,6 +19,7 @@ import { listOf } from "../../../util/maps.ts";
 import { ActionLog } from "../actions/action-log.ts";
 import { ThrottleUse } from "../actions/throttle-use.ts";
 import { Backoffs } from "../outages/backoffs.ts";
+import { DiskWaits } from "../outages/disk-waits.ts";
 import { type ErrorCounts, watchRejections } from "../outages/error-counts.ts";
 import { type Freeze, watchFrozenTimers } from "../outages/frozen-timers.ts";
 import { GroupReaders } from "../outages/group-readers.ts";
@@ -27,6 +28,7 @@ import { OpenTransactions } from "../outages/open-transactions.ts";
 import { type Recovery, watchRecoveries } from "../outages/recoveries.ts";
 import { type Belief, ReplicaBeliefs } from "../outages/replica-beliefs.ts";
 import { ReplicationStalls } from "../outages/replication-stalls.ts";
+import { SessionExpiries } from "../outages/session-expiries.ts";
 import { LogEvents } from "../records/log-events.ts";
 import { topicOfKey } from "../records/topic-incarnations.ts";
 import { Traffic } from "../traffic/traffic.ts";
@@ -122,6 +124,8 @@ export class ClusterWatch {
   readonly #deletions = new Map<string, Micros[]>();
   readonly traffic: Traffic;
   readonly backoffs: Backoffs;
+  readonly diskWaits: DiskWaits;
+  readonly expiries: SessionExpiries;
   readonly logs: LogEvents;
   readonly rejected: ErrorCounts;
   readonly libraries: LibraryErrors;
@@ -144,6 +148,8 @@ export class ClusterWatch {
     this.groups = new GroupReaders(observers, view.groups.members);
     this.traffic = new Traffic(world);
     this.backoffs = new Backoffs(world);
+    this.diskWaits = new DiskWaits(world, this.traffic);
+    this.expiries = new SessionExpiries(observers, view);
     this.logs = new LogEvents(observers);
     this.rejected = watchRejections(world);
     this.libraries = new LibraryErrors(world);
@@ -493,6 +499,7 @@ export class ClusterWatch {
       ...spans.flatMap(({ from, to }) => [from, to]),
       ...changes.map(({ at }) => at),
       ...this.controllers,
+      ...this.diskWaits.changesOf(partitions),
       ...[...this.#deletions.values()].flat(),
     ];
   }

@@ -189,6 +189,14 @@ function boundsOf(stall: Stall, circumstances: Circumstances): Micros[] {
     ...errorsOf(stall, circumstances).flatMap((run) => [run.from, run.to + ASKS_AGAIN]),
     ...watch.libraries.fatalSince([client, ...members], from).map((error) => error.from),
     ...faults.flatMap(({ at, end }) => [at, end ?? to]),
+    // The end of a session takes time only on a slow disk.
+    ...watch.expiries.times.filter((at) =>
+      watch
+        .votersAt(at)
+        .some(
+          (voter) => watch.traffic.slowSyncsOf(voter, { from: at, to: at + STATE_FROM }).length > 0,
+        ),
+    ),
     ...watch.transactions.of(partition).flatMap((open) => [open.from, open.to]),
     ...(stall.idle ?? []).flatMap((idle) => [idle.from + ASKS_AGAIN, idle.to]),
     ...(members.length > 0 ? boundsOfGroup(placeOf(stall, circumstances), watch) : []),

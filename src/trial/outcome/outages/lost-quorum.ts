@@ -47,6 +47,21 @@ export function lostQuorum(state: Quorum): RootCause | null {
   };
 }
 
+/** Takes the disks of the voters that an election waits for, and adds the voters that have stopped. */
+export function slowElection(state: Quorum, disks: RootCause): RootCause {
+  const stopped = state.voters
+    .map((voter) => inForce(state.nodeFault(voter)))
+    .filter((root) => root?.kind === "down" || root?.kind === "paused");
+  const roots = [joinRoots(stopped), disks].filter((root) => root !== null);
+  const faults = roots.map(({ description }) => description).join(" and ");
+  return {
+    kind: "quorum",
+    faults: faultsOf(roots),
+    nodes: roots.flatMap(({ nodes }) => nodes),
+    description: `${faults}, so ${state.isKRaft ? "the controllers" : "ZooKeeper"} could not finish an election`,
+  };
+}
+
 function stalledDisks(roots: readonly (RootCause | null)[]): RootCause | null {
   const stalled = roots.filter((one) => one?.kind === "machine");
   const nodes = stalled.flatMap((one) => one?.nodes ?? []);

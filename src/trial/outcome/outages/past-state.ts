@@ -8,14 +8,22 @@ import { TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { slowsSyncs } from "../../../observe/declared-effects.ts";
 import type { Span } from "../../../observe/spans.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
+import type { DiskTask } from "../../../sim/index.ts";
 import { type Micros, SECOND } from "../../../sim/index.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import type { ClusterWatch, RecordedState } from "../health/cluster-watch.ts";
 import { topicOfKey } from "../records/topic-incarnations.ts";
 import type { ConnectionLog, Holdup } from "../traffic/connection-log.ts";
 import { suspectsOf, targetsBehind } from "../traffic/fault-effects.ts";
+import {
+  type DiskWait,
+  diskWaitOf,
+  isClosingForFault,
+  restartWaitOf,
+  slowVoters,
+} from "../waits/disks.ts";
 import { blame, delayOf, faultsOfStop, isActive, isSevere, isSlight } from "./blame.ts";
-import { lostQuorum } from "./lost-quorum.ts";
+import { lostQuorum, slowElection } from "./lost-quorum.ts";
 import {
   faultsOf,
   joinRoots,
@@ -194,6 +202,12 @@ export class PastState {
     // The node has not started yet.
     if (stop === null && this.recorded.watch.machineAt(node, this.at) === "down")
       return stoppedNodes("down", [node]);
+    const restart = restartWaitOf(this.recorded, node, this.at);
+    if (restart !== undefined) {
+      const root = this.#rootOfWait(restart, node);
+      const cause = restart.task === "shutdown" && !restart.isCutShort ? null : stop;
+      return { ...root, faults: faultsOf([root, cause]) };
+    }
     const own = this.recorded.faults
       .filter(
         (fault) => fault.targets.includes(node) && KINDS[fault.kind].obstacle?.of === "machine",
@@ -205,6 +219,31 @@ export class PastState {
       this.#shutdownForAddress(node),
       ...own.map((fault) => this.#rootOf(fault, [node])),
     ]);
+  }
+
+  /** Returns the fault of the disk that one of these tasks is waiting for. It blocks the task for now. */
+  diskFault(node: string, tasks: readonly DiskTask[], partition: string | null): RootCause | null {
+    const wait = diskWaitOf(this.recorded, node, tasks, partition, this.at);
+    if (wait === undefined) return null;
+    const { isMild: _isMild, ...root } = this.#rootOfWait(wait, node);
+    return root;
+  }
+
+  /** Also looks at the waits that have just ended, after which clients and followers still back off. */
+  recentDiskFault(
+    node: string,
+    tasks: readonly DiskTask[],
+    partition: string | null,
+  ): RootCause | null {
+    const { recorded, at } = this;
+    const wait = diskWaitOf(recorded, node, tasks, partition, at, at - NOTICED_WITHIN);
+    return wait === undefined ? null : this.#rootOfWait(wait, node);
+  }
+
+  /** The wait was observed, so the root needs no estimate of its delay. */
+  #rootOfWait({ fault }: DiskWait, node: string): RootCause {
+    const { delay: _delay, ...root } = this.#rootOf(fault, [node]);
+    return root;
   }
 
   /** A broker shuts down before it moves to a new address. */
@@ -269,12 +308,17 @@ export class PastState {
       : null;
     if (failedAt !== null && isActive(fault, failedAt)) return true;
     if (!slowsSyncs(effectsOf(fault))) return isActive(fault, this.span.from, this.at);
-    if (!watch.traffic.slowSyncsOf(node, this.span).some(({ from }) => isActive(fault, from)))
+    const syncs = watch.traffic
+      .slowSyncsOf(node, this.span)
+      .filter(({ from }) => isActive(fault, from));
+    if (!/^b\d+$/.test(node) || this.voters.includes(node)) return syncs.length > 0;
+    if (
+      syncs.every(({ isCheckpoint }) => isCheckpoint) ||
+      isClosingForFault(this.recorded, node, this.at)
+    )
       return false;
     // A broker's requests wait for an fsync only if it flushes, or when its roles change.
     return (
-      !/^b\d+$/.test(node) ||
-      this.voters.includes(node) ||
       facts.topics.some(({ flushMessages }) => flushMessages < NO_LIMIT) ||
       watch.isReconfiguredWithin(at, end ?? Infinity)
     );
@@ -330,8 +374,22 @@ export class PastState {
   }
 
   quorumFault(): RootCause | null {
-    if (this.#quorum === undefined) this.#quorum = lostQuorum(this) ?? this.#lastLostQuorum();
+    if (this.#quorum === undefined)
+      this.#quorum = lostQuorum(this) ?? this.#slowElection() ?? this.#lastLostQuorum();
     return this.#quorum;
+  }
+
+  #slowElection(): RootCause | null {
+    const slow = slowVoters(this.recorded, this.at);
+    const [first] = slow;
+    if (first === undefined) return null;
+    const alike = slow.filter(({ wait }) => wait.fault.kind === first.wait.fault.kind);
+    const disks = this.#rootOf(
+      first.wait.fault,
+      alike.map(({ voter }) => voter),
+    );
+    const faults = faultsOf(slow.map(({ voter, wait }) => this.#rootOfWait(wait, voter)));
+    return slowElection(this, { ...disks, faults });
   }
 
   /** Returns the stops of the voters that made the control plane lose commits, if it did so since a time. */

@@ -7,6 +7,7 @@ import type { Hindrance } from "../../../sim/index.ts";
 import { isSlight } from "../outages/blame.ts";
 import { LATE_FROM } from "../traffic/connection-log.ts";
 import { cutsAmong, targetsBehind } from "../traffic/fault-effects.ts";
+import { slowRestartOf } from "./disks.ts";
 import { firstOf, type Instant } from "./instant.ts";
 
 const OF_LINK: { readonly [Kind in Hindrance]: string } = {
@@ -34,6 +35,11 @@ export function stopOf(now: Instant, node: string): string | null {
 export function absenceOf(now: Instant, broker: string): string | null {
   const { watch, at } = now;
   const isRegistered = watch.isRegistered(Number(broker.slice(1)), at);
+  const disk = slowRestartOf(now, broker);
+  if (disk !== null)
+    return isRegistered && watch.restartedAt(broker, at) !== null
+      ? `${disk}, and waits for its old session to expire (${sessionSetting(now)})`
+      : disk;
   if (watch.restartedAt(broker, at) !== null)
     return isRegistered
       ? `has restarted, and waits for its old session to expire (${sessionSetting(now)})`

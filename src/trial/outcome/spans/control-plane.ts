@@ -21,28 +21,37 @@ import {
   usesZooKeeper,
   withCondition,
 } from "./conditions.ts";
+import { disksInCommit, disksInElection, type VoterDisks } from "./disks.ts";
 import { type Blockage, firstOf, type Instant } from "./instant.ts";
 
 type Obstacle = Omit<Blockage, "partition">;
 
+function quorumName(now: Instant): string {
+  return usesZooKeeper(now) ? "ZooKeeper" : "KRaft";
+}
+
+function waitForDisks(now: Instant, { disk, voters }: VoterDisks): string {
+  return `${quorumName(now)} waits for ${disk} on ${formatNodes(voters)}`;
+}
+
 export function lostQuorum(now: Instant): Obstacle | null {
-  const name = usesZooKeeper(now) ? "ZooKeeper" : "KRaft";
-  if (now.isDuring(now.evidence.noQuorum))
-    return { state: "no-quorum", description: `${name} has no quorum` };
+  const description = whyNoQuorum(now);
+  return description === null ? null : { state: "no-quorum", description };
+}
+
+function whyNoQuorum(now: Instant): string | null {
+  const disks = disksInElection(now);
+  if (disks !== null) return `${waitForDisks(now, disks)} to elect a leader`;
   const voters = now.watch.votersAt(now.at);
-  const stalled = voters.filter((voter) =>
-    now.faults.some(
-      ({ fault, targets }) => effectsOf(fault).node?.stalls === "syncs" && targets.includes(voter),
-    ),
-  );
-  const working = voters.filter(
-    (voter) => !stalled.includes(voter) && now.watch.machineAt(voter, now.at) === "running",
-  );
-  if (stalled.length === 0 || 2 * working.length > voters.length) return null;
-  return {
-    state: "no-quorum",
-    description: `${name} waits for a stalled disk on ${formatNodes(stalled)}`,
-  };
+  const isMajority = (nodes: readonly string[]): boolean => 2 * nodes.length > voters.length;
+  const stalls = now.faults.filter(({ fault }) => effectsOf(fault).node?.stalls === "syncs");
+  const stalled = voters.filter((voter) => stalls.some(({ targets }) => targets.includes(voter)));
+  const running = voters.filter((voter) => now.watch.machineAt(voter, now.at) === "running");
+  const isStalled =
+    stalled.length > 0 && !isMajority(running.filter((voter) => !stalled.includes(voter)));
+  const isOfDisks = isStalled && isMajority(running) && stalls.some((fault) => now.mayBlame(fault));
+  if (now.isDuring(now.evidence.noQuorum) && !isOfDisks) return `${quorumName(now)} has no quorum`;
+  return isStalled ? waitForDisks(now, { disk: "a stalled disk", voters: stalled }) : null;
 }
 
 /** A working control plane ends the session of such a broker. */
@@ -151,7 +160,16 @@ export function withoutControlPlane(
 ): Blockage | null {
   const quorum = lostQuorum(now);
   const obstacle = quorum?.description ?? lostController(now, failed, needed);
-  if (obstacle === null) return null;
+  if (obstacle === null) {
+    const disks = disksInCommit(now);
+    return (
+      disks && {
+        ...blockage,
+        state: "disk",
+        description: `${waitForDisks(now, disks)}; ${blockage.description}`,
+      }
+    );
+  }
   return {
     ...blockage,
     state: quorum?.state ?? "no-controller",

@@ -101,6 +101,7 @@ function ofWriter(now: Instant, stall: Stall, partition: PartitionAt): Blockage 
     refusal(now, stall, partition) ??
     (needsIsr ? partition.underMinIsr() : null) ??
     partition.unreachable(client.node, cutOf) ??
+    partition.takingOver() ??
     (needsIsr ? partition.uncommitted() : null) ??
     client.heldByFormerLeader() ??
     client.behindOtherWrites() ??
@@ -141,6 +142,7 @@ function ofReader(
       ? partition.unreachable(client.node, cutOf)
       : failedReadReplica(now, client.node, follower, partition)) ??
     client.heldByFormerLeader() ??
+    partition.takingOver() ??
     partition.uncommitted() ??
     ofTransaction(now, client, partition) ??
     restoration(now, stall, client) ??
@@ -268,7 +270,7 @@ function ofOtherWrites(now: Instant, client: ClientAt, own: PartitionAt): Blocka
   return firstOf(others, (name) => {
     const other = new PartitionAt(now, name);
     return client.alsoNeeds(
-      (needsIsr ? other.unwritable() : other.unled()) ??
+      (needsIsr ? other.unwritable() : (other.unled() ?? other.takingOver())) ??
         other.unreachable(client.node) ??
         new ClientAt(now, client.node, other).heldByFormerLeader(),
     );

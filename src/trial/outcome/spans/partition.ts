@@ -1,12 +1,15 @@
 /** The blocking states of a partition, which hold for any client that needs it. */
+
 import { isInternal, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { OUTAGE_FROM } from "../../../observe/spans.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
+import type { DiskTask } from "../../../sim/index.ts";
 import type { RecordedState } from "../health/cluster-watch.ts";
 import { effectiveMinIsr } from "../outages/past-state.ts";
 import type { ReplicationStall } from "../outages/replication-stalls.ts";
 import type { BlockingState } from "../outcome.ts";
 import { topicOfKey } from "../records/topic-incarnations.ts";
+import { isClosingForFault, LEADING } from "../waits/disks.ts";
 import {
   absenceOf,
   cutOf,
@@ -20,7 +23,8 @@ import {
   withCondition,
 } from "./conditions.ts";
 import { isCutFromQuorum, unrepaired, withoutControlPlane } from "./control-plane.ts";
-import type { Blockage, Instant } from "./instant.ts";
+import { slowRestartOf, syncOf } from "./disks.ts";
+import { type Blockage, firstOf, type Instant } from "./instant.ts";
 
 const LAG_TIME = "replica.lag.time.max.ms";
 
@@ -115,8 +119,19 @@ export class PartitionAt {
       return unrepaired(now, offline, [], this.#followers);
     }
     if (watch.knowsItLeads(name, state, at)) return null;
-    const description = `${this.#title} ${absenceOf(now, leader) ?? "has not begun to lead"}`;
+    const why = absenceOf(now, leader) ?? syncOf(now, leader, ["election"], null);
+    const description = `${this.#title} ${why ?? "has not begun to lead"}`;
     return unrepaired(now, this.blocked("leader-not-ready", description), [leader], [leader]);
+  }
+
+  /** Returns null unless a new leader rejects its clients, because it is waiting for its disk. */
+  takingOver(): Blockage | null {
+    return this.#syncing(["takeover"]);
+  }
+
+  #syncing(tasks: readonly DiskTask[]): Blockage | null {
+    const sync = this.leader && syncOf(this.#now, this.leader, tasks, this.name);
+    return sync ? this.blocked("disk", `${this.#title} ${sync}`) : null;
   }
 
   /** The successor can be a replica outside the ISR, or one that has yet to restart. */
@@ -172,6 +187,13 @@ export class PartitionAt {
       (broker) => (stopOf(now, broker) ?? cutOf(now, broker, leader)) === null,
     );
     if (able.length === 0) return blockage;
+    const disk =
+      this.#syncing(LEADING)?.description ??
+      firstOf(able, (broker) => {
+        const sync = slowRestartOf(now, broker) ?? syncOf(now, broker, ["follow"], this.name);
+        return sync && `${broker} ${sync}`;
+      });
+    if (disk !== null) return { ...blockage, description: `${disk}; ${blockage.description}` };
     const isJoined = able.some((broker) => absenceOf(now, broker) === null);
     return unrepaired(now, blockage, [], isJoined ? [leader] : able);
   }
@@ -247,19 +269,12 @@ export class PartitionAt {
         "setting",
         `${this.#title} holds its followers' fetches (replica.fetch.min.bytes)`,
       );
-    const unaware = awaited.filter(
-      (broker) => watch.unawareSince(this.name, Number(broker.slice(1)), at) !== null,
-    );
-    if (unaware.length > 0) {
-      const who = withCondition(
-        unaware,
-        (broker) => absenceOf(now, broker) ?? "has not learned of the leader epoch",
-      );
-      return unrepaired(now, this.#waitsFor(who), unaware, unaware);
-    }
+    const unready = this.#syncing(LEADING) ?? this.#unawareOfEpoch(awaited);
+    if (unready !== null) return unready;
     const troubleOf = (broker: string): string | null =>
       linkTroubleOf(now, broker, leader) ??
       throttleOf(now, broker, this.name) ??
+      syncOf(now, broker, ["follow"], this.name) ??
       machineTroubleOf(now, broker);
     const troubled = withCondition(awaited, troubleOf);
     if (troubled !== null)
@@ -300,11 +315,29 @@ export class PartitionAt {
     return followers.length === 0 ? null : this.#waitsFor("a follower's next fetch");
   }
 
+  #unawareOfEpoch(followers: readonly string[]): Blockage | null {
+    const now = this.#now;
+    const unaware = followers.filter(
+      (broker) => now.watch.unawareSince(this.name, Number(broker.slice(1)), now.at) !== null,
+    );
+    if (unaware.length === 0) return null;
+    const who = withCondition(
+      unaware,
+      (broker) =>
+        absenceOf(now, broker) ??
+        syncOf(now, broker, ["election"], null) ??
+        "has not learned of the leader epoch",
+    );
+    return unrepaired(now, this.#waitsFor(who), unaware, unaware);
+  }
+
   /** Returns what is wrong with the machine of a leader that is running. */
   troubledLeader(): Blockage | null {
     const { leader } = this;
     if (leader === null || stopOf(this.#now, leader) !== null) return null;
-    const trouble = machineTroubleOf(this.#now, leader);
+    const trouble = isClosingForFault(this.#now.evidence, leader, this.#now.at)
+      ? "is shutting down"
+      : machineTroubleOf(this.#now, leader);
     return trouble === null ? null : this.blocked("no-response", `${this.#title} ${trouble}`);
   }
 
@@ -322,7 +355,7 @@ export class PartitionAt {
 
   /** Returns what blocks a write with acks=all from any client. */
   unwritable(): Blockage | null {
-    return this.unled() ?? this.underMinIsr() ?? this.uncommitted();
+    return this.unled() ?? this.takingOver() ?? this.underMinIsr() ?? this.uncommitted();
   }
 
   /** Returns what hinders a node's messages to the leader. */

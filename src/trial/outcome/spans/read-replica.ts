@@ -1,4 +1,5 @@
 /** The blocking states of a consumer that its leader has sent to a follower (KIP-392). */
+
 import { LATE_FROM } from "../traffic/connection-log.ts";
 import {
   absenceOf,
@@ -8,6 +9,7 @@ import {
   stopOf,
   throttleOf,
 } from "./conditions.ts";
+import { syncOf } from "./disks.ts";
 import type { Blockage, Instant } from "./instant.ts";
 import type { PartitionAt } from "./partition.ts";
 
@@ -55,6 +57,7 @@ export function slowReadReplica(
   const trouble =
     linkTroubleOf(now, follower, leader) ??
     throttleOf(now, follower, name) ??
+    syncOf(now, follower, ["follow"], name) ??
     machineTroubleOf(now, follower) ??
     absenceOf(now, follower) ??
     (now.isDuring(now.watch.backoffs.of(follower, name))

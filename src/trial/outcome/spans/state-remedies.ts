@@ -30,6 +30,7 @@ export const REMEDIES_OF_STATE: { readonly [State in BlockingState]: readonly Re
   "follower-backoff": ["shorter-fetch-backoff"],
   network: [...FASTER_FAILOVER, ...IMPATIENT_CLIENTS],
   saturated: ["throttle"],
+  disk: [],
   "read-replica": ["read-from-leader", "fresher-metadata", "shorter-fetch-timeout", "no-throttle"],
   "former-leader": [...IMPATIENT_CLIENTS, "fresher-metadata", "longer-session"],
   "no-response": [...IMPATIENT_CLIENTS, "shorter-quorum-timeout"],

@@ -16,10 +16,15 @@ import { ConnectionLog, type Exchange, type Holdup, type NodeTraffic } from "./c
 import { type Route, Routes } from "./routes.ts";
 import { SpanLog } from "./span-log.ts";
 
+export interface SlowSync extends Span {
+  /** The model reports what waits for such a sync, which may be nothing. */
+  readonly isCheckpoint: boolean;
+}
+
 export class Traffic {
   readonly #world: World;
   readonly #nodes = new Map<string, NodeTraffic>();
-  readonly #syncs = new Map<string, SpanLog<Span>>();
+  readonly #syncs = new Map<string, SpanLog<SlowSync>>();
 
   constructor(world: World) {
     this.#world = world;
@@ -30,7 +35,8 @@ export class Traffic {
     world.observers.on("NodeStarted", (_, id) => {
       const { name, disk } = world.node(id);
       const syncs = getOrCreate(this.#syncs, name, () => new SpanLog());
-      disk.onSlowSync = (delay) => syncs.add({ from: world.now, to: world.now + delay });
+      disk.onSlowSync = (delay, isCheckpoint) =>
+        syncs.add({ from: world.now, to: world.now + delay, isCheckpoint });
     });
   }
 
@@ -121,7 +127,7 @@ export class Traffic {
     return mainSaturation(this.saturationsBetween(node, peer), span, 1 / 2);
   }
 
-  slowSyncsOf(node: string, span: Span): Span[] {
+  slowSyncsOf(node: string, span: Span): SlowSync[] {
     return this.#syncs.get(node)?.overlapping(span, this.now) ?? [];
   }
 }

@@ -1,4 +1,6 @@
 /** Follows a broker's wait to the controller, and from there to ZooKeeper or the KRaft quorum. */
+import { effectsOf } from "../../../faults/plan.ts";
+import { slowsSyncs } from "../../../observe/declared-effects.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { PastState } from "../outages/past-state.ts";
@@ -14,6 +16,7 @@ import {
   rankOf,
 } from "../outages/root-causes.ts";
 import { firstExplained, rootOnly, type WaitChain, wait } from "../outages/wait-for.ts";
+import { LATE_FROM } from "../traffic/connection-log.ts";
 
 /** A healthy controller replaces a leader well within this time after its session has ended. */
 const REPLACED_WITHIN: Micros = 500_000;
@@ -87,6 +90,20 @@ function commitFault(state: PastState, leader: string): RootCause | null {
   return joinRoots([state.nodeFault(leader), cutOff(leader, slowestNeeded)]);
 }
 
+/** Returns the disk that the quorum is waiting for, once it has decided to end a stopped broker's session. */
+export function slowRemoval(state: PastState, broker: string): RootCause | null {
+  const { watch } = state.recorded;
+  const stoppedAt = watch.stopsOf(broker).findLast(({ at }) => at <= state.at)?.at ?? Infinity;
+  const isDecided = watch.expiries.of(broker).some((at) => stoppedAt <= at && at <= state.at);
+  if (!isDecided || !state.isStopped(broker)) return null;
+  const now = state.during(state.at - LATE_FROM);
+  const root = joinRoots(
+    watch.quorumLeadersWithin(now.span).map((leader) => commitFault(now, leader)),
+  );
+  const isOfDisk = root?.faults?.some((fault) => slowsSyncs(effectsOf(fault))) === true;
+  return isOfDisk && !isWeak(root) ? root : null;
+}
+
 /** Explains why a broker has been without its session, or without the controller's decisions, since a time. */
 export function outOfTouch(state: PastState, broker: string, since: Micros): WaitChain {
   const { watch, facts } = state.recorded;
@@ -109,6 +126,7 @@ export function outOfTouch(state: PastState, broker: string, since: Micros): Wai
   const own = latestRoot([
     quorum,
     before.nodeFault(broker),
+    state.diskFault(broker, ["election"], null),
     linkToQuorum(before, broker),
     before.clockFault(broker),
   ]);
@@ -204,7 +222,11 @@ export function unreplaced(state: PastState, leader: string, chain: WaitChain): 
   if (quorum !== null && watch.lacksZooKeeperLeader(state.at))
     return endAt(quorum, "could not be replaced before ZooKeeper had a leader");
   const lostAt = watch.sessionLostAt(leader, { from: state.at, to: state.at });
-  if (lostAt === null || state.at - lostAt < REPLACED_WITHIN) return chain;
+  const slowly = "the controller was slow to replace it";
+  if (lostAt === null || state.at - lostAt < REPLACED_WITHIN) {
+    const disk = slowRemoval(state, leader);
+    return disk === null ? chain : endAt(disk, slowly);
+  }
   const candidates = lostControllers(state);
   if (candidates?.faults?.some((fault) => fault.target !== leader)) {
     const step = wait(
@@ -220,5 +242,5 @@ export function unreplaced(state: PastState, leader: string, chain: WaitChain): 
     ...watch.quorumLeadersWithin(since.span).map((server) => commitFault(since, server)),
   ]);
   if (slowdown === null || slowdown.nodes.every((node) => node === leader)) return chain;
-  return endAt(slowdown, "the controller was slow to replace it");
+  return endAt(slowdown, slowly);
 }

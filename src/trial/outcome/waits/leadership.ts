@@ -1,4 +1,5 @@
 /** Follows a request that found no leader, or went to a broker that did not lead the partition. */
+
 import { isInternal } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
@@ -15,6 +16,7 @@ import {
 } from "../outages/wait-for.ts";
 import { topicOfKey } from "../records/topic-incarnations.ts";
 import { outOfTouch, unreplaced } from "./control-plane.ts";
+import { diskWaitOf, LEADING } from "./disks.ts";
 
 function roleIn(partition: string): string {
   return isInternal(topicOfKey(partition)) ? "coordinator" : "leader";
@@ -40,7 +42,7 @@ export function deposedAt(state: PastState, partition: string, broker: string): 
   return last < 0 ? null : (states[last + 1]?.at ?? null);
 }
 
-/** Returns null if the partition has a running leader that knows of its election. */
+/** Returns null if the partition has a running leader that knows of its election, and has taken over. */
 export function missingLeader(state: PastState, partition: string): WaitChain | null {
   const states = state.statesOf(partition);
   const current = states.at(-1);
@@ -59,7 +61,7 @@ export function missingLeader(state: PastState, partition: string): WaitChain | 
     return unreplaced(state, leader, chain);
   }
   const { watch } = state.recorded;
-  if (watch.knowsItLeads(partition, current, state.at)) return null;
+  if (watch.knowsItLeads(partition, current, state.at)) return takeover(state, partition, step);
   const startedAt = watch.startedAt(current.leader, state.at);
   const from = Math.max(since, startedAt);
   const why = isStale(current, states, startedAt)
@@ -69,6 +71,19 @@ export function missingLeader(state: PastState, partition: string): WaitChain | 
     [step, wait("control-plane", [leader], why)],
     firstExplained([outOfTouch(state, leader, from), handover(state, partition)]),
   );
+}
+
+/** Returns null unless the new leader is waiting for its disk. The cause of its election is needed too. */
+function takeover(state: PastState, partition: string, step: Wait): WaitChain | null {
+  const [leader = ""] = step.nodes;
+  const disk = state.diskFault(leader, ["takeover"], partition);
+  const from = diskWaitOf(state.recorded, leader, ["takeover"], partition, state.at)?.from;
+  if (disk === null || from === undefined) return null;
+  const cause = lastChange(state.during(from - NOTICED_WITHIN, from), partition)?.root;
+  return {
+    waits: [step, wait("broker", [leader], "was syncing its leader epochs")],
+    root: { ...disk, faults: faultsOf([disk, cause]) },
+  };
 }
 
 /** True if an earlier leader epoch had a higher partition epoch while the leader's process was running. */
@@ -155,6 +170,12 @@ export function deposition(state: PastState, partition: string, broker: string):
 
 /** Returns the cause of a recent change of leader, after which clients and followers may still back off. */
 export function handover(state: PastState, partition: string): WaitChain | null {
+  const leader = state.leaderOf(partition);
+  const disk = leader === null ? null : state.recentDiskFault(leader, LEADING, partition);
+  return disk === null ? lastChange(state, partition) : rootOnly(disk);
+}
+
+function lastChange(state: PastState, partition: string): WaitChain | null {
   const states = state.statesOf(partition);
   const current = states.at(-1)?.leader;
   const before = states.findLastIndex(({ leader }) => leader !== current);

@@ -1,4 +1,5 @@
 /** Follows a write that a leader holds or rejects to the followers that it needs. */
+
 import { isInternal, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
@@ -6,11 +7,13 @@ import { plural } from "../../../util/numbers.ts";
 import { NOTICED_WITHIN, type PastState } from "../outages/past-state.ts";
 import {
   allRoots,
+  faultsOf,
   inForce,
   isWeak,
   joinRoots,
   keptGoing,
   type RootCause,
+  rankOf,
 } from "../outages/root-causes.ts";
 import { firstExplained, rootOnly, through, type WaitChain, wait } from "../outages/wait-for.ts";
 import { topicOfKey } from "../records/topic-incarnations.ts";
@@ -19,8 +22,10 @@ import {
   isWaitedOut,
   lostControllers,
   outOfTouch,
+  slowRemoval,
   unlessStuck,
 } from "./control-plane.ts";
+import { LEADING } from "./disks.ts";
 import { handover } from "./leadership.ts";
 
 /** A follower that fetches within this time has got over any fault that has ended. */
@@ -53,14 +58,22 @@ export function uncommitted(state: PastState, partition: string): WaitChain | nu
     if (isWaitedOut(state, root)) return chain;
     const hasRestarted = root.kind === "down" && root.isOver === true;
     const stuck = `could not ${hasRestarted ? "register again or " : ""}be removed`;
-    return unlessStuck(chain, inForce(since.quorumFault()) ?? lostControllers(state), stuck);
+    const obstacle = inForce(since.quorumFault()) ?? lostControllers(state);
+    const disk = joinRoots(nodes.map((node) => slowRemoval(state, node)));
+    if (obstacle !== null || disk === null) return unlessStuck(chain, obstacle, stuck);
+    const step = wait("control-plane", disk.nodes, "the controller was slow to remove");
+    return { waits: [...chain.waits, step], root: { ...disk, faults: faultsOf([disk, root]) } };
   };
   function* obstacles(): Generator<WaitChain | null> {
     if (facts.features.hwGatedByMinIsr) yield tooFewInSync(state, partition);
-    yield awaited(lagging);
+    const ofFollowers = awaited(lagging);
+    if (rankOf(ofFollowers?.root ?? null) === 0) yield ofFollowers;
+    yield rootOnly(state.diskFault(leader, LEADING, partition));
+    yield ofFollowers;
     // A follower that has the record still holds it up until its next fetch arrives.
     if (lagging.length === 0) yield awaited(inSync);
     yield rootOnly(since.nodeFault(leader));
+    yield rootOnly(state.recentDiskFault(leader, LEADING, partition));
     if (watch.awaitsIsr(partition, leader, state.at)) {
       const step = wait(
         "control-plane",
@@ -113,7 +126,13 @@ function fetchFault(state: PastState, partition: string, id: number): RootCause 
   const follower = brokerName(id);
   const leader = state.leaderOf(partition) ?? follower;
   const direct = (span: PastState): WaitChain =>
-    rootOnly(joinRoots([span.nodeFault(follower), span.connectionFault(follower, leader)]));
+    rootOnly(
+      joinRoots([
+        span.nodeFault(follower),
+        span.connectionFault(follower, leader),
+        span.diskFault(follower, ["follow"], partition),
+      ]),
+    );
   const throttled = state.recorded.watch.backoffs
     .throttlesOf(follower, partition)
     .some(({ from, to }) => from <= state.at && state.at < to);
@@ -130,6 +149,7 @@ function fetchFault(state: PastState, partition: string, id: number): RootCause 
     untold,
     // A fetcher backs off after a failure.
     direct(state.during(state.span.from - NOTICED_WITHIN)),
+    rootOnly(state.recentDiskFault(follower, ["follow"], partition)),
   ]);
   return chain?.root ?? null;
 }
@@ -175,11 +195,13 @@ function outsideIsr(state: PastState, partition: string, id: number): WaitChain 
   const sinceLeaving = state.during(Math.max(leftAt, state.at - facts.patience.commit));
   function* obstacles(): Generator<WaitChain> {
     yield rootOnly(inForce(fetchFault(recent, partition, id)));
+    yield rootOnly(state.diskFault(leader, LEADING, partition));
     if (!watch.isRegistered(id, state.at)) yield outOfTouch(state, follower, leftAt);
     if (watch.awaitsIsr(partition, leader, state.at))
       yield rootOnly(inForce(controlFault(recent, leader)));
     yield rootOnly(fetchFault(sinceLeaving, partition, id));
     yield rootOnly(sinceLeaving.nodeFault(leader));
+    yield rootOnly(state.recentDiskFault(leader, LEADING, partition));
     yield outOfTouch(state, follower, sinceLeaving.span.from);
     // A follower that has caught up rejoins the ISR only through the controller.
     yield outOfTouch(state, leader, sinceLeaving.span.from);

@@ -4,7 +4,7 @@ import { brokerName } from "../../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../../protocol/errors.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { PastState } from "../outages/past-state.ts";
-import { joinRoots } from "../outages/root-causes.ts";
+import { faultsOf, joinRoots } from "../outages/root-causes.ts";
 import {
   firstExplained,
   isExplained,
@@ -125,6 +125,10 @@ function* heldBy(
   if (request === null) return;
   const own = state.during(state.at).nodeFault(broker);
   if (own?.isMild !== true) yield rootOnly(own);
+  // A former leader that had finished its shutdown would have closed the connection.
+  const isReplaced = partition !== null && ![null, broker].includes(state.leaderOf(partition));
+  const closing = isReplaced ? state.diskFault(broker, ["shutdown"], null) : null;
+  if (closing !== null) yield rootOnly({ ...closing, faults: faultsOf([closing, own]) });
   if (request.api === "InitProducerId" && partition === null) {
     const step = wait("producer-id", [broker], "waited for producer IDs from the controller");
     yield {
