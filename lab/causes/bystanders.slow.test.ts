@@ -32,7 +32,7 @@ test.each([
       ["Cause", "Reprocessed"].includes(label) ? lines[0].replace(/.*?\): /, "") : [],
     );
   let compared = 0;
-  for (const [at, seed] of fc.sample(cases, { numRuns: 2, seed: 1 })) {
+  for (const [at, seed] of fc.sample(cases, { numRuns: 4, seed: 1 })) {
     const crash = `{ kill: ${client}, at: ${at}ms, for: 300ms }`;
     const twin = run(workload, [crash], seed);
     if (!twin.headline.includes(damage)) continue;

@@ -1,5 +1,5 @@
 name: hanging-offsets
-description: With seed 9900275, a delayed TxnOffsetCommit opens a transaction that holds the offsets of a stream application for good.
+description: With seed 9900276, a delayed TxnOffsetCommit opens a transaction that holds the offsets of a stream application for good.
 timeouts: fast
 kafka: "3.9"
 duration: 16500ms

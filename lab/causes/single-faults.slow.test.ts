@@ -71,7 +71,7 @@ cluster: { config: { transaction.state.log.min.isr: 3 } }\nfaults: [{ stop: b1, 
 
 test("the transaction that holds a reader's offsets decides both the status and the cause", () => {
   const text = readFileSync(new URL("hanging-offsets.yaml", import.meta.url), "utf8");
-  const seed = "9900275";
+  const seed = "9900276";
   const result = runTrial({ scenario: resolved({ text, seed }), seed });
   expect(result.status).toBe("known-bug");
   expect(result.outcome.stuck).toMatchObject([
@@ -92,8 +92,10 @@ test.each([
   ["disk-stall: controller", false],
 ])("%s delays nothing: %s", (fault, isIdle) => {
   const kafka = fault === "disk-stall: b3" ? "3.9" : "4.4";
+  // No periodic checkpoint, which a stalled disk would delay, falls into the trial.
+  const cluster = "cluster: { config: { replica.high.watermark.checkpoint.interval.ms: 60000 } }";
   const { faultEffects } = run(
-    `kafka: ${kafka}\n${ORDERS}\nproducers: [{ rate: 5 }]\nfaults: [{ ${fault}, at: 3s, for: 1s }]`,
+    `kafka: ${kafka}\n${cluster}\n${ORDERS}\nproducers: [{ rate: 5 }]\nfaults: [{ ${fault}, at: 3s, for: 1s }]`,
   );
   expect(faultEffects).toMatchObject([{ index: 0, isIdle }]);
   expect(faultEffects[0].longestDelay > 0).toBe(!isIdle);
