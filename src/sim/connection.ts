@@ -52,6 +52,7 @@ export interface Connection<M> {
 
 /** The operating system's view of one side of a connection, on which crashes and faults act. */
 export interface ConnectionEnd {
+  readonly service: Service<unknown>;
   readonly peerNode: number;
   /** True on the side that has connected. */
   readonly isOpener: boolean;

@@ -279,6 +279,8 @@ class Broker implements Process {
     yield* this.#storage.untilUnblocked();
     this.#stopped = true;
     this.#step({ kind: "BrokerClosing", broker: this.#options.id });
+    // Kafka closes its sockets before its logs, which only a slow disk lets clients notice.
+    if (this.#context.disk.addedSyncDelay(this.#context.kernel.now) > 0) this.#closeSockets();
     this.#groups.shutdown();
     this.#transactions.shutdown();
     const flushed = new Completion<void>();
@@ -287,6 +289,12 @@ class Broker implements Process {
     const closing = this.#control.close(() => this.#exit());
     if (closing !== null) yield* closing;
     this.#exit();
+  }
+
+  #closeSockets(): void {
+    this.#context.unlisten(KAFKA_SERVICE);
+    for (const end of [...this.#context.endpoints])
+      if (end.service.name === KAFKA_SERVICE.name) end.close();
   }
 
   #exit(): void {
