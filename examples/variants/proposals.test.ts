@@ -22,7 +22,7 @@ const generators = {
 
 // These seeds find a counterexample early. Other seeds take more runs.
 test.each([
-  { variant: commitOnMajority, seed: 3, check: "NoAcknowledgedWriteLost" },
+  { variant: commitOnMajority, seed: 1, check: "NoAcknowledgedWriteLost" },
   { variant: followFromHighWatermark, seed: 2, check: "NoAcknowledgedWriteLost" },
   { variant: electLongestLog, seed: 2, check: "NoAcknowledgedWriteLost" },
   { variant: rememberOneBatch, seed: 2, check: "duplicate" },

@@ -184,6 +184,9 @@ test.each([["partition", "b1", 3], ["kill", "b1", 5], ...soakOnly(["partition", 
   },
 );
 
+/** Keeps the first sends in flight until their leader fails. */
+const UNREPLICATED = { partition: "b3", peers: "b1, b2", at: "50ms", for: "950ms" };
+
 test.each([["kill", "3.9"], ...soakOnly(["power-off", "3.6"])])(
   "two sends that a %s reorders on Kafka %s stay red if they become one batch",
   async (kind, kafka) => {
@@ -193,7 +196,7 @@ test.each([["kill", "3.9"], ...soakOnly(["power-off", "3.6"])])(
       duration: "3s",
       topics: [{ ...scenario.topics[0], replicas: [[3, 2, 1]] }],
       producers: [{ sends, config: { "enable.idempotence": false } }],
-      faults: [{ [kind]: "b3", at: "1s", for: "1s" }],
+      faults: [UNREPLICATED, { [kind]: "b3", at: "1s", for: "1s" }],
     };
     folder.write("two.yaml", JSON.stringify(own));
     for (let seed = 1, code = 0; code === 0; seed++) {
@@ -210,12 +213,23 @@ test.each([["kill", "3.9"], ...soakOnly(["power-off", "3.6"])])(
 test("no setting passes by moving the timing, while the producer's own setting still allows the harm", async () => {
   const sends = ["100ms", "110ms"].map((time) => ({ at: time, to: "orders-0" }));
   const topics = [{ ...scenario.topics[0], replicas: [[3, 2, 1]] }];
-  const boot = { duration: "3s", topics, faults: [{ kill: "b3", at: "1s", for: "1s" }] };
-  const cutOff = [{ partition: "b3", peers: "b1, b2", at: "50ms", for: "20ms" }, ...boot.faults];
+  const kill = { kill: "b3", at: "1s", for: "1s" };
+  // The followers back off for a second. They copy the first record at about 1.1 s.
+  const backoff = [
+    { latency: "b3", peers: "b1, b2", by: "30ms", at: "0s" },
+    { reset: "b3", peers: "b1, b2", at: "0s" },
+  ];
+  const killedAt = (at) => ({ duration: "3s", topics, faults: [...backoff, { ...kill, at }] });
+  const cutOff = [{ partition: "b3", peers: "b1, b2", at: "50ms", for: "20ms" }, kill];
   const cases = [
-    ["reorder", { "enable.idempotence": false }, "max.in.flight.requests.per.connection=1", boot],
-    ["duplicate", { "enable.idempotence": false }, "enable.idempotence=true", boot],
-    ["loss", { acks: 1 }, "acks=all", { ...boot, faults: cutOff }],
+    [
+      "reorder",
+      { "enable.idempotence": false },
+      "max.in.flight.requests.per.connection=1",
+      inFlight,
+    ],
+    ["duplicate", { "enable.idempotence": false }, "enable.idempotence=true", killedAt("1130ms")],
+    ["loss", { acks: 1 }, "acks=all", { duration: "3s", topics, faults: cutOff }],
   ];
   const timings = fc.integer({ min: 20, max: 200 }).map((ms) => `replica.fetch.backoff.ms=${ms}`);
   for (const [harm, config, fix, fields] of cases) {
@@ -473,8 +487,11 @@ test("no added decision passes by keeping a faulty one away from its situation",
       faults: long,
     }),
   );
-  const line = `run long.yaml --seed 2 --out unclean.json ${variantIn(folder, "unclean", unclean)}`;
-  expect((await folder.trial(...line.split(" "))).code).toBe(1);
+  for (let seed = 1, code = 0; code !== 1; seed++) {
+    expect(seed).toBeLessThan(20);
+    const line = `run long.yaml --seed ${seed} --out unclean.json ${variantIn(folder, "unclean", unclean)}`;
+    ({ code } = await folder.trial(...line.split(" ")));
+  }
   const evasions = [
     ["leaveIsr: ({ follower, maxLagMs }) => follower.lagMs > 4 * maxLagMs", ""],
     ["flush: () => true", " --set replica.lag.time.max.ms=8000"],

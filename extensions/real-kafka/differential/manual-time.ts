@@ -83,7 +83,9 @@ export class ManualTime {
   context(random: RandomStream, disk?: Disk): ProcessContext {
     const time = this;
     const context = {
+      kernel: time,
       now: () => time.now,
+      firstDelay: (delay: Micros) => delay,
       wallMillis: () => Math.floor(time.now / 1000),
       get waited() {
         return time.waited;

@@ -344,8 +344,9 @@ describe("after an upgrade", () => {
       install,
     );
     const seen = [];
-    deployments.onChange = (features) =>
-      seen.push([features.registrationLeavesIsr, deployments.unjudged.has("GroupRequestsApplied")]);
+    deployments.onChange((features) =>
+      seen.push([features.registrationLeavesIsr, deployments.unjudged.has("GroupRequestsApplied")]),
+    );
     for (const node of ["b1", "b2", "b3", "ctl1", "ctl2", "ctl3"]) {
       deployments.plan(node, undefined, "4.4.0");
       deployments.starting(node);
@@ -369,7 +370,7 @@ describe("after an upgrade", () => {
       install,
     );
     const seen = [];
-    deployments.onChange = (features) => seen.push(features);
+    deployments.onChange((features) => seen.push(features));
     for (const node of ["b1", "b2", "b3", "ctl1", "ctl2", "ctl3", "b1"]) {
       deployments.plan(node, undefined, "4.4.0");
       deployments.starting(node);
@@ -381,7 +382,10 @@ describe("after an upgrade", () => {
         { type: "FeatureLevel", name: "metadata.version", featureLevel: 30 },
         { type: "FeatureLevel", name: "eligible.leader.replicas.version", featureLevel: 1 },
       );
-    expect(seen.at(-1)).toEqual(clusterFacts(resolved("kafka: 4.4").scenario).features);
+    expect(seen.at(-1)).toEqual({
+      ...clusterFacts(resolved("kafka: 4.4").scenario).features,
+      fetchesWithoutEpoch: false,
+    });
     expect(deployments.notes).toEqual(["the rollout did not upgrade b1, which already ran 4.4.0"]);
   });
 

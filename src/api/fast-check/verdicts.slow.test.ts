@@ -247,7 +247,7 @@ describe("a run does not refute a variant", () => {
       settings: { "enable.idempotence": false },
       workload: { duration: "3s", producers: [{ rate: 20 }] },
       faults: [
-        { loss: "leader(orders-0)", rate: "20%", at: "100ms", for: "100ms" },
+        { reset: "any(brokers)", peers: "brokers", at: "90ms" },
         { kill: "leader(orders-0)", at: "202ms", for: "2800ms" },
       ],
     };

@@ -327,6 +327,8 @@ describe("--verbose", () => {
         Guarantee    A record below the high watermark survives every later leader.
         Observed     offset 17 of orders-0 was "v17" (hw 18, epoch 3); b2 leads epoch
                      4 without it
+        Our model    only an internal rule failed, which is a check of our model of
+                     Kafka; no client was harmed
         Held         offsets immutable, no acknowledged write lost
         Unproven     order per key
         Story         1.000s  the load starts, which is 0s in the scenario
