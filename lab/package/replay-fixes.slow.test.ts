@@ -220,16 +220,15 @@ test("no setting passes by moving the timing, while the producer's own setting s
     { reset: "b3", peers: "b1, b2", at: "0s" },
   ];
   const killedAt = (at) => ({ duration: "3s", topics, faults: [...backoff, { ...kill, at }] });
-  const cutOff = [{ partition: "b3", peers: "b1, b2", at: "50ms", for: "20ms" }, kill];
   const cases = [
     [
       "reorder",
       { "enable.idempotence": false },
       "max.in.flight.requests.per.connection=1",
-      inFlight,
+      killedAt("1s"),
     ],
     ["duplicate", { "enable.idempotence": false }, "enable.idempotence=true", killedAt("1130ms")],
-    ["loss", { acks: 1 }, "acks=all", { duration: "3s", topics, faults: cutOff }],
+    ["loss", { acks: 1 }, "acks=all", killedAt("1s")],
   ];
   const timings = fc.integer({ min: 20, max: 200 }).map((ms) => `replica.fetch.backoff.ms=${ms}`);
   for (const [harm, config, fix, fields] of cases) {

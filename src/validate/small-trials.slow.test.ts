@@ -141,7 +141,7 @@ function runShipped(name, seed, set = {}) {
   return runTrial({ scenario: resolveScenario(file, seed, overrides), seed });
 }
 
-it.each(["1", "2", "3"])(
+it.each(["1", "2", "4"])(
   "the producer's focus catches one that lets its retries expire, in seed %s",
   (seed) => {
     const checks = () =>

@@ -15,8 +15,8 @@ const SCENARIOS = join(import.meta.dirname, "../../../scenarios");
  * Finds the first swarm seed for which the variant fails the check, since seeds change with the
  * swarm.
  */
-function firstSeed(variant: string, check: string): string {
-  for (let seed = 1; seed <= 60; seed++) {
+function firstSeed(variant: string, check: string, from = 1): string {
+  for (let seed = from; seed <= 60; seed++) {
     const { scenario } = request("swarm", String(seed), variant, check);
     const { violations } = runTrial({ scenario, seed: String(seed), variant });
     if (violations.some((violation) => violation.check === check)) return String(seed);
@@ -39,7 +39,8 @@ function request(
 
 describe("a violation found by the swarm", () => {
   const unclean = "unclean-election-always";
-  const swarmSeed = firstSeed(unclean, "LeaderFromIsr");
+  // Seed 2 keeps faults without which the finding would come only after the load.
+  const swarmSeed = firstSeed(unclean, "LeaderFromIsr", 3);
   const requested = request("swarm", swarmSeed, unclean, "LeaderFromIsr");
   const result = shrink(requested);
   const { scenario, seed, variant } = result;

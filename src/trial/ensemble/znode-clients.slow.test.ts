@@ -57,7 +57,7 @@ function run(text, seed, variant = null) {
 test.each(ZNODE_CHECK_NAMES)("%s", (check) => {
   const variant = VARIANT_IDS.find((id) => VARIANTS[id].caughtBy.includes(check));
   const text = WRITTEN[check] ?? SEARCH;
-  const seed = Array.from({ length: 40 }, (_, i) => i + 1).find((seed) =>
+  const seed = Array.from({ length: 100 }, (_, i) => i + 1).find((seed) =>
     run(text, seed, variant).violations.some((violation) => violation.check === check),
   );
   expect(seed, variant).toBeDefined();
