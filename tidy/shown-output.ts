@@ -65,7 +65,8 @@ export function refreshed(shown: string, printed: string, command: string): stri
 
 function alike(line: string, former: string): boolean {
   const word = (text: string) => /^\s*\S+/.exec(text)?.[0];
-  return word(line) === word(former);
+  const words = (text: string) => text.trim().replaceAll(/\d+/g, "0");
+  return word(line) === word(former) || words(line) === words(former);
 }
 
 function partsOf(shown: string): string[][] {
