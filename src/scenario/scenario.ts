@@ -59,6 +59,7 @@ import {
   yieldToVoterChanges,
 } from "./settings/precedence.ts";
 import { formatPlace, remark, type SettingNote } from "./settings/read-settings.ts";
+import { withRemovedClass } from "./settings/removed-classes.ts";
 import { unappliedNotes } from "./unapplied/index.ts";
 import { contradictions } from "./validation/contradictions.ts";
 import { type WrittenInput, writtenInput } from "./written-input.ts";
@@ -233,7 +234,8 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   const isElsewhere = isShipped && meant !== own;
   const expected = expectationsFor(writtenOf(resolved, scenario.expect), isElsewhere);
   const input = { isShipped, written: writtenInput(parsed, file, drawn, value as Fields) };
-  return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], expected, ...input };
+  const all = [...notes, ...settled.notes, ...left].map((one) => withRemovedClass(one, scenario));
+  return { scenario, drawn, notes: all, expected, ...input };
 }
 
 /** Translates the overrides that real brokers or a real client library take under their own names. */

@@ -106,3 +106,17 @@ test.each([
   expect(overrides.filter(({ key }) => /insync|retention|linger|segment/.test(key))).toEqual([]);
   expect(notes.map(({ warning }) => warning).join()).toMatch(cause);
 });
+
+test.each(["internals.DefaultPartitioner", "UniformStickyPartitioner"])(
+  "a producer with %s does not start since Kafka 4.0",
+  (name) => {
+    const value = `org.apache.kafka.clients.producer.${name}`;
+    const reasons = (kafka, text, scenario) =>
+      untestedIn("a.properties", text, { kafka }, scenario).map(({ reason }) => reason);
+    const refusal = expect.stringContaining("does not start");
+    expect(reasons("4.4", `acks=all\npartitioner.class=${value}`)).toEqual([refusal]);
+    expect(reasons("3.9", `acks=all\npartitioner.class=${value}`)).not.toContainEqual(refusal);
+    const written = `topics: [{ name: t }]\nproducers: [{ config: { partitioner.class: ${value} } }]`;
+    expect(reasons("4.4", "acks=all", written)).toEqual([refusal]);
+  },
+);

@@ -37,6 +37,8 @@ export interface SettingNote extends Consequence {
   readonly overriddenBy?: "topic" | "broker";
   /** The values that could not be determined, for the reason in `warning`. */
   readonly unknown?: Unknown;
+  /** Its value, if that is a class that Kafka 4.0 has removed. */
+  readonly removedClass?: string;
 }
 
 /** What a note means for a result. Without `bearsOn`, its `warning` can change any answer. */
@@ -101,10 +103,14 @@ export function remark(name: string, text: string): SettingNote {
   return warningNote(name, text, HARMLESS);
 }
 
+const REMOVED_CLASSES =
+  /^org\.apache\.kafka\.clients\.producer\.(internals\.Default|UniformSticky)Partitioner$/;
+
 /** A note on a setting that is not simulated. Only its value can make one that matters harmless. */
 export function unsimulatedSetting(name: string, value: unknown): SettingNote {
   const isHarmless = bearingOf(name).length > 0 && bearingOf(name, value).length === 0;
-  return { name, key: null, ...(isHarmless && HARMLESS) };
+  const [removedClass] = REMOVED_CLASSES.exec(String(value).trim()) ?? [];
+  return { name, key: null, ...(isHarmless && HARMLESS), ...(removedClass && { removedClass }) };
 }
 
 export function formatPlace(file: string, line: number | null | undefined): string {
