@@ -85,3 +85,16 @@ test("clients do not wait for a former leader that is closing its logs", () => {
   expect(times[0]).toBeGreaterThan(12);
   expect(outage).toBeLessThan(3);
 });
+
+test.each([
+  ["2.8", "b1", true],
+  ["3.6", "b2", true],
+  ["3.9", "b1", false],
+])("on %s, a roll on %s waits for a stalled disk: %s", (kafka, broker, waits) => {
+  const { outage } = run(`kafka: "${kafka}"
+duration: 12s
+topics: [{ name: orders, replicas: [[1, 2, 3]], config: { segment.ms: 2000 } }]
+producers: [{ rate: 5, config: { acks: all } }]
+faults: [{ disk-stall: ${broker}, at: 1s, for: 9s }]`);
+  expect(outage > 6).toBe(waits);
+});

@@ -8,6 +8,7 @@ const ADDED_FEATURES: readonly string[] = [
   "feature.fetchBeyondEndReturns",
   "feature.quotaKeepsOverlap",
   "feature.roundRobinSkipsNone",
+  "feature.snapshotSyncsLater",
   "feature.sticksByBytes",
 ];
 const REJECTS = "feature.rejectsManyInFlight";

@@ -186,6 +186,8 @@ export const BROKER_DEFAULTS = {
   "feature.fetchBeyondEndReturns": true,
   /** Since 3.8: a sample of a replication quota expires by its last transfer, and not by its start. */
   "feature.quotaKeepsOverlap": true,
+  /** Since 3.7 (KAFKA-15046): an append that rolls a segment does not wait for the producer snapshot's sync. */
+  "feature.snapshotSyncsLater": true,
   /** Since 3.9.1 and 4.0.1 (KAFKA-18991): a fetch response from an older leader epoch is ignored [REP-91]. */
   "feature.fetchAnswersFenced": true,
   /**

@@ -58,6 +58,9 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
     replica: { quotaSamples: (windows) => windows, quotaSampleTime: (startedAt) => startedAt },
   },
 
+  /** Before 3.7 a roll synced the producer snapshot while it held the log's lock (KAFKA-15046). */
+  "feature.snapshotSyncsLater": { log: { rollAwaitsSnapshot: () => true } },
+
   /** Before 3.9.1 a fetch response from an older leader epoch was applied (KAFKA-18991). */
   "feature.fetchAnswersFenced": { replica: { isOfCurrentEpoch: () => true } },
 

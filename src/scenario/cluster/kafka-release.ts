@@ -61,6 +61,7 @@ const BEFORE_3_7 = {
     "feature.hwGatedByMinIsr": false,
     "feature.effectiveMinIsrCapped": false,
     "feature.leaderHints": false,
+    "feature.snapshotSyncsLater": false,
   },
   // Backoff was constant before KIP-580.
   producer: { ...BEFORE_3_8.producer, "retry.backoff.max.ms": 100 },

@@ -98,6 +98,9 @@ export const LOG = {
   flushesAppend: (unflushed: number, limit: number, _log: NamedLog, _asLeader: boolean): boolean =>
     unflushed >= limit,
 
+  /** True if appends wait until the producer snapshot of a new segment is synced [LOG-21]. */
+  rollAwaitsSnapshot: (): boolean => false,
+
   /** The recovery point does not move until the flush completes [LOG-25]. */
   recoveryPointDuringFlush: (recoveryPoint: number, _flushing: number): number => recoveryPoint,
 

@@ -4,7 +4,7 @@
  * The recovery point advances once all files below it are synced. A sync that overlaps a truncation
  * does not count, because the offsets may hold different records by then.
  */
-import { MILLISECOND, type ProcessContext } from "../../../sim/index.ts";
+import { MILLISECOND, type ProcessContext, SyncingThread } from "../../../sim/index.ts";
 import type { TopicConfig } from "../config.ts";
 import { LOG, type LogDecisions, type NamedLog } from "./decisions.ts";
 import type { LogSegment } from "./segment.ts";
@@ -29,6 +29,8 @@ export class LogFlusher {
   readonly #decisions: LogDecisions;
   /** When the last flush started, or when the log was opened. */
   #lastFlush: number;
+  /** The thread that holds the log's lock. Null unless a roll has waited for the disk. */
+  #roller: SyncingThread | null = null;
 
   constructor(
     context: ProcessContext,
@@ -49,7 +51,27 @@ export class LogFlusher {
 
   /** Kafka holds the log's lock during a flush for flush.messages, so even a duplicate has to wait. */
   get delaysWrites(): boolean {
-    return this.due || this.#awaited > 0;
+    return this.due || this.#awaited > 0 || this.isRolling;
+  }
+
+  get isRolling(): boolean {
+    return this.#roller?.isBlocked === true;
+  }
+
+  /** Called when a segment starts at `base`. The segments before it are flushed in the background. */
+  rolled(base: number): void {
+    if (this.#decisions.rollAwaitsSnapshot()) {
+      this.#roller ??= new SyncingThread(this.#context);
+      this.#roller.sync(1);
+    }
+    this.flush(base, () => {});
+  }
+
+  /** Calls `done` once the syncs that the latest append has to wait for have ended. */
+  finishAppend(done: () => void): void {
+    const afterRoll = (): void => (this.#roller === null ? done() : this.#roller.run(done));
+    if (this.isRolling && !this.due && this.#awaited === 0) afterRoll();
+    else this.flush(this.#log.logEndOffset, afterRoll);
   }
 
   /** Called after each append. */
@@ -109,14 +131,14 @@ export class LogFlusher {
   }
 }
 
-/** Flushes `logs`, which must not be empty, and then calls `done`. */
-export function flushAll(
-  logs: readonly { readonly flusher: LogFlusher; readonly logEndOffset: number }[],
+/** Finishes the appends to `logs`, which must not be empty, and then calls `done`. */
+export function finishAppends(
+  logs: readonly { readonly flusher: LogFlusher }[],
   done: () => void,
 ): void {
   let waiting = logs.length;
   for (const log of logs) {
-    log.flusher.flush(log.logEndOffset, () => {
+    log.flusher.finishAppend(() => {
       waiting--;
       if (waiting === 0) done();
     });

@@ -245,7 +245,7 @@ export class Log {
     this.producers.takeSnapshot(base);
     this.#segments.push(segment);
     this.#active = segment;
-    this.flusher.flush(base, () => {});
+    this.flusher.rolled(base);
   }
 
   // --- read -------------------------------------------------------------------------------------

@@ -29,7 +29,7 @@ import { FetchSessionHandler } from "../../protocol/fetch-session-handler.ts";
 import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
 import type { BrokerChannel } from "../contracts.ts";
 import type { FetchDelayed, FetchThrottled, LeaderRequested } from "../duty-steps.ts";
-import { flushAll } from "../log/flusher.ts";
+import { finishAppends } from "../log/flusher.ts";
 import type { Log } from "../log/log.ts";
 import type { FetchRefused, FollowerFailed, LogTruncated } from "../observations.ts";
 import { assertApplied, assertFollowing, assertMayApply, assertMayTruncate } from "./assertions.ts";
@@ -387,7 +387,7 @@ export class ReplicaFetcher implements FollowerOperations {
           outOfRange.push(state);
         }
         if (this.#closed) return;
-        if (state.partition.log.flusher.due) {
+        if (state.partition.log.flusher.due || state.partition.log.flusher.isRolling) {
           unflushed ??= [];
           unflushed.push(state.partition.log);
         }
@@ -396,7 +396,7 @@ export class ReplicaFetcher implements FollowerOperations {
     if (unflushed !== null) {
       this.#busy = true;
       const found = outOfRange;
-      flushAll(unflushed, () => this.#afterResponse(found));
+      finishAppends(unflushed, () => this.#afterResponse(found));
     } else this.#afterResponse(outOfRange);
   };
 

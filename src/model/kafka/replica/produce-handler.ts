@@ -147,7 +147,7 @@ export class ProduceHandler implements ProduceCompletion {
   #flush(status: ProduceStatus, acks: number, done: () => void): void {
     const partition = status.partition as Partition;
     const { log, timesDeposed } = partition;
-    log.flusher.flush(log.logEndOffset, () => {
+    log.flusher.finishAppend(() => {
       const isReelected = partition.isLeader && partition.timesDeposed !== timesDeposed;
       if (isReelected && status.waiting && this.decisions.awaitsCommit(acks)) {
         status.errorCode = this.decisions.errorOfDeposed();
