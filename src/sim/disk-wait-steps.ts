@@ -10,6 +10,8 @@ export type DiskTask =
   | "new-epoch"
   /** A follower sends no fetch. */
   | "follow"
+  /** A replica has rolled a segment. A leader does not respond meanwhile, and a follower sends no fetch. */
+  | "roll"
   /** A node stores its epoch or its vote, and takes no part in the quorum meanwhile. */
   | "election"
   | "startup"

@@ -15,9 +15,12 @@ export class SyncingThread {
   readonly #context: ProcessContext;
   /** What the thread has yet to do after its current sync. Null while it is not blocked. */
   #backlog: (typeof SYNC | (() => void))[] | null = null;
+  readonly #isOfLog: boolean;
 
-  constructor(context: ProcessContext) {
+  /** `isOfLog` makes its syncs count like those of a log, for which appends wait. */
+  constructor(context: ProcessContext, { isOfLog = false } = {}) {
     this.#context = context;
+    this.#isOfLog = isOfLog;
   }
 
   get isBlocked(): boolean {
@@ -32,7 +35,7 @@ export class SyncingThread {
       for (let i = 0; i < count; i++) this.#backlog.push(SYNC);
       return;
     }
-    const delay = context.disk.addedSyncDelay(context.kernel.now, true);
+    const delay = context.disk.addedSyncDelay(context.kernel.now, !this.#isOfLog);
     if (delay === 0) return;
     this.#backlog = [];
     this.sync(count - 1);

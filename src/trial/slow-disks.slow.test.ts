@@ -14,7 +14,8 @@ function run(fields, kind = "NodeStarted") {
   expect(result.violations).toEqual([]);
   const start = result.phases.find(({ name }) => name === "chaos").from;
   const times = seen.filter((at) => at > start).map((at) => (at - start) / SECOND);
-  return { outage: result.outcome.longestOutage / SECOND, times };
+  const [{ spans = [] } = {}] = result.outcome.outages;
+  return { outage: result.outcome.longestOutage / SECOND, times, spans };
 }
 
 const failover = (kafka, acks, disk) => `kafka: ${kafka}
@@ -91,10 +92,11 @@ test.each([
   ["3.6", "b2", true],
   ["3.9", "b1", false],
 ])("on %s, a roll on %s waits for a stalled disk: %s", (kafka, broker, waits) => {
-  const { outage } = run(`kafka: "${kafka}"
+  const { outage, spans } = run(`kafka: "${kafka}"
 duration: 12s
 topics: [{ name: orders, replicas: [[1, 2, 3]], config: { segment.ms: 2000 } }]
 producers: [{ rate: 5, config: { acks: all } }]
 faults: [{ disk-stall: ${broker}, at: 1s, for: 9s }]`);
   expect(outage > 6).toBe(waits);
+  expect(JSON.stringify(spans).includes("stalled disk")).toBe(waits);
 });

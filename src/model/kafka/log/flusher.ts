@@ -61,7 +61,7 @@ export class LogFlusher {
   /** Called when a segment starts at `base`. The segments before it are flushed in the background. */
   rolled(base: number): void {
     if (this.#decisions.rollAwaitsSnapshot()) {
-      this.#roller ??= new SyncingThread(this.#context);
+      this.#roller ??= new SyncingThread(this.#context, { isOfLog: true });
       this.#roller.sync(1);
     }
     this.flush(base, () => {});

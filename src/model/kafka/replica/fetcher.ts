@@ -16,6 +16,7 @@ import type {
 } from "../../../protocol/messages/data.ts";
 import { isDamaged, type RecordBatch } from "../../../protocol/records.ts";
 import {
+  beginDiskWait,
   Completion,
   DiskError,
   type Flow,
@@ -240,6 +241,12 @@ export class ReplicaFetcher implements FollowerOperations {
     this.#thread.run(() => this.#afterResponse(null));
   }
 
+  /** Returns the functions that report the end of the wait. */
+  #reportRoll(): (() => void)[] {
+    const { context } = this.options;
+    return [...this.#states].map(({ partition }) => beginDiskWait(context, "roll", partition));
+  }
+
   #truncateFirst(): void {
     const now = this.options.context.now();
     // A partition stays listed until it has been truncated.
@@ -396,7 +403,11 @@ export class ReplicaFetcher implements FollowerOperations {
     if (unflushed !== null) {
       this.#busy = true;
       const found = outOfRange;
-      finishAppends(unflushed, () => this.#afterResponse(found));
+      const waits = unflushed.some(({ flusher }) => flusher.isRolling) ? this.#reportRoll() : [];
+      finishAppends(unflushed, () => {
+        for (const end of waits) end();
+        this.#afterResponse(found);
+      });
     } else this.#afterResponse(outOfRange);
   };
 

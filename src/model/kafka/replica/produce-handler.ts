@@ -13,7 +13,7 @@ import type {
   ProduceTopicResponse,
 } from "../../../protocol/messages/data.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
-import { DiskError } from "../../../sim/index.ts";
+import { beginDiskWait, DiskError } from "../../../sim/index.ts";
 import { isInternal } from "../../protocol/internal-topics.ts";
 import { CLIENT } from "../log/appender.ts";
 import type { ProduceAnswered } from "../observations.ts";
@@ -147,7 +147,10 @@ export class ProduceHandler implements ProduceCompletion {
   #flush(status: ProduceStatus, acks: number, done: () => void): void {
     const partition = status.partition as Partition;
     const { log, timesDeposed } = partition;
+    const { context } = this.#options;
+    const endWait = log.flusher.isRolling ? beginDiskWait(context, "roll", partition) : null;
     log.flusher.finishAppend(() => {
+      endWait?.();
       const isReelected = partition.isLeader && partition.timesDeposed !== timesDeposed;
       if (isReelected && status.waiting && this.decisions.awaitsCommit(acks)) {
         status.errorCode = this.decisions.errorOfDeposed();

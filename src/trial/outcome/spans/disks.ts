@@ -19,6 +19,7 @@ const ACTIVITIES: { readonly [Task in DiskTask]: string } = {
   takeover: "is syncing its leader epochs to",
   "new-epoch": "is syncing its leader epochs to",
   follow: "is syncing its leader epochs to",
+  roll: "is rolling a segment on",
   election: "is syncing its quorum state to",
   startup: "is starting on",
   shutdown: "is shutting down on",

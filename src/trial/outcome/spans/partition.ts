@@ -124,9 +124,9 @@ export class PartitionAt {
     return unrepaired(now, this.blocked("leader-not-ready", description), [leader], [leader]);
   }
 
-  /** Returns null unless a new leader rejects its clients, because it is waiting for its disk. */
+  /** Returns null unless the leader rejects or holds up its clients, because it is waiting for its disk. */
   takingOver(): Blockage | null {
-    return this.#syncing(["takeover"]);
+    return this.#syncing(["takeover", "roll"]);
   }
 
   #syncing(tasks: readonly DiskTask[]): Blockage | null {
@@ -190,7 +190,8 @@ export class PartitionAt {
     const disk =
       this.#syncing(LEADING)?.description ??
       firstOf(able, (broker) => {
-        const sync = slowRestartOf(now, broker) ?? syncOf(now, broker, ["follow"], this.name);
+        const sync =
+          slowRestartOf(now, broker) ?? syncOf(now, broker, ["follow", "roll"], this.name);
         return sync && `${broker} ${sync}`;
       });
     if (disk !== null) return { ...blockage, description: `${disk}; ${blockage.description}` };
@@ -274,7 +275,7 @@ export class PartitionAt {
     const troubleOf = (broker: string): string | null =>
       linkTroubleOf(now, broker, leader) ??
       throttleOf(now, broker, this.name) ??
-      syncOf(now, broker, ["follow"], this.name) ??
+      syncOf(now, broker, ["follow", "roll"], this.name) ??
       machineTroubleOf(now, broker);
     const troubled = withCondition(awaited, troubleOf);
     if (troubled !== null)

@@ -57,7 +57,7 @@ export function slowReadReplica(
   const trouble =
     linkTroubleOf(now, follower, leader) ??
     throttleOf(now, follower, name) ??
-    syncOf(now, follower, ["follow"], name) ??
+    syncOf(now, follower, ["follow", "roll"], name) ??
     machineTroubleOf(now, follower) ??
     absenceOf(now, follower) ??
     (now.isDuring(now.watch.backoffs.of(follower, name))

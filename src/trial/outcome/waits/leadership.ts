@@ -73,9 +73,12 @@ export function missingLeader(state: PastState, partition: string): WaitChain | 
   );
 }
 
-/** Returns null unless the new leader is waiting for its disk. The cause of its election is needed too. */
+/** Returns null unless the leader is waiting for its disk. A takeover also needs its election's cause. */
 function takeover(state: PastState, partition: string, step: Wait): WaitChain | null {
   const [leader = ""] = step.nodes;
+  const roll = state.diskFault(leader, ["roll"], partition);
+  if (roll !== null)
+    return { waits: [step, wait("broker", [leader], "was rolling a segment")], root: roll };
   const disk = state.diskFault(leader, ["takeover"], partition);
   const from = diskWaitOf(state.recorded, leader, ["takeover"], partition, state.at)?.from;
   if (disk === null || from === undefined) return null;

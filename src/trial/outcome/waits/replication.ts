@@ -130,7 +130,7 @@ function fetchFault(state: PastState, partition: string, id: number): RootCause 
       joinRoots([
         span.nodeFault(follower),
         span.connectionFault(follower, leader),
-        span.diskFault(follower, ["follow"], partition),
+        span.diskFault(follower, ["follow", "roll"], partition),
       ]),
     );
   const throttled = state.recorded.watch.backoffs
@@ -149,7 +149,7 @@ function fetchFault(state: PastState, partition: string, id: number): RootCause 
     untold,
     // A fetcher backs off after a failure.
     direct(state.during(state.span.from - NOTICED_WITHIN)),
-    rootOnly(state.recentDiskFault(follower, ["follow"], partition)),
+    rootOnly(state.recentDiskFault(follower, ["follow", "roll"], partition)),
   ]);
   return chain?.root ?? null;
 }
