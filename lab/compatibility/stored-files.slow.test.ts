@@ -125,7 +125,9 @@ describe("failure files and histories", () => {
     const renamed = text
       .replaceAll('"says":', '"description":')
       .replaceAll('"saw":', '"observed":');
-    const kept = JSON.parse(renamed, (key, value) => (OF_SWITCHES.includes(key) ? undefined : value));
+    const kept = JSON.parse(renamed, (key, value) =>
+      OF_SWITCHES.includes(key) ? undefined : value,
+    );
     expect(JSON.parse(reread)).toMatchObject({ ...kept, isOfEarlierModel: true });
   });
 
@@ -191,7 +193,11 @@ describe("failure files and histories", () => {
 
   test("a command sequence replays, although its timing differs", async () => {
     const replayed = await json("replay", fixture("c79291e0/commands.json"));
-    expect(replayed).toMatchObject({ code: 2, calls: { length: 5 }, replay: { sameFingerprint: false } });
+    expect(replayed).toMatchObject({
+      code: 2,
+      calls: { length: 5 },
+      replay: { sameFingerprint: false },
+    });
   });
 
   test.skipIf(missing !== "").each(["client-library", "native-program"])(
