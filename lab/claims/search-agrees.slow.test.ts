@@ -82,9 +82,7 @@ describe("the claims", () => {
       false,
     ).answers;
     expect(verdict).not.toBe("unknown");
-    return [...rows.filter(({ decides }) => decides), timeouts].flatMap(
-      (row) => row.counterexamples,
-    );
+    return [...rows, timeouts].flatMap((row) => row.counterexamples);
   }
 
   it.each([

@@ -12,7 +12,8 @@ afterAll(() => folder.remove());
 
 const explore = (line) => exploreIn(folder, line);
 const replay = async ({ file }) => (await folder.trial("replay", file)).code;
-const headlineOf = (screen) => screen.split(/ (?:Cause|Fewest faults|Writes|Property) /)[0];
+const headlineOf = (screen) =>
+  screen.split(/ (?:Cause|Loss|Reordering|Duplicates|Outages|Searched|Writes|Property) /)[0];
 const foundIn = ([{ rows }]) => rows.at(-1).counterexamples;
 
 describe("a known bug that needs a timeout", () => {
@@ -35,9 +36,9 @@ describe("a known bug that needs a timeout", () => {
     async (setting) => {
       const { screen, answers } = await explore(`--faults 1 --set ${setting}`);
       expect(headlineOf(screen)).toMatch(
-        /^HOLDS no loss .*; (the known bug [a-z-]+|2 known bugs) can .* records$/,
+        /^HOLDS no record is lost .*; (the known bug [a-z-]+|2 known bugs) can .* records$/,
       );
-      expect(screen).toContain("1: bug producer-state-lost");
+      expect(screen).toContain("1 fault: bug producer-state-lost");
       for (const found of answers[0].timeouts.counterexamples) expect(await replay(found)).toBe(1);
     },
   );

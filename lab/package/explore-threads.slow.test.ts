@@ -71,7 +71,7 @@ it.each([
   expect((await once(child, "exit"))[0]).toBe(2);
   const screen = (await chunks).join("").replaceAll(/\s+/g, " ");
   expect(screen).toContain(`your ${decision} did not return, and the search was interrupted`);
-  expect(screen).toMatch(/up to 0 faults|not known|no bound was finished/);
+  expect(screen).toMatch(/up to 0 faults|no bound was finished/);
 });
 
 it.each([

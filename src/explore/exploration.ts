@@ -21,6 +21,7 @@ import {
   type Inquiry,
   type Job,
   type JobProgress,
+  MOST_FAULTS,
   UNAVAILABLE,
 } from "./engine/inquiry.ts";
 import type { UnsavedFailure } from "./engine/report.ts";
@@ -139,7 +140,7 @@ export class Exploration {
     const { inquiries, sample, jobs } = workOf(this.#plan, this.#watch, request.sampler);
     this.#inquiries = inquiries.map((inquiry) => ({
       inquiry,
-      tracker: new JobTracker(inquiry.jobs, sample !== null),
+      tracker: new JobTracker(inquiry.jobs, sample !== null, inquiry.isViolatedBy?.bind(inquiry)),
     }));
     this.#jobs = jobs;
     this.#owners = [
@@ -224,11 +225,12 @@ export class Exploration {
     // The unknown values are among the scenario's doubts, and their notes say why.
     const unknowns = notes.flatMap(({ unknown, warning }) => (unknown ? (warning ?? []) : []));
     const settings = untestedSettings(notes.filter(({ unknown }) => !unknown));
+    const stop = this.#stop && { ...this.#stop, ...this.#finished() };
     const answers = this.#inquiries.map(({ inquiry, tracker }, index) =>
       inquiry.answer({
         reports: tracker.reports(),
         fileSample: inquiry.sought.length === 0 ? undefined : this.#sampleOf(index),
-        stop: this.#stop,
+        stop,
         doubts: scenarioDoubts(resolved),
         untested: bearingOn(aspectsOf(inquiry), settings).filter((one) => one.state === "untested"),
         notes: [...unknowns, ...settingRemarks(notes)],
@@ -240,6 +242,18 @@ export class Exploration {
     return answers.sort(
       (a, b) => VERDICT_ORDER.indexOf(a.verdict) - VERDICT_ORDER.indexOf(b.verdict),
     );
+  }
+
+  /** The highest `--faults` that would have let everything finish, if that is a valid question. */
+  #finished(): Pick<Stop, "finishedFaults"> {
+    const unfinished = this.#inquiries
+      .flatMap(({ tracker }) => tracker.reports())
+      .filter(({ isSufficient }) => !isSufficient);
+    // A report without rows is that of a variant's trials.
+    if (this.#samples === null || unfinished.some(({ rows }) => rows.length === 0)) return {};
+    const bounds = unfinished.flatMap(({ rows }) => rows.map(({ exhausted }) => exhausted));
+    const finishedFaults = Math.min(MOST_FAULTS, ...bounds);
+    return finishedFaults < Math.max(1, this.#plan.down) ? {} : { finishedFaults };
   }
 
   #sampleOf(inquiry: number): SampleReport | null | undefined {

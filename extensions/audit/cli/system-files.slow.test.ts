@@ -41,5 +41,5 @@ test("a file adds its topic to those of a scenario, and a large one is reduced",
   const result = await exploreIn(folder, "own.yaml --config wide.yaml --fail-on loss --faults 0");
   expect(verdictsOf(result)).toEqual(["own held", "wide held"]);
   expect(result.answers[1]).toMatchObject({ replicas: 5, reducedFrom: 7 });
-  expect(result.screen).toMatch(/ wide: RF 7 \(searched as 5\).* holds up to /);
+  expect(result.screen).toMatch(/ wide: (RF 7|7 replicas) \(searched as 5\)/);
 }, 60_000);

@@ -87,7 +87,7 @@ it.each([
 
 it("names a known bug in every row, and exhausts the bound past it", () => {
   const set = { replicationFactor: 1, "flush.messages": 1 };
-  const [{ rows }] = explore({ set, faults: 4, also: ["power-off"], cwd }).answers;
+  const [{ rows }] = explore({ set, faults: 4, also: ["power-off", "wipe-disk"], cwd }).answers;
   expect(rows[1].exhausted).toBe(4);
   expect(rows[1].counterexamples.map(({ cause }) => cause)).toEqual(["producer-state-lost"]);
   expect(rows[2].counterexamples.map(({ harm }) => harm)).toEqual(["loss", "duplicate"]);

@@ -30,8 +30,8 @@ export interface ExploreOptions {
   /** Your change to Kafka, as a value or the path of its file. */
   readonly variant?: Variant | string;
   /**
-   * The most faults in a sequence. The default for a partition is 3, but lower with more than three
-   * replicas, with reassignments or for a claim. For a quorum, it depends on the size.
+   * The most faults in a sequence, all of which a pass covers. By default, a pass for a partition covers 2,
+   * or 1 with more than three replicas or with reassignments. For a quorum, it depends on the size.
    */
   readonly faults?: number;
   /** The real time after which the search stops, such as `"60s"`. */

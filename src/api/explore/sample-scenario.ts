@@ -1,6 +1,7 @@
 /** Builds the scenarios of a variant's sample: one partition with the user's settings, and generated clients. */
 
 import type { Send } from "../../analysis/shrink/case.ts";
+import { brokersAround, ownReplicasOf } from "../../explore/partition/broker-names.ts";
 import type { Question } from "../../explore/partition/question.ts";
 import { timeoutsOf } from "../../explore/sample/timeouts.ts";
 import { retargetFault } from "../../scenario/cluster/mode.ts";
@@ -28,11 +29,12 @@ const WRITE_INTERVAL: Micros = 400 * MILLISECOND;
 const MAX_WRITES = 50;
 const BURST_SIZES: readonly number[] = [1, 1, 2, 3, 6];
 
-/** The brokers are the replicas, in their order of preference. The quorum has one server, to save time. */
+/** The replicas are on the user's brokers. The quorum has one server, to save time. */
 export function sampleScenario(subject: Question, plan: SamplePlan, dice: Dice): Scenario {
   const { scenario, topic, producerSettings: config, claim } = subject;
   const { kafka, timeouts, scaleTcp, scaleReconnects, cluster } = scenario;
-  const { replicas, isKRaft } = claim;
+  const { isKRaft } = claim;
+  const replicas = ownReplicasOf(subject);
   const faults = isKRaft ? plan.faults.map(retargetFault) : plan.faults;
   const fields = {
     name: "counterexample",
@@ -44,8 +46,7 @@ export function sampleScenario(subject: Question, plan: SamplePlan, dice: Dice):
     duration: formatDuration(plan.load),
     cluster: {
       ...(isKRaft ? { controllers: 1 } : { zookeeper: 1 }),
-      brokers: replicas.length,
-      racks: cluster.racks && claim.racks.filter((rack) => rack !== null),
+      ...brokersAround(subject, replicas, 0),
       config: cluster.config,
       zookeeperConfig: cluster.zookeeperConfig,
     },
@@ -60,7 +61,7 @@ export function sampleScenario(subject: Question, plan: SamplePlan, dice: Dice):
       })),
     ],
     consumers: [{}],
-    faults: faults.map((fault) => withTopic(fault, topic.name)),
+    faults: faults.map((fault) => withNames(fault, topic.name, replicas)),
   };
   // This drops the fields that the user's scenario lacks.
   const value = JSON.parse(JSON.stringify(fields));
@@ -88,6 +89,10 @@ function sendsOf(
     .flatMap(([at, records]) => Array<Send>(records).fill(sendAt(at, topic.name)));
 }
 
-function withTopic(fault: unknown, topic: string): unknown {
-  return JSON.parse(JSON.stringify(fault).replaceAll("orders", topic));
+function withNames(fault: unknown, topic: string, replicas: readonly number[]): unknown {
+  const text = JSON.stringify(fault).replaceAll(
+    /\bb(\d)\b/g,
+    (_, number) => `b${replicas[number - 1] ?? number}`,
+  );
+  return JSON.parse(text.replaceAll("orders", topic));
 }

@@ -147,21 +147,20 @@ const OF_REPLAYS: Labels = {
 };
 
 const OF_SEARCHES: Labels = {
-  question: "The release, replicas and settings that `trial explore` searched.",
-  searched: "How many states the search visited, and how large its partition or quorum was.",
+  searched: "What the exhaustive search covered. With --verbose, also how many states it visited.",
+  tried: "The ordinary trials of your whole scenario that `trial explore` ran besides its search.",
+  settings: "The topics, settings and release that `trial explore` searched.",
+  next: "The command that asks the same question with a further kind or number of faults.",
+  "not found": "The harms that the search did not rule out, because it ended at another one.",
   "disks intact": "What the search found with the faults that destroy no data.",
   "power loss": "What the search found if a node can also lose the data that it has not flushed.",
   "lost disk": "What the search found if a broker can also lose its whole disk.",
   timeouts:
     "What the search found if a fault lasts so long that requests time out and batches expire.",
   outages: "Whether your variant can keep clients waiting where Kafka would recover.",
-  "fewest faults":
-    "For each harm, how many faults the search needed to do it, and with which cause.",
+  "fewest faults": "With several answers, how many faults the search needed to do each harm.",
   "Kafka's own":
     "The harm that your variant shares with Kafka. It does not count against the variant.",
-  bounds:
-    "With several answers, which faults the bounds in the table count, and in what partition.",
-  "disk damage": "With several answers, the harm that needs a power loss or a lost disk.",
   beyond: "The known bugs that do the harm in question, but that this search does not reach.",
   "left out": "What the answer does not cover.",
   search: "With --real, the answer of the search by itself, if real Kafka gave a worse one.",

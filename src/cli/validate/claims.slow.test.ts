@@ -60,7 +60,7 @@ describe("trial claims", () => {
   it("--matrix says what its clauses mean", async () => {
     const { out } = await folder.trial("claims", "--matrix");
     expect(out).toContain("\n  C-8    a replica outside the ISR was elected\n");
-    expect(out).toMatch(/^ {2}ok ≤3 +no loss in an exhaustive search of up to 3 faults \(2 if/m);
+    expect(out).toMatch(/^ {2}ok ≤2 +no loss in an exhaustive search of up to 2 faults, or/m);
     expect(out).not.toMatch(/ {2}ok( {2}|$)/m);
     expect(out).toMatch(/^1 .* {2}C-4 {2}/m);
   });

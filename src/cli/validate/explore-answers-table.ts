@@ -1,18 +1,14 @@
-/** The table of a search with several answers: for each, its topics, settings, verdict and fewest faults. */
+/** The table of a search with several answers, unless all hold: for each, its topics, settings, verdict and fewest faults. */
 
 import type { SummaryRow } from "../../analysis/summary/row.ts";
 import { formatNames } from "../../analysis/summary/summary.ts";
 import { tableLines, tableRow } from "../../analysis/summary/table.ts";
 import { type Counterexample, isKnownBug } from "../../explore/engine/answer.ts";
 import type { Answer } from "../../explore/partition/partition-answer.ts";
-import {
-  inputsPhrase,
-  shownSettings,
-  withinPremise,
-} from "../../explore/partition/partition-text.ts";
-import { lowestBound } from "../../explore/partition/pass-scope.ts";
+import { inputsPhrase, withinPremise } from "../../explore/partition/partition-text.ts";
 import { screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { groupBy } from "../../util/group-by.ts";
+import { commonSettings } from "./explore-settings.ts";
 
 /** Worst first. */
 export const HARM_LABELS = {
@@ -58,25 +54,8 @@ export function topicsOf(
   return formatNames([...new Set(names)], most);
 }
 
-/** The settings that have the same value in all of the answers. */
-export function commonSettings(answers: readonly Answer[]): string[] {
-  const [first = [], ...others] = answers.map(settingsOf);
-  return first.filter((setting) => others.every((own) => own.includes(setting)));
-}
-
-function settingsOf(answer: Answer): string[] {
-  const { replicas, reducedFrom, racks } = answer;
-  return [
-    reducedFrom ? `RF ${reducedFrom} (searched as ${replicas})` : `RF ${replicas}`,
-    ...(racks.includes(null) ? [] : [`racks ${racks.join("/")}`]),
-    ...shownSettings(answer),
-  ];
-}
-
-function verdictOf(answer: Answer): string {
-  if (answer.verdict !== "held") return VERDICT_WORDS[answer.verdict];
-  const bound = lowestBound(answer);
-  return Number.isFinite(bound) ? `holds up to ${bound}` : "holds with any";
+function verdictOf({ verdict, faults }: Answer): string {
+  return verdict === "held" ? `holds up to ${faults}` : VERDICT_WORDS[verdict];
 }
 
 /** It is empty for a harm that the answer is not about. */
@@ -140,6 +119,7 @@ export function answersTable(answers: readonly Answer[], sharing: Sharing): Summ
 
 function shortSetting(setting: string): string {
   return setting
+    .replace(/^(\d+) replicas?/, "RF $1")
     .replace("min.insync.replicas=", "min ISR ")
     .replace("unclean.leader.election.enable=", "unclean=")
     .replace("enable.idempotence=", "idempotence=")

@@ -3,37 +3,44 @@
 import { shapeOf } from "../../analysis/summary/alike.ts";
 import { type SummaryRow, warningRow } from "../../analysis/summary/row.ts";
 import { isKnownBug } from "../../explore/engine/answer.ts";
-import { listPhrase, variantSentence } from "../../explore/engine/answer-text.ts";
+import {
+  listPhrase,
+  otherHarms,
+  sampledClause,
+  sampleSentences,
+  variantSentence,
+  withUncounted,
+} from "../../explore/engine/answer-text.ts";
 import { VERDICT_ORDER } from "../../explore/exploration.ts";
 import type { Answer } from "../../explore/partition/partition-answer.ts";
-import { clusterPhrase, headlineOf } from "../../explore/partition/partition-text.ts";
-import { faultScope, lowestBound, partitionScope } from "../../explore/partition/pass-scope.ts";
+import { besidesPass, clusterPhrase, reductionOf } from "../../explore/partition/partition-text.ts";
+import { faultKinds, searchScope } from "../../explore/partition/pass-scope.ts";
+import { passOf } from "../../explore/partition/pass-text.ts";
 import { assumptionsOutsideSearch, healingPhrase } from "../../explore/partition/premise-text.ts";
 import type { AnyAnswer } from "../../explore/plan.ts";
+import type { Commands } from "../../ui/report/terminal/commands.ts";
 import type { Paint } from "../../ui/report/terminal/text.ts";
-import { distinctBy, groupBy } from "../../util/group-by.ts";
+import { groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import {
   answersTable,
-  commonSettings,
-  type Found,
   foundIn,
   HARM_LABELS,
   type Sharing,
   topicsOf,
   VERDICT_WORDS,
 } from "./explore-answers-table.ts";
+import { causeOf } from "./explore-harms.ts";
 import { quorumSummary } from "./explore-quorum-screen.ts";
 import {
   type AnswerSummary,
   answerLines,
-  inWords,
   kafkaRow,
   openingOf,
   partitionSummary,
   reachRows,
 } from "./explore-screen.ts";
-import { causeOf, withDamage } from "./explore-table.ts";
+import { commonSettings, inWords, settingsRow } from "./explore-settings.ts";
 
 const MOST_LINES = 40;
 /** With more answers, those with the same result always share a row. */
@@ -52,6 +59,7 @@ export function screenOf(
   answers: readonly AnyAnswer[],
   colors: Paint,
   isVerbose: boolean,
+  next: Commands = [],
 ): string[] {
   const partitions = answers.filter((answer) => answer.subject === "partition");
   const summaries = answers.map((answer) => {
@@ -64,23 +72,31 @@ export function screenOf(
       isVerbose,
     );
   });
-  if (isVerbose || answers.length === 1) return answerLines(summaries, colors, isVerbose);
+  if (isVerbose || answers.length === 1) return answerLines(summaries, colors, isVerbose, next);
   const worst = summaries[0] as AnswerSummary;
   const opening = openingOf(answers[0] as AnyAnswer, headlineOfAll(answers, summaries));
   const rows = [
     ...harmRows(partitions),
     ...quorumRows(answers, summaries),
-    ...coverageRows(partitions),
     ...caveatRows(answers),
+    ...scopeRows(answers),
   ];
   const commands = summaries.find((one) => one.commands.length > 0)?.commands ?? [];
   const layouts = LAYOUTS.filter(
     ({ sharing }) => sharing !== "none" || partitions.length <= MOST_OWN_ROWS,
   );
   const screens = layouts.map(({ sharing, hasSteps }) => {
-    const table = partitions.length === 0 ? [] : [answersTable(partitions, sharing)];
+    const table =
+      partitions.length === 0 || answers[0]?.verdict === "held"
+        ? []
+        : [answersTable(partitions, sharing)];
     const steps = hasSteps ? worst.steps : [];
-    return answerLines([{ ...opening, steps, rows: [...table, ...rows], commands }], colors, false);
+    return answerLines(
+      [{ ...opening, steps, rows: [...table, ...rows], commands }],
+      colors,
+      false,
+      next,
+    );
   });
   const heightOf = (lines: readonly string[]): number => lines.join("\n").split("\n").length;
   return (
@@ -90,30 +106,36 @@ export function screenOf(
 }
 
 function headlineOfAll(answers: readonly AnyAnswer[], summaries: readonly AnswerSummary[]): string {
+  if (answers[0]?.verdict === "held") {
+    const partitions = answers.filter((answer) => answer.subject === "partition");
+    const ofQuorums = summaries.filter((_, i) => answers[i]?.subject === "quorum");
+    return [
+      ...ofQuorums.map(({ headline }) => headline),
+      ...(partitions.length === 0 ? [] : [passOfAll(partitions)]),
+    ].join("; and ");
+  }
   const counts = VERDICT_ORDER.flatMap((verdict) => {
     const { length } = answers.filter((answer) => answer.verdict === verdict);
     if (length === 0) return [];
     if (verdict === "held") return `${grouped(length)} ${length === 1 ? "holds" : "hold"}`;
     return `${grouped(length)} ${length === 1 ? "is" : "are"} ${VERDICT_WORDS[verdict]}`;
   });
-  if (answers[0]?.verdict !== "held")
-    return `${summaries[0]?.headline}; of ${plural(answers.length, "answer")}, ${listPhrase(counts)}`;
-  const partitions = answers.filter((answer) => answer.subject === "partition");
-  // If each question has the same answer for all topics, the first line can state them all.
-  const passes = [...groupBy(partitions, ({ harms }) => harms.join()).values()].map((own) => [
-    ...new Set(own.map(headlineOf)),
-  ]);
-  if (partitions.length === answers.length && passes.every(({ length }) => length === 1))
-    return passes.flat().join("; and ");
-  const found = partitions.flatMap(foundIn);
+  return `${summaries[0]?.headline}; of ${plural(answers.length, "answer")}, ${listPhrase(counts)}`;
+}
+
+/** If the answers differ in the harm that does not count, it has only the kinds, and the rows have the rest. */
+function passOfAll(answers: readonly Answer[]): string {
+  const pass = reductionOf(answers) + passOf(answers);
+  const clauses = [...new Set(answers.flatMap((answer) => otherHarms(besidesPass(answer))))];
+  if (clauses.length <= 1) return withUncounted(pass, clauses);
+  const found = answers.flatMap(foundIn);
   const harms = Object.entries(HARM_LABELS).flatMap(([harm, label]) =>
     found.some((one) => one.harm === harm) ? label.toLowerCase() : [],
   );
   const source = found.every(isKnownBug)
     ? "known bugs can cause"
     : "there are counterexamples with";
-  const but = harms.length === 0 ? "" : `; ${source} ${listPhrase(harms)}`;
-  return `all ${plural(answers.length, "answer")} hold, each within its bound below${but}`;
+  return withUncounted(pass, [`${source} ${listPhrase(harms)}`]);
 }
 
 /** For each harm, the counterexample with the fewest faults, and then its other causes. */
@@ -136,22 +158,8 @@ function harmRows(answers: readonly Answer[]): SummaryRow[] {
     });
     return { label, lines: causes.length === 0 ? [] : [causes.join("; ")] };
   });
-  return [...rows, damageRow(answers)];
-}
-
-/** The harm that needs damage to disks, which is outside the question. */
-function damageRow(answers: readonly Answer[]): SummaryRow {
-  const harms = Object.entries(HARM_LABELS).flatMap(([harm, label]) => {
-    const harmed = answers.filter((answer) => withDamage(answer, harm).length > 0);
-    if (harmed.length === 0) return [];
-    const found = harmed.flatMap((answer) => withDamage(answer, harm));
-    const damages = listPhrase([...new Set(found.map(({ damage }) => damage))], "or");
-    const bugs = distinctBy<Found>(found.filter(isKnownBug), ({ cause }) => cause).map(causeOf);
-    const also = bugs.length === 0 ? "" : ` (${bugs.join(", ")})`;
-    return `${label.toLowerCase()} for ${topicsOf(harmed, answers)} with ${damages}${also}`;
-  });
-  const lines = harms.length === 0 ? [] : [`not in the verdict: ${harms.join("; ")}`];
-  return { label: "Disk damage", lines };
+  const searched = answers.flatMap((one) => [...one.rows, one.timeouts].concat(one.outages ?? []));
+  return [...rows, kafkaRow(searched)];
 }
 
 /** A search has at most one answer about the quorum's records, and one about its outages. */
@@ -164,7 +172,7 @@ function quorumRows(
   );
   const details = own
     .flatMap(({ rows }) => rows)
-    .filter(({ label }) => ["Cause", "Question", "Faults", "Left out"].includes(label));
+    .filter(({ label }) => ["Cause", "Searched", "Settings", "Left out"].includes(label));
   return [
     { label: "Quorum", lines: own.map((one) => `${VERDICT_WORDS[one.verdict]}: ${one.headline}`) },
     ...[...groupBy(details, ({ label }) => label)].map(([label, alike]) => ({
@@ -174,48 +182,40 @@ function quorumRows(
   ];
 }
 
-/** What the bounds in the table count, and what the questions have in common. */
-function coverageRows(answers: readonly Answer[]): SummaryRow[] {
-  const [first] = answers;
-  if (first === undefined) return [];
-  const held = answers.filter(({ verdict }) => verdict === "held");
-  const scopes = eachOnce(
-    held,
-    (answer) => {
-      const scope = `${faultScope(answer, "faults")}, ${partitionScope(answer)}`;
-      if (!answer.claims.some(({ harm }) => harm !== "property")) return [scope];
-      return [`for outages, ${scope}, ${healingPhrase(answer, lowestBound(answer))}`];
-    },
-    answers,
-  );
-  const provisos = eachOnce(answers, ({ provisos }) => provisos);
+/** The scope of the answers. Unless all of them hold, the table has the settings in which they differ. */
+function scopeRows(answers: readonly AnyAnswer[]): SummaryRow[] {
+  const partitions = answers.filter((answer) => answer.subject === "partition");
+  const isPass = answers[0]?.verdict === "held";
+  const held = partitions.filter(({ verdict }) => verdict === "held");
+  const scopeOf = (answer: Answer): string[] => {
+    if (isPass) return [searchScope(answer)];
+    const isOfOutages = answer.claims.some(({ harm }) => harm !== "property");
+    const healing = isOfOutages ? `, ${healingPhrase(answer, answer.faults)}` : "";
+    return [`${searchScope(answer)}; the faults are ${faultKinds(answer) || "none"}${healing}`];
+  };
+  // The rows of the harms describe those of the trials.
+  const harms = answers.flatMap(({ sample }) => sample?.harms.map(sampledClause) ?? []).join();
+  const common = partitions
+    .slice(0, 1)
+    .map((first) => inWords([...commonSettings(partitions), clusterPhrase(first)].join(", ")));
+  const provisos = eachOnce(partitions, (answer) => answer.provisos);
   const assumed = [
-    ...eachOnce(answers, assumptionsOutsideSearch),
+    ...eachOnce(partitions, assumptionsOutsideSearch),
     ...(provisos.length === 0 ? [] : [`in the search, ${listPhrase(provisos)}`]),
   ];
-  const searched = answers.flatMap(({ rows, timeouts, outages }) => [
-    ...rows,
-    timeouts,
-    ...(outages ? [outages] : []),
-  ]);
+  const knownBugs = answers.flatMap((one) => (one.verdict === "violated" ? [] : one.knownBugs));
   return [
-    kafkaRow(searched),
-    { label: "Bounds", lines: scopes },
-    {
-      label: "Question",
-      lines: [inWords([clusterPhrase(first), ...commonSettings(answers)].join(", "))],
-    },
-    { label: "Assumed", lines: [assumed.join("; ")] },
+    { label: "Searched", lines: eachOnce(held, scopeOf, partitions) },
+    { label: "Tried", lines: eachOnce(answers, (answer) => sampleSentences(answer, harms)) },
+    isPass
+      ? settingsRow(partitions, (some) => topicsOf(some, partitions))
+      : { label: "Settings", lines: common },
+    { label: "Assumed", lines: assumed.length === 0 ? [] : [assumed.join("; ")] },
+    ...reachRows({ leftOut: [], knownBugs: [...new Set(knownBugs)] }, false),
   ];
 }
 
 function caveatRows(answers: readonly AnyAnswer[]): SummaryRow[] {
-  const samples = answers.flatMap(({ sample }) => sample ?? []);
-  const counts = samples.map(({ trials }) => trials);
-  const [fewest, most] = [Math.min(...counts), Math.max(...counts)];
-  const reductions = [...new Set(samples.flatMap((sample) => sample.reductions))];
-  const trials = `${fewest < most ? `${grouped(fewest)} to ` : ""}${plural(most, "ordinary trial")} ran to the end`;
-  const how = reductions.length === 0 ? "" : `, ${listPhrase(reductions)}`;
   const [variant] = answers.flatMap((answer) => answer.variant ?? []);
   const decisions = [
     ...groupBy(
@@ -227,9 +227,7 @@ function caveatRows(answers: readonly AnyAnswer[]): SummaryRow[] {
     calls: own.reduce((sum, { calls }) => sum + calls, 0),
     differed: own.reduce((sum, { differed }) => sum + differed, 0),
   }));
-  const knownBugs = answers.flatMap((one) => (one.verdict === "violated" ? [] : one.knownBugs));
   return [
-    { label: "Trials", lines: samples.length === 0 ? [] : [trials + how] },
     {
       label: "Your variant",
       lines: variant && decisions.length > 0 ? [variantSentence({ ...variant, decisions })] : [],
@@ -240,7 +238,6 @@ function caveatRows(answers: readonly AnyAnswer[]): SummaryRow[] {
       lines: eachOnce(answers, ({ untested }) => untested.map(({ remedy }) => remedy)),
     },
     warningRow(eachOnce(answers, ({ warnings }) => warnings)),
-    ...reachRows({ leftOut: [], knownBugs: [...new Set(knownBugs)] }, false),
   ];
 }
 

@@ -35,6 +35,7 @@ import { backendFor, searchBudgetMs } from "../request/backend.ts";
 import type { RequestOptions } from "../request/request-options.ts";
 import { screenOf } from "./explore-answers.ts";
 import { reportSearches, type SearchCase } from "./explore-cases.ts";
+import { nextCommands } from "./explore-next.ts";
 import { realHeadline, realLines, takeRealPaths } from "./explore-real.ts";
 import { readSearchRequest } from "./explore-request.ts";
 
@@ -107,7 +108,9 @@ export async function exploreCommandLine(
   const { verdict } = decision;
   if (real !== null && verdict !== worst.verdict) say(worseOnRealKafka(real, answers, colors));
   else {
-    say(screenOf(answers, colors, options.verbose === true));
+    const next =
+      verdict === "held" && real === null ? nextCommands(scenario, options, answers) : [];
+    say(screenOf(answers, colors, options.verbose === true, next));
     if (real !== null) say(["", ...realLines(real, colors)]);
   }
   const [ofModel, ofKafka] = [mainFileOf(worst), real?.finding?.file];

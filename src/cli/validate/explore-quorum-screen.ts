@@ -1,7 +1,7 @@
 /** Summarizes the answer of `trial explore` for a quorum. */
 
 import { isKnownBug } from "../../explore/engine/answer.ts";
-import { searchedSentence } from "../../explore/engine/answer-text.ts";
+import { sampleSentences, searchedSentence } from "../../explore/engine/answer-text.ts";
 import { isAboutAvailability, outageSentences } from "../../explore/quorum/outages/outage-text.ts";
 import type { QuorumAnswer } from "../../explore/quorum/quorum-answer.ts";
 import {
@@ -30,7 +30,8 @@ export function quorumSummary(answer: QuorumAnswer, isVerbose: boolean): AnswerS
   const scope = `${plural(servers, "server")} and ${plural(writes, "write")}`;
   const kills =
     answer.outageScope === null ? "" : ". In the search for outages, each kill is a fault too";
-  const faults = QUORUM_FAULTS[mode] + kills;
+  // The bound in the headline means little without what counts as a fault.
+  const searched = `orders of elections, messages and crashes with ${plural(writes, "write")}. It counts a fault ${QUORUM_FAULTS[mode]}${kills}`;
   const bound = reachRows(answer, isVerbose, quorumLeftOutBriefly(answer));
   const headline = quorumHeadline(answer);
   const leading = main ?? leadingTrial(answer, headline);
@@ -44,11 +45,13 @@ export function quorumSummary(answer: QuorumAnswer, isVerbose: boolean): AnswerS
       causeRow(leading),
       { label: "Quorum", lines: hasNews && !isAboutOutages ? quorumSentences(answer) : [] },
       { label: "Outages", lines: hasNews || !isAboutOutages ? outageSentences(answer) : [] },
-      ...commonRows(answer, headline, isVerbose),
-      { label: "Question", lines: [quorumQuestionSentence(answer)] },
-      { label: "Searched", lines: isVerbose ? [searchedSentence(answer, scope)] : [] },
-      // The bound in the headline means little without what counts as a fault.
-      { label: "Faults", lines: [faults] },
+      ...commonRows(answer, isVerbose),
+      {
+        label: "Searched",
+        lines: [searched, ...(isVerbose ? [searchedSentence(answer, scope)] : [])],
+      },
+      { label: "Tried", lines: sampleSentences(answer, headline) },
+      { label: "Settings", lines: [quorumQuestionSentence(answer)] },
       ...(main === undefined || isKnownBug(main) || isVerbose ? bound : []),
     ],
     commands: commandsOf(

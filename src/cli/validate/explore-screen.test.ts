@@ -7,8 +7,7 @@ import { screenOf as screenOfAnswers } from "./explore-answers.ts";
 import { HARM_LABELS } from "./explore-answers-table.ts";
 
 function rowOf(damage, counterexamples = []) {
-  const decides = damage === "none";
-  return { damage, decides, exhausted: 2, isComplete: false, counterexamples, ofKafka: [] };
+  return { damage, decides: true, exhausted: 2, isComplete: false, counterexamples, ofKafka: [] };
 }
 
 function found(harm, cause, fault) {
@@ -29,11 +28,8 @@ function answerOf(scale: number, changes = {}) {
       producers: numbers.map((i) => `p${i}`),
     })),
     harms: ["loss", "reorder", "duplicate"],
-    rows: [
-      rowOf("none"),
-      rowOf("power-off", [found("loss", "gap-between-segments", "power-off b1")]),
-      rowOf("wipe-disk", [found("loss", "last-replica-lost-records", "wipe-disk b1")]),
-    ],
+    faults: 2,
+    rows: [rowOf("none")],
     timeouts: rowOf("none", [found("reorder", "producer-state-lost", "isolate b1")]),
     sample: { trials: 24 * scale, found: null, harms: [], reductions: ["at 10% of the load"] },
     settings: { "min.insync.replicas": 2, acks: "all" },
@@ -65,16 +61,13 @@ test("ten times the topics, partitions, producers and trials add at most five li
 });
 
 test.each([
-  "gap-between-segments",
-  "the last in-sync replica lost records",
   "producer-state-lost",
   "missed-deposition",
   "does not use retention.ms",
   "no segment rolls",
   "at 10% of the load",
 ])("a pass has the cause or caveat: %s", (words) => {
-  // A cell's words may be on several lines, with another column between them.
-  expect(textOf(screenOf(10))).toMatch(new RegExp(words.replaceAll(" ", " (.* )?")));
+  expect(textOf(screenOf(10))).toContain(words);
 });
 
 test("a pass has its notes only with --verbose, and no untested row", () => {
@@ -85,10 +78,22 @@ test("a pass has its notes only with --verbose, and no untested row", () => {
 
 test("a pass that allows power loss says which harm has one, and ends with one command", () => {
   const needsPower = found("duplicate", "renumbered-after-timeout", "power-off b1");
-  const rows = [rowOf("none"), { ...rowOf("power-off", [needsPower]), decides: true }];
+  const rows = [rowOf("none"), rowOf("power-off", [needsPower])];
   const text = textOf(screenOf(1, { rows }));
-  expect(text).toMatch(/With or without power loss .* Reordering 1: .* 1, with power loss: /);
+  expect(text).toMatch(/ or power losses; .* Reordering 1 fault: .* 1 fault, with power loss: /);
   expect(text.match(/npx --no -- trial/g)).toHaveLength(1);
+});
+
+test("a pass of several topics has one claim, with their lowest bound", () => {
+  const answers = [2, 1].map((faults) =>
+    answerOf(1, { faults, replicas: 5 - faults, inputs: [{ topic: `t${faults}`, producers: [] }] }),
+  );
+  const text = textOf(linesOf(answers));
+  expect(text).toMatch(/^HOLDS no record is lost or duplicated with up to 1 crash, pause or net/);
+  expect(text).toMatch(
+    / Searched .* Tried .* Settings t2: 3 replicas t1: 4 replicas all: .* Assumed /,
+  );
+  expect(text.match(/up to/g)).toHaveLength(1);
 });
 
 const VERDICTS = ["violated", "unknown", "held"];

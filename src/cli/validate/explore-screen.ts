@@ -25,11 +25,11 @@ import {
   inputsPhrase,
   nounOf,
   outageSentences,
-  questionSentence,
   ROW_LABELS,
   rowSentences,
   violationOf,
 } from "../../explore/partition/partition-text.ts";
+import { searchScope } from "../../explore/partition/pass-scope.ts";
 import { assumptionsOf } from "../../explore/partition/premise-text.ts";
 import { stepTable } from "../../trial/steps/step-table.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
@@ -40,7 +40,8 @@ import { distinctBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { STATUS_OF_VERDICT } from "./explore-cases.ts";
-import { faultTable } from "./explore-table.ts";
+import { recordHarmRows } from "./explore-harms.ts";
+import { settingsRow } from "./explore-settings.ts";
 
 export interface AnswerSummary extends Summary {
   /** The table of the steps of the counterexample in the headline. */
@@ -56,9 +57,11 @@ export function answerLines(
   summaries: readonly AnswerSummary[],
   colors: Paint,
   isVerbose: boolean,
+  next: Commands,
 ): string[] {
   const commands = distinctBy(
     [
+      ...next,
       ...summaries.flatMap((one) => one.commands.slice(0, 1)),
       ...summaries.flatMap((one) => one.commands),
     ],
@@ -97,27 +100,32 @@ export function partitionSummary(
   const isOutageShown = outages?.decides && !(sample?.found?.decides && !isOutage(sample.found));
   const main = violationOf(answer) ?? (isOutageShown ? outages.counterexamples[0] : undefined);
   const inputs = inputsPhrase(answer.inputs, others);
-  const question = questionSentence(answer, inputs);
   const statesBound = verdict !== "violated" || (main !== undefined && isKnownBug(main));
   const headline = headlineOf(answer);
   const leading = main ?? leadingTrial(answer, headline);
+  const results = verdict === "held" ? [] : claimResults(answer);
+  const searched = [
+    ...(verdict !== "violated" || answer.faults > 0 ? [searchScope(answer)] : []),
+    ...(isVerbose ? [searchedSentence(answer, scope)] : []),
+  ];
   return {
     ...openingOf(answer, others.length > 0 ? `${inputs}: ${headline}` : headline),
     steps: main?.steps.length ? stepTable(main) : [],
     rows: [
       causeRow(leading),
-      ...(claims.length === 0 ? [faultTable(answer)] : []),
-      ...claimResults(answer).map(([label, result]) => ({ label, lines: [result] })),
+      ...recordHarmRows(answer),
+      ...results.map(([label, result]) => ({ label, lines: [result] })),
       ...(claims.length > 0
         ? []
         : isVerbose
           ? searchRows(answer)
           : [kafkaRow([...rows, timeouts])]),
       { label: "Outages", lines: outages === null ? [] : outageSentences(outages, answer) },
-      ...commonRows(answer, headline, isVerbose),
-      { label: "Question", lines: [isVerbose ? question : inWords(question)] },
+      ...commonRows(answer, isVerbose),
+      { label: "Searched", lines: searched },
+      { label: "Tried", lines: sampleSentences(answer, headline) },
+      settingsRow([answer], () => inputs, isVerbose),
       { label: "Assumed", lines: [assumptionsOf(answer)] },
-      { label: "Searched", lines: isVerbose ? [searchedSentence(answer, scope)] : [] },
       { label: "Faults", lines: isVerbose ? [faultList(answer)] : [] },
       ...(statesBound || isVerbose ? reachRows(answer, isVerbose) : []),
     ],
@@ -127,13 +135,6 @@ export function partitionSummary(
       variant === null && !claims.some(({ name }) => isVariantPath(name)),
     ),
   };
-}
-
-/** Kafka's defaults for two long settings take fewer words. */
-export function inWords(question: string): string {
-  return question
-    .replace("unclean.leader.election.enable=false", "no unclean elections")
-    .replace("enable.idempotence=true", "idempotence");
 }
 
 /** Says in words what explains the harm in the headline. */
@@ -163,14 +164,9 @@ export function kafkaRow(rows: Answer["rows"]): SummaryRow {
 }
 
 /** The first doubt of an inconclusive answer is its headline. */
-export function commonRows(
-  answer: CommonAnswer,
-  headline: string,
-  isVerbose: boolean,
-): SummaryRow[] {
+export function commonRows(answer: CommonAnswer, isVerbose: boolean): SummaryRow[] {
   const { verdict, doubts, untested, notes, warnings, variant } = answer;
   return [
-    { label: "Trials", lines: sampleSentences(answer, headline) },
     { label: "Your variant", lines: variant?.decisions.length ? [variantSentence(variant)] : [] },
     { label: "Untested", lines: doubts.slice(verdict === "unknown" ? 1 : 0) },
     { label: "To test it", lines: [...new Set(untested.map(({ remedy }) => remedy))] },

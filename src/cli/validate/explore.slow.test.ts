@@ -3,6 +3,8 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { storedExamples, trialProperty } from "../../api/fast-check/index.ts";
+import { Store } from "../../campaign/files/store.ts";
+import { Exploration } from "../../explore/exploration.ts";
 import { soakOnly } from "../../util/testing/samples.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";
@@ -27,27 +29,39 @@ describe("settings", { timeout: 300_000 }, () => {
     expect([code, screen]).toEqual([2, expect.stringContaining("never fired")]);
   });
 
-  it("are judged by the first row, unless --also names another", async () => {
+  it("are searched without damage to disks, unless --also names one", async () => {
     const { code, screen, answers } = await explore("--faults 2");
-    expect([code, faultsOf(answers[0])]).toEqual([0, [null, 2, 2]]);
-    expect(screen).toMatch(/^HOLDS .* up to 2 faults.* 3 records.* 3 replicas.* Beyond /);
+    expect([code, faultsOf(answers[0]), answers[0].faults]).toEqual([0, [null], 2]);
+    expect(screen).toMatch(
+      /^HOLDS no record is lost with up to 2 crashes, .* Searched .* 3 records Tried .* Settings orders: 3 replicas.* Assumed .* Beyond .* Next /,
+    );
     expect(screen).toContain("missed-deposition");
-    expect(screen).not.toMatch(/safe|prove/i);
-    expect((await explore("--faults 2 --also wipe-disk")).code).toBe(1);
+    expect(screen.split(" Next ")[0]).not.toMatch(/safe|prove|power|wipe/i);
+    const [, next] = / Next .*? trial explore (.*?) Replay /.exec(screen);
+    expect(next).toBe("--also power-off --faults 2");
+    expect((await explore(next)).code).toBe(1);
   });
 
   it.each(["power-off", ...soakOnly("wipe-disk")])(
-    "say that a loss with %s takes two faults only without timeouts, since it takes one with them",
+    "lose a record to one %s when writes time out",
     async (fault) => {
-      const { screen } = await explore("--faults 2 --fail-on loss --verbose");
-      expect(screen).toContain("2 without timeouts");
-      expect(screen).toContain(`takes 2 faults without timeouts: stall, ${fault} b1`);
       const timed = await explore(`--faults 1 --fail-on loss --also ${fault} --verbose`);
       expect(timed.screen).toContain(`Timeouts a loss takes 1 fault: ${fault}-unnoticed b1`);
       expect(timed.screen).toMatch(new RegExp(` Faults .* ${fault}, `));
-      expect(timed.screen).toContain("outside the question, no such harm");
+      expect(timed.answers[0].rows.map(({ damage }) => damage)).toEqual(["none", fault]);
     },
   );
+
+  it.each([
+    ["--set replicationFactor=2 --only stop", 3, "3 shutdowns"],
+    ["--set replicationFactor=4 --only stall,stop --at-most stop=1", 2, "2 stalls or shutdowns"],
+  ])("with %s hold for all %i faults that were asked about", async (flags, faults, words) => {
+    const { screen, answers } = await explore(`${flags} --fail-on loss --faults ${faults}`);
+    expect(screen).toContain(`HOLDS no record is lost with up to ${words} `);
+    expect(answers).toMatchObject([
+      { faults, faultsWithRebalances: faults, timeouts: { exhausted: faults } },
+    ]);
+  });
 
   it.each([
     ["--kafka 4.4 --set cluster.combined=true", "no controller fails with its broker"],
@@ -74,16 +88,16 @@ describe("settings", { timeout: 300_000 }, () => {
   });
 
   it.each([
-    ["", "that spares the disks"],
-    [" --also power-off", "(including power losses)"],
-    [" --also wipe-disk", "(including lost disks)"],
-    [" --also wipe-disk --also power-off", "(including either power losses or lost disks)"],
+    ["", "crash, pause or network fault"],
+    [" --also power-off", "crash, pause, network fault or power loss"],
+    [" --also wipe-disk", "crash, pause, network fault or lost disk"],
+    [" --also wipe-disk --also power-off", "crash, pause, network fault, power loss or lost disk"],
   ])("hold with a headline that names the faults that count%s", async (flags, scope) => {
     const { screen, answers } = await explore(
       `--set replicationFactor=1 --set acks=0 --set enable.idempotence=false --fail-on duplicate --faults 1${flags}`,
     );
-    expect(screen.split("Fewest faults")[0]).toBe(
-      `HOLDS no duplicate with up to 1 fault ${scope}, in one partition with 3 records `,
+    expect(screen.split("Searched")[0]).toBe(
+      `HOLDS no record is duplicated with up to 1 ${scope} `,
     );
     expect(answers[0].notes).toEqual([]);
   });
@@ -138,6 +152,43 @@ describe("a counterexample", { timeout: 300_000 }, () => {
     const property = trialProperty({}, ({ outcome }) => outcome.lost === 0, { cwd: folder.path });
     const examples = storedExamples(join(folder.path, "store/latest/failure.json"));
     expect(fc.check(property, { examples, numRuns: 1 }).failed).toBe(true);
+  });
+
+  it.each([
+    ["cluster: { brokers: 6 }", "replicas: [[5, 6, 4]]", "b5"],
+    ["cluster: { brokers: 3, firstBroker: 101 }", "replicationFactor: 3", "b101"],
+  ])("has the user's brokers with %s and %s, as its file does", async (cluster, topic, leader) => {
+    const rest = "timeouts: fast\nduration: 2s\nproducers: [{ rate: 2, config: { acks: 1 } }]";
+    folder.write("named.yaml", `${cluster}\ntopics: [{ name: pay, ${topic} }]\n${rest}\n`);
+    const { screen, answers } = await explore("named.yaml --faults 1 --fail-on loss --only kill");
+    const [{ file, steps }] = answers[0].rows[0].counterexamples;
+    expect(steps.map(({ step }) => step)).toEqual([`write ${leader}`, `kill ${leader}`]);
+    const replayed = await folder.trial("replay", file);
+    expect(replayed.code).toBe(1);
+    for (const text of [screen, replayed.out]) {
+      expect(text).toContain(leader);
+      expect(text).not.toMatch(/\bb[123]\b/);
+    }
+  });
+
+  it("of a variant's sample has the user's brokers", async () => {
+    const cluster = "timeouts: fast\nduration: 1s\ncluster: { brokers: 7 }";
+    folder.write("high.yaml", `${cluster}\ntopics: [{ name: t, replicas: [[7, 4, 5]] }]`);
+    const rule =
+      "readLimit: ({ logEndOffset }, kafka) => (logEndOffset > 8 ? logEndOffset : kafka())";
+    const { answers } = await explore(`high.yaml ${variant("long", rule)} --faults 1`);
+    const text = readFileSync(join(folder.path, answers[0].sample.found.file), "utf8");
+    expect(text).toMatch(/\bb[457]\b/);
+    expect(text).not.toMatch(/\bb[123]\b/);
+  });
+
+  it("shows a predicate the brokers from 1 on, and names the user's", async () => {
+    folder.write("far.yaml", "cluster: { brokers: 6 }\ntopics: [{ name: t, replicas: [[6, 4]] }]");
+    folder.write("first.mjs", "export default ({ replicas }) => replicas[0].isUp;");
+    const { answers } = await explore("far.yaml --property ./first.mjs --only kill --faults 1");
+    expect(answers[0].rows[0].counterexamples[0].steps.map(({ step }) => step)).toEqual([
+      "kill b6",
+    ]);
   });
 
   it("can be a record that a consumer has read", async () => {
@@ -274,19 +325,41 @@ describe("a search that stops early reports the bound that it has finished", () 
     const { code, out } = await folder.interrupted("explore", "--faults", "9");
     expect([code, out]).toEqual([
       2,
-      expect.stringMatching(/interrupted[\s\S]*(up to\s+\d|not known)/),
+      expect.stringMatching(/interrupted[\s\S]*(up\s+to\s+\d|no bound was finished)/),
     ]);
+  });
+
+  it("with a remedy that passes", async () => {
+    const flags = "--set replicationFactor=2 --fail-on loss --only stop,stall";
+    const request = { source: null, variant: null, budgetMs: null, also: [], extensions: [] };
+    const exploration = new Exploration({
+      ...request,
+      overrides: [{ key: "replicationFactor", value: "2" }],
+      only: ["stop", "stall"],
+      failOn: ["loss"],
+      faults: 9,
+      hasTrials: false,
+      threads: 0,
+      store: new Store(folder.path),
+    });
+    for (const { faults } of exploration.run()) if (faults >= 3) exploration.stop("memory");
+    const [{ verdict, untested }] = exploration.answers();
+    const [, lower] = /^Pass (--faults \d)/.exec(untested[0].remedy);
+    expect([verdict, (await explore(`${flags} ${lower}`)).code]).toEqual(["unknown", 0]);
   });
 
   it("after its budget", async () => {
     const { code, screen } = await explore("--faults 9 --budget 1s");
-    expect([code, screen]).toEqual([2, expect.stringMatching(/budget.* none with up to \d/)]);
+    expect([code, screen]).toEqual([
+      2,
+      expect.stringMatching(/budget.* Searched .* with up to \d/),
+    ]);
   });
 });
 
 it("searches the default cluster without an argument or a flag", async () => {
   const { code, out } = await folder.interrupted("explore");
-  expect([code, out]).toEqual([2, expect.stringMatching(/Question +Kafka 3.9 .* 3 replicas/)]);
+  expect([code, out]).toEqual([2, expect.stringMatching(/Settings +orders: 3 replicas/)]);
 });
 
 it.each([

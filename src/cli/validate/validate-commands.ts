@@ -140,7 +140,7 @@ function registerExplore({ command, end, io }: Registrar): void {
     .option("--variant <name>", "search your change to Kafka from a file")
     .option(
       "--faults <count>",
-      "the most faults in a sequence (default: 3 for a partition, but fewer with more than three replicas, reassignments or a claim; 1 to 4 for a quorum; or as many as --budget allows)",
+      "the most faults in a sequence (default: a pass covers 2 for a partition, or 1 with more than three replicas or reassignments; 1 to 4 for a quorum; or as many as --budget allows)",
     )
     .option(
       "--budget <duration>",

@@ -81,25 +81,29 @@ export function listPhrase(names: readonly string[], conjunction: "and" | "or" =
   return [names.slice(0, -1).join(", "), names.at(-1)].filter(Boolean).join(` ${conjunction} `);
 }
 
-/** Completes the headline of an answer whose rows have no violation. `pass` states their bound. */
-export function unrefutedHeadline(
-  { verdict, doubts, rows, sample, outages }: CommonAnswer,
-  pass: string,
-): string {
+/** The harms of an answer whose rows have no violation. With the verdict `violated`, only the one that decides. */
+export function otherHarms({ verdict, rows, sample, outages }: CommonAnswer): string[] {
   const [outage] = outages?.counterexamples ?? [];
   const found = outage && sample?.found && isOutage(sample.found) ? null : sample?.found;
   const sampled = found && sampledClause(found);
   const blocked =
     outage &&
     `after ${plural(outage.faults, "fault")}, ${outage.description}, an outage that does not happen without your variant`;
-  if (verdict === "violated") return ((found?.decides && sampled) || blocked) as string;
-  const excused = rows
-    .flatMap(({ decides, counterexamples }) => (decides ? counterexamples : []))
-    .find(({ isTolerated }) => isTolerated);
+  if (verdict === "violated") return [((found?.decides && sampled) || blocked) as string];
+  const excused = rows.flatMap((row) => row.counterexamples).find(({ isTolerated }) => isTolerated);
   const allowed = excused && `${excused.description} (known bug ${excused.cause})`;
-  const own = verdict === "held" ? pass : (doubts[0] as string);
-  const besides = [allowed, sampled, blocked].filter(Boolean).join("; and ");
-  return besides === "" ? own : `${own}. Not counted: ${besides}`;
+  return [allowed, sampled, blocked].flatMap((clause) => clause ?? []);
+}
+
+export function withUncounted(statement: string, clauses: readonly string[]): string {
+  return clauses.length === 0 ? statement : `${statement}. Not counted: ${clauses.join("; and ")}`;
+}
+
+/** Completes the headline of an answer whose rows have no violation. `pass` states their bound. */
+export function unrefutedHeadline(answer: CommonAnswer, pass: string): string {
+  const clauses = otherHarms(answer);
+  if (answer.verdict === "violated") return clauses[0] as string;
+  return withUncounted(answer.verdict === "held" ? pass : (answer.doubts[0] as string), clauses);
 }
 
 export function sampledClause(found: SampledHarm): string {

@@ -38,8 +38,8 @@ export interface Counterexample<Kind = Harm | BrokenClaim, State = Picture> {
   /** The path of its failure file, or null if none could be written. */
   readonly file: string | null;
   /**
-   * True for a known bug that does not affect the verdict: any with `--allow-known-bugs`, or one that needs a
-   * timeout, loses nothing, and is not named in `--fail-on`.
+   * True for a known bug that does not affect the verdict: any with `--allow-known-bugs`, or one that loses
+   * nothing, is not named in `--fail-on`, and needs a timeout or a rebalance among many faults.
    */
   readonly isTolerated?: boolean;
   /** True if the full model has shown such a bug only with other timeouts than those of the question. */
@@ -55,7 +55,7 @@ export function isKnownBug({ cause }: Pick<Counterexample, "cause">): boolean {
 /** The result of a search with one set of faults. */
 export interface AnswerRow<Found = Counterexample> {
   readonly damage: Damage;
-  /** True if a counterexample in this row makes the verdict `violated`. */
+  /** True if a counterexample in this row makes the verdict `violated`, as it does in each of `rows`. */
   readonly decides: boolean;
   /** Every sequence with up to this many faults has been searched. It is -1 if none has. */
   readonly exhausted: number;
@@ -105,6 +105,11 @@ export interface Sample<Found = SampledHarm> {
 export interface CommonAnswer<Found = Counterexample<unknown, unknown>> {
   /** `held` means that the bound was exhausted, and says nothing about what lies beyond it. */
   readonly verdict: Verdict;
+  /**
+   * The bound that every search has exhausted, or -1. With the verdict `held`, it equals `--faults` if you
+   * have passed that.
+   */
+  readonly faults: number;
   /** Why the verdict is `unknown`. With another verdict, these still limit what the rows show. */
   readonly doubts: readonly string[];
   /** The same doubts, each with the change that would remove it. */
@@ -120,6 +125,7 @@ export interface CommonAnswer<Found = Counterexample<unknown, unknown>> {
     /** Each distinct input counts once. */
     readonly decisions: readonly { decision: string; calls: number; differed: number }[];
   } | null;
+  /** One for the faults that destroy no data, and then one for each damage that the question includes. */
   readonly rows: readonly AnswerRow<Found>[];
   /**
    * The lasting outages of a variant, compared with Kafka's. This row has its own bound, and decides only with

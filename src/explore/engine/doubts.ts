@@ -5,6 +5,8 @@ export interface Stop {
   readonly cause: "interrupt" | "budget" | "memory" | "silence";
   /** The variant's decision that had been called, and did not return. */
   readonly stuckIn?: string;
+  /** The bound that every search had exhausted, if the ordinary trials had ended too. */
+  readonly finishedFaults?: number;
 }
 
 export type Doubt =

@@ -9,10 +9,12 @@ import { Scout } from "./scout.ts";
 import type { Harmful } from "./search.ts";
 import type { Confirmed, Ending, Subject } from "./subject.ts";
 
-export interface SearchPlan {
+export interface SearchPlan extends Pick<Job, "cheapFaults"> {
   /** A later row adds a fault to those of the first. */
   readonly rows: readonly RowPlan[];
   readonly limits: Limits;
+  /** The first bound, if another job searches the lower ones. */
+  readonly firstFaults?: number;
   readonly trials: Trials;
   /** True if harm that Kafka has too does not count. */
   readonly hasVariant: boolean;
@@ -38,8 +40,13 @@ const GROWTH = 15;
 
 /** The subject is created on the thread that runs the job, because that already calls the variant. */
 export function searchJob<Step>(plan: SearchPlan, createSubject: () => Subject<Step>): Job {
+  const { rows, limits, cheapFaults, firstFaults = 0 } = plan;
   return {
-    initial: emptyReport(plan.rows),
+    initial: {
+      ...emptyReport(rows, firstFaults - 1),
+      isSufficient: firstFaults > limits.requiredFaults,
+    },
+    cheapFaults,
     *run() {
       yield* new Explorer(createSubject(), plan).run();
     },
@@ -52,12 +59,12 @@ class Explorer<Step> {
   readonly #first: Row;
   readonly #rows: readonly Row[];
   readonly #scout: Scout<Step>;
-  #faults = 0;
+  #faults: number;
   /** The share of the current bound that has been searched. */
   #done = 0;
   #states = 0;
   #refutedAt: number | null = null;
-  #isSufficient = false;
+  #isSufficient: boolean;
   #comparedPaths = 0;
   #disagreement: Doubt | null = null;
 
@@ -68,6 +75,9 @@ class Explorer<Step> {
     this.#scout = new Scout(subject, plan.limits, plan.trials.attempts);
     this.#first = first;
     this.#rows = [first, ...plan.rows.slice(1).map((row) => new Row(row, first))];
+    this.#faults = plan.firstFaults ?? 0;
+    this.#isSufficient = this.#faults > plan.limits.requiredFaults;
+    for (const row of this.#rows) row.exhausted = this.#faults - 1;
   }
 
   *run(): Generator<JobEvent, void, void> {
@@ -81,7 +91,7 @@ class Explorer<Step> {
         yield this.#report();
       }
       if (this.#faults !== limits.requiredFaults) continue;
-      if (!this.#hasInDecidingRow("own")) yield* this.#compare();
+      if (!this.#isRefuted) yield* this.#compare();
       yield this.#sufficientReport();
     }
     yield this.#sufficientReport();
@@ -90,16 +100,19 @@ class Explorer<Step> {
   #goesOn(row: Row): boolean {
     if (row.isComplete || this.#ends(row, "at-once") || this.#ends(row, "after-bound"))
       return false;
-    if (this.#faults <= this.#plan.limits.usualFaults) return true;
-    return !this.#hasInDecidingRow("own") && (row.decides || !this.#hasInDecidingRow("bugs"));
+    return this.#faults <= this.#plan.limits.usualFaults || !this.#isRefuted;
   }
 
   #ends({ own }: Row, ending: Ending): boolean {
     return own.values().some(({ harm }) => this.#subject.endingAfter(harm) === ending);
   }
 
-  #hasInDecidingRow(kind: "own" | "bugs"): boolean {
-    return this.#rows.some((row) => row.decides && row[kind].values().length > 0);
+  get #isRefuted(): boolean {
+    return this.#rows.some(({ decides, own }) => decides && own.values().length > 0);
+  }
+
+  get #turn(): number {
+    return this.#faults + Number(this.#faults > (this.#plan.cheapFaults ?? Infinity));
   }
 
   *#search(row: Row): Generator<JobEvent, void, void> {
@@ -182,7 +195,7 @@ class Explorer<Step> {
       return;
     }
     row.own.add(confirmed.harm, this.#found(row, confirmed, true));
-    if (endsOthers && row.decides) this.#refutedAt ??= this.#faults;
+    if (endsOthers && row.decides) this.#refutedAt ??= this.#turn;
   }
 
   #found({ damage }: Row, confirmed: Confirmed, getsFile: boolean): Found {
@@ -205,7 +218,8 @@ class Explorer<Step> {
     const faults = this.#faults;
     const done =
       (1 + this.#done * (GROWTH - 1)) / GROWTH ** (this.#plan.limits.faults - faults + 1);
-    return { kind: "progress", faults, states: this.#states + this.#scout.states, done };
+    const states = this.#states + this.#scout.states;
+    return { kind: "progress", faults, turn: this.#turn, states, done };
   }
 
   #sufficientReport(): JobEvent {

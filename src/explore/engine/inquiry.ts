@@ -16,7 +16,7 @@ export interface Demand {
   /** Null for the default, or with a budget for as many as it allows. */
   readonly faults: number | null;
   readonly hasBudget: boolean;
-  /** The rows that decide the verdict besides the first. */
+  /** The rows besides the first. */
   readonly also: readonly Damage[];
   /** The flags that choose or limit the kinds of fault, as the user wrote them. */
   readonly premiseFlags: readonly string[];
@@ -48,9 +48,15 @@ export interface JobProgress {
   readonly kind: "progress";
   /** The bound that the job is searching. It announces each one before it starts on it. */
   readonly faults: number;
+  /** The place of that bound in the order of all jobs' work, if it is not `faults`. */
+  readonly turn?: number;
   readonly states: number;
   /** An estimate for the whole job, from 0 to 1. */
   readonly done: number;
+}
+
+export function turnOf({ faults, turn = faults }: JobProgress): number {
+  return turn;
 }
 
 export type JobEvent = JobProgress | { readonly kind: "report"; readonly report: Report };
@@ -59,6 +65,11 @@ export type JobEvent = JobProgress | { readonly kind: "report"; readonly report:
 export interface Job {
   /** Stands for the job until its first report. */
   readonly initial: Report;
+  /**
+   * Beyond this many faults, a bound takes about as long as the other jobs' next one, and has its turn after
+   * that. Only a pass needs it.
+   */
+  readonly cheapFaults?: number | undefined;
   /** Throws VariantError. */
   run(): Generator<JobEvent, void, void>;
 }
@@ -84,5 +95,7 @@ export interface Inquiry<Answer> {
   readonly jobs: readonly Job[];
   /** The harms for which the ordinary trials of the whole scenario look, worst first. */
   readonly sought: readonly Sought[];
+  /** True if a job's report rules out a pass, although it does not end the other jobs. */
+  isViolatedBy?(job: number, report: Report): boolean;
   answer(results: Results): Answer;
 }

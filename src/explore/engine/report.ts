@@ -36,7 +36,7 @@ export interface Report {
   readonly sample?: SampleReport;
   /** The ordinary trials of the whole scenario, for each inquiry. */
   readonly fileSamples?: readonly SampleReport[];
-  /** The bound at which the search refuted a variant, or null. */
+  /** The turn of the bound at which the search refuted a variant, or null. */
   readonly refutedAt: number | null;
   /** Present just after a round of scouting, in a search that `endsLargeOthers`. */
   readonly round?: { readonly index: number; readonly refutes: boolean };
@@ -51,12 +51,12 @@ export interface Report {
 }
 
 /** The report of a search that has not started. */
-export function emptyReport(rows: readonly RowPlan[]): Report {
+export function emptyReport(rows: readonly RowPlan[], exhausted: number = -1): Report {
   return {
     rows: rows.map(({ damage, decides }) => ({
       damage,
       decides,
-      exhausted: -1,
+      exhausted,
       isComplete: false,
       counterexamples: [],
       ofKafka: [],

@@ -4,11 +4,12 @@ import { distinctBy } from "../../util/group-by.ts";
 import { doubtText, listPhrase } from "./answer-text.ts";
 import type { Doubt, Stop } from "./doubts.ts";
 
-const STOP_REMEDIES: { readonly [Cause in Stop["cause"]]: string } = {
-  interrupt: "Let the search finish",
-  budget: "Raise --budget, or lower --faults",
-  memory: "Lower --faults",
-  silence: "Lower --faults",
+/** The remedies besides a lower bound. */
+const STOP_REMEDIES: { readonly [Cause in Stop["cause"]]: readonly string[] } = {
+  interrupt: ["let the search finish"],
+  budget: ["raise --budget"],
+  memory: [],
+  silence: [],
 };
 
 const KINDS: { readonly [Kind in Doubt["kind"]]?: Needed["kind"] } = {
@@ -40,8 +41,15 @@ export function untestedOf(doubts: readonly Doubt[]): UntestedRequirement[] {
 function remedyOf(doubt: Doubt): string {
   switch (doubt.kind) {
     case "stopped": {
-      const { cause, stuckIn } = doubt.stop;
-      return stuckIn === undefined ? STOP_REMEDIES[cause] : `Make your ${stuckIn} return`;
+      const { cause, stuckIn, finishedFaults } = doubt.stop;
+      if (stuckIn !== undefined) return `Make your ${stuckIn} return`;
+      const lower =
+        finishedFaults === undefined || doubt.requiredFaults === null
+          ? "lower --faults"
+          : `pass --faults ${finishedFaults}, which every search has finished`;
+      return [...STOP_REMEDIES[cause], lower]
+        .join(", or ")
+        .replace(/^./, (first) => first.toUpperCase());
     }
     case "needs-other-timeouts":
       return "Use Kafka's defaults for these timeouts";

@@ -26,6 +26,8 @@ export interface Evidence extends Results {
    */
   readonly outages?: { readonly row: RowReport; readonly reports: readonly Report[] } | undefined;
   readonly limits: Limits;
+  /** The bound of a part of the rows' sequences, if that can be lower than the rows' own. */
+  readonly partialBound?: number | null;
   readonly variantName: string | null;
   /** Names the unmodified system, and the part of it that was searched. */
   readonly unmodified: string;
@@ -34,6 +36,7 @@ export interface Evidence extends Results {
 type Conclusion<Kind, State> = Pick<
   CommonAnswer<Counterexample<Kind, State>>,
   | "verdict"
+  | "faults"
   | "doubts"
   | "untested"
   | "notes"
@@ -68,6 +71,10 @@ export function conclude<Kind, State>(found: Evidence): Conclusion<Kind, State> 
   const untested = [...evidence.untested, ...untestedOf(doubts)];
   return {
     verdict: verdictOf(isViolated, untested),
+    faults: Math.min(
+      evidence.partialBound ?? Infinity,
+      ...rows.filter(({ decides }) => decides).map(boundOfRow),
+    ),
     doubts: untested.map(({ reason }) => reason),
     untested,
     notes: [...new Set([...evidence.notes, ...reports.flatMap((report) => report.notes)])],

@@ -1,4 +1,4 @@
-/** Runs a harmful path on the full model, with the user's settings, to see whether it has the same harm. */
+/** Runs a harmful path on the full model, with the user's brokers and settings, to see whether it has the same harm. */
 import { isCustomCheck } from "../../checks/catalogue.ts";
 import { causeName } from "../../checks/waivers/outside.ts";
 import {
@@ -13,6 +13,7 @@ import { type Promised, promisesIn } from "../../trial/steps/promises.ts";
 import { Trial } from "../../trial/trial.ts";
 import { isKnownBug } from "../engine/answer.ts";
 import type { Confirmed, Host } from "../engine/subject.ts";
+import { ownReplicasOf, stepsOn } from "./broker-names.ts";
 import type { Question } from "./question.ts";
 import type { SmallPartition } from "./small-partition.ts";
 import { type OtherSettings, pictureOf, stepScenario } from "./step-trial.ts";
@@ -34,7 +35,9 @@ export function confirm(
     return logsIn(pictureOf(partition, state));
   });
   const harm = partition.ruleOf(partition.harmOf(state));
-  const scenario = stepScenario(question, steps, other, { stepCheck: harm.stepCheck });
+  const replicas = ownReplicasOf(question);
+  const named = stepsOn(replicas, steps);
+  const scenario = stepScenario(question, named, other, { replicas, stepCheck: harm.stepCheck });
   const lost = partition.parts.clientsIn(state).promised[partition.lostOffset(state)];
   const lostRecord = lost === undefined ? null : nameOfRecord(lost);
   const isItsCheck = ({ check }: { check: string }): boolean =>
@@ -70,7 +73,7 @@ export function confirm(
       harm: harm.name,
       description,
       faults: faultsIn(steps),
-      steps: steps.map((step, index) => ({
+      steps: named.map((step, index) => ({
         step: formatStep(step),
         description: describeStep(step),
         isFault: isFault(step),

@@ -33,6 +33,33 @@ export function mergedRows(reports: readonly Report[]): RowReport[] {
   );
 }
 
+/**
+ * Adds what further searches with the same rows have found, and keeps the bounds of `rows`. Their known bugs
+ * count like those of the search with timeouts.
+ */
+export function withFindingsOf(
+  reports: readonly Report[],
+  rows: readonly RowReport[],
+  demand: BugDemand,
+): RowReport[] {
+  return rows.map((row, index) => ({
+    ...mergedRow([
+      row,
+      ...reports.map((report) => withTolerance(report.rows[index] as RowReport, demand)),
+    ]),
+    exhausted: row.exhausted,
+    isComplete: row.isComplete,
+  }));
+}
+
+function withTolerance(row: RowReport, demand: BugDemand): RowReport {
+  const counterexamples = row.counterexamples.map((found) => ({
+    ...found,
+    isTolerated: isTolerated(found, demand),
+  }));
+  return { ...row, counterexamples };
+}
+
 function keyOf({ harm, cause }: Found): string {
   return `${harm} ${cause}`;
 }
@@ -45,11 +72,8 @@ function shows({ counterexamples }: RowReport, found: Found): boolean {
 
 /** A known bug that does not affect the verdict is reported even if it was shown only with other timeouts. */
 export function timeoutRow(rows: readonly RowReport[], demand: BugDemand): RowReport {
-  const row = mergedRow(rows);
-  const confirmed = row.counterexamples.map((found) => ({
-    ...found,
-    isTolerated: isTolerated(found, demand),
-  }));
+  const row = withTolerance(mergedRow(rows), demand);
+  const confirmed = row.counterexamples;
   const isDoubt = ({ untimed }: Unconfirmed): boolean =>
     untimed === null || !isTolerated(untimed, demand);
   // A further path to a harm that the row has already would change no statement of the answer.

@@ -25,14 +25,11 @@ export interface Answer extends CommonAnswer<Counterexample> {
   readonly hasBothRecordSizes: boolean;
   /** The kinds of harm that the search has looked for. */
   readonly harms: readonly string[];
-  /**
-   * The search in which writes time out and expire, from a producer's first batch on. It has its own
-   * bound.
-   */
+  /** The search in which writes time out and expire, from a producer's first batch on. */
   readonly timeouts: AnswerRow;
   /**
-   * In a sequence with more faults than this, it counts as a fault if the controller moves the leadership
-   * back by itself. It is null if that never counts.
+   * The bound for the sequences in which the controller moves the leadership back by itself. It is null if
+   * those have the bound of their row.
    */
   readonly faultsWithRebalances: number | null;
   /** What the search assumes although your scenario allows otherwise. Its ordinary trials do not. */

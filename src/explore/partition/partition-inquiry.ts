@@ -1,9 +1,10 @@
 /** The searches that answer a question about harm to the records of a partition. */
 
 import type { Picture } from "../../trial/steps/pictures.ts";
-import { type AnswerRow, DAMAGES, type Harm } from "../engine/answer.ts";
+import { type AnswerRow, DAMAGES, type Harm, isKnownBug } from "../engine/answer.ts";
 import { USUAL_TRIALS } from "../engine/explorer.ts";
 import {
+  type Demand,
   type Inquiry,
   type Job,
   type Limits,
@@ -11,27 +12,36 @@ import {
   type Results,
   UNAVAILABLE,
 } from "../engine/inquiry.ts";
-import type { Report } from "../engine/report.ts";
+import type { Report, RowPlan } from "../engine/report.ts";
 import type { Sought } from "../engine/sought.ts";
-import { conclude } from "../engine/verdict.ts";
-import { selectedHarms } from "./fail-on.ts";
+import { boundOfRow, conclude } from "../engine/verdict.ts";
+import { isTolerated, selectedHarms } from "./fail-on.ts";
 import { OUTAGES } from "./harms/outage-harms.ts";
-import { besideTimeouts, mergedRow, mergedRows, timeoutRow } from "./merged-rows.ts";
+import {
+  besideTimeouts,
+  mergedRow,
+  mergedRows,
+  timeoutRow,
+  withFindingsOf,
+} from "./merged-rows.ts";
 import type { Answer } from "./partition-answer.ts";
 import {
+  demandedRows,
   factsOf,
   type InquiryContext,
   jobsBySize,
   OUTAGE_NAMES,
   outageJobs,
+  rebalanceJobs,
   SMALLEST_FETCH,
   soughtClaims,
   timeoutJob,
+  usualRebalanceBound,
 } from "./partition-jobs.ts";
 import type { SharedQuestion } from "./question.ts";
 import { knownBugsBeyond, scenarioNotes } from "./reach.ts";
-import { mostFaultsWithRebalances } from "./row-search.ts";
 import type { Claim } from "./rules/claim.ts";
+import { mostOfKind } from "./rules/premise.ts";
 import { mostReassignments } from "./rules/reassignments.ts";
 import { sampleJob } from "./sample-job.ts";
 
@@ -41,10 +51,17 @@ function defaultFaultsOf({ replicas, premise }: Claim): number {
   return replicas.length > 3 ? 2 : 3;
 }
 
+/** A variant is compared with Kafka under the faults that destroy data too, unless the user excludes them. */
+function rowsOf({ variant, premise }: Claim, demand: Demand): RowPlan[] {
+  if (variant === null || premise.only !== null) return demandedRows(demand);
+  const also = DAMAGES.filter((damage) => damage !== "none" && mostOfKind(premise, damage) > 0);
+  return demandedRows({ ...demand, also });
+}
+
 export class PartitionInquiry implements Inquiry<Answer> {
   /**
-   * One for each size of record, and one with timeouts. A variant also has its sample, and then its
-   * outages.
+   * One for each size of record, one with timeouts, and those with further rebalances. A variant also has its
+   * sample, and then its outages.
    */
   readonly jobs: readonly Job[];
   readonly sought: readonly Sought[];
@@ -53,6 +70,7 @@ export class PartitionInquiry implements Inquiry<Answer> {
   readonly #harms: readonly string[];
   readonly #limits: Limits;
   readonly #recordSizes: number;
+  readonly #endOfRebalanceJobs: number;
   readonly #firstOutageJob: number;
 
   constructor(question: SharedQuestion, context: InquiryContext) {
@@ -62,10 +80,7 @@ export class PartitionInquiry implements Inquiry<Answer> {
     const hasVariant = claim.variant !== null;
     const limits = limitsOf(demand, defaultFaultsOf(claim));
     const harms = selectedHarms(demand.failOn, claim);
-    const rows = DAMAGES.map((damage) => ({
-      damage,
-      decides: damage === "none" || (hasVariant && only === null) || demand.also.includes(damage),
-    }));
+    const rows = rowsOf(claim, demand);
     const plan = { rows, limits, trials: USUAL_TRIALS, hasVariant, endsOthers: hasVariant, suffix };
     const jobs = jobsBySize(question, harms, plan, context);
     this.#question = question;
@@ -74,6 +89,8 @@ export class PartitionInquiry implements Inquiry<Answer> {
     this.#limits = limits;
     this.#recordSizes = jobs.length;
     jobs.push(timeoutJob(question, harms, plan, context));
+    jobs.push(...rebalanceJobs(question, harms, plan, context));
+    this.#endOfRebalanceJobs = jobs.length;
     // The generators of the sample choose their own kinds of fault.
     if (hasVariant && only === null && Object.keys(atMost).every((word) => word === "reassign")) {
       const sought = [...this.#harms, ...(demand.down > 0 ? [OUTAGES.writes.name] : [])];
@@ -81,7 +98,7 @@ export class PartitionInquiry implements Inquiry<Answer> {
       jobs.push(sampleJob(sampler, request, suffix));
     }
     this.#firstOutageJob = jobs.length;
-    const damages = rows.flatMap(({ damage, decides }) => (decides ? damage : []));
+    const damages = rows.map(({ damage }) => damage);
     const asksOutages = hasVariant && demand.failOn.includes(UNAVAILABLE);
     this.sought = [
       ...this.#harms.map((harm) => ({ harm, limits, damages, inputs: question.inputs })),
@@ -90,10 +107,28 @@ export class PartitionInquiry implements Inquiry<Answer> {
     this.jobs = hasVariant ? [...jobs, ...outageJobs(question, context)] : jobs;
   }
 
+  /** A counterexample to a variant ends the other jobs by itself. */
+  isViolatedBy(job: number, { rows }: Report): boolean {
+    const { demand } = this.#context;
+    if (this.#question.claim.variant !== null) return false;
+    return rows
+      .flatMap(({ counterexamples }) => counterexamples)
+      .some((found) =>
+        job === this.#recordSizes
+          ? !isTolerated(found, demand)
+          : !(demand.allowKnownBugs && isKnownBug(found)),
+      );
+  }
+
   answer(results: Results): Answer {
     const question = this.#question;
     const { demand } = this.#context;
     const bySize = results.reports.slice(0, this.#recordSizes);
+    const ofRebalances = results.reports.slice(this.#recordSizes + 1, this.#endOfRebalanceJobs);
+    const faultsWithRebalances =
+      ofRebalances.length === 0
+        ? usualRebalanceBound(question)
+        : boundOfRow(mergedRow(ofRebalances.flatMap(({ rows }) => rows)));
     const ofOutages = results.reports.slice(this.#firstOutageJob);
     // A pass needs both sizes of record, and one counterexample is enough.
     const refuting = bySize.find(({ refutedAt }) => refutedAt !== null);
@@ -103,10 +138,13 @@ export class PartitionInquiry implements Inquiry<Answer> {
       ...mergedRow(ofOutages.flatMap(({ rows }) => rows)),
       decides: demand.failOn.includes(UNAVAILABLE),
     };
+    const untimed = withFindingsOf(ofRebalances, mergedRows(counted), demand);
+    const hasLargeRecords = counted[0] !== bySize[0] || ofRebalances[1]?.refutedAt != null;
     const { rows, ...conclusion } = conclude<Harm, Picture>({
       ...results,
       reports: results.reports.slice(0, this.#firstOutageJob),
-      rows: [...besideTimeouts(mergedRows(counted), timeouts), timeouts],
+      rows: [...besideTimeouts(untimed, timeouts), timeouts],
+      partialBound: faultsWithRebalances,
       outages: ofOutages.length === 0 ? undefined : { row: outages, reports: ofOutages },
       notes: [...results.notes, ...question.alike.flatMap(scenarioNotes)],
       limits: this.#limits,
@@ -118,7 +156,6 @@ export class PartitionInquiry implements Inquiry<Answer> {
       .flatMap((row) => [...row.counterexamples, ...row.ofKafka])
       .map(({ cause }) => cause)
       .concat(conclusion.sample?.harms.map(({ cause }) => cause) ?? []);
-    const mayRebalance = question.claim.rebalances && question.claim.replicas.length > 1;
     const facts = factsOf(question, this.#context, results.reports);
     return {
       ...facts,
@@ -128,8 +165,8 @@ export class PartitionInquiry implements Inquiry<Answer> {
       rows: rows.slice(0, -1),
       timeouts: rows.at(-1) as AnswerRow,
       hasBothRecordSizes: counted.length > 1,
-      settings: { ...facts.settings, ...(counted[0] !== bySize[0] && SMALLEST_FETCH) },
-      faultsWithRebalances: mayRebalance ? mostFaultsWithRebalances(question.claim) : null,
+      settings: { ...facts.settings, ...(hasLargeRecords && SMALLEST_FETCH) },
+      faultsWithRebalances,
       knownBugs: knownBugsBeyond(question, this.#harms as Harm[], causes),
     };
   }

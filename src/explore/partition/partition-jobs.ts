@@ -17,6 +17,7 @@ import {
   withTimeouts,
 } from "./question.ts";
 import { leftOut, provisosOf } from "./reach.ts";
+import { mostFaultsWithRebalances } from "./row-search.ts";
 import type { Claim } from "./rules/claim.ts";
 import { RECORDS } from "./rules/client-rules.ts";
 import { fetchesOneRecord } from "./rules/leader-rules.ts";
@@ -26,8 +27,8 @@ import type { Sampler } from "./sample-job.ts";
 /** With this setting, every record is large, and a fetch copies only one. */
 export const SMALLEST_FETCH = { "replica.fetch.max.bytes": 1 };
 
-/** A third fault would make the search with timeouts ten times as long as the other. */
-const MOST_FAULTS_WITH_TIMEOUTS = 2;
+/** A third fault makes the search with timeouts ten times as long as the other. */
+const USUAL_FAULTS_WITH_TIMEOUTS = 2;
 
 /** Each of its trials takes minutes of simulated time. */
 const TRIALS_WITH_TIMEOUTS: Trials = { attempts: 2, comparedPaths: 1 };
@@ -78,15 +79,43 @@ export function timeoutJob(
   plan: SearchPlan,
   { demand, host }: InquiryContext,
 ): Job {
-  const faults = Math.min(plan.limits.faults, MOST_FAULTS_WITH_TIMEOUTS);
   const own = {
     ...plan,
     rows: demandedRows(demand),
-    limits: { faults, requiredFaults: faults, usualFaults: faults },
+    limits: limitsOf(demand, Math.min(plan.limits.usualFaults, USUAL_FAULTS_WITH_TIMEOUTS)),
+    cheapFaults: USUAL_FAULTS_WITH_TIMEOUTS,
     trials: TRIALS_WITH_TIMEOUTS,
     suffix: `${plan.suffix}-timeouts`,
   };
   return partitionJob(withTimeouts(question), harms, own, host);
+}
+
+/** The bound up to which `jobsBySize` lets the leadership move back by itself, or null if it never does. */
+export function usualRebalanceBound({ claim }: Question): number | null {
+  return claim.rebalances && claim.replicas.length > 1 ? mostFaultsWithRebalances(claim) : null;
+}
+
+/** These go on from that bound, if `--faults` or a budget asks for more. */
+export function rebalanceJobs(
+  question: Question,
+  harms: readonly HarmRule[],
+  plan: SearchPlan,
+  context: InquiryContext,
+): Job[] {
+  const usual = usualRebalanceBound(question);
+  if (usual === null) return [];
+  const limits = limitsOf(context.demand, usual);
+  if (limits.faults <= usual) return [];
+  const own = {
+    ...plan,
+    limits,
+    firstFaults: usual + 1,
+    cheapFaults: usual,
+    trials: { ...plan.trials, comparedPaths: 0 },
+    suffix: `${plan.suffix}-rebalances`,
+  };
+  const claim = { ...question.claim, hasAllRebalances: true };
+  return jobsBySize({ ...question, claim }, harms, own, context);
 }
 
 /**

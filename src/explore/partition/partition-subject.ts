@@ -14,6 +14,7 @@ import type {
   Host,
   Subject,
 } from "../engine/subject.ts";
+import { ownReplicasOf, stepsOn } from "./broker-names.ts";
 import { confirm } from "./confirm.ts";
 import { Conformance } from "./conformance.ts";
 import type { HarmRule } from "./harms/harm-rule.ts";
@@ -92,7 +93,7 @@ export class PartitionSubject implements Subject<Step> {
   }
 
   format(harmful: Path): string[] {
-    return stepsOf(harmful).map(formatStep);
+    return stepsOn(ownReplicasOf(this.#question), stepsOf(harmful)).map(formatStep);
   }
 
   /** Any harm refutes a variant. Settings may accept duplicates, so their search goes on until the worst. */

@@ -14,20 +14,11 @@ import {
 } from "../engine/answer.ts";
 import { listPhrase, sampledClause, unrefutedHeadline } from "../engine/answer-text.ts";
 import { isWorse } from "../engine/sample-answer.ts";
-import type { RecordHarmRule } from "./harms/harm-rule.ts";
 import { OUTAGES } from "./harms/outage-harms.ts";
 import { RECORD_HARMS } from "./harms/record-harms.ts";
-import type { Answer, AnsweredInput, ClaimResult } from "./partition-answer.ts";
-import { faultScope, lowestBound, partitionScope } from "./pass-scope.ts";
-import {
-  boundPhrase,
-  decidingRows,
-  downPhrase,
-  exhaustedIn,
-  healingPhrase,
-  overallBound,
-  untimedFaults,
-} from "./premise-text.ts";
+import type { Answer, AnsweredInput } from "./partition-answer.ts";
+import { passOf } from "./pass-text.ts";
+import { boundPhrase, downPhrase, untimedFaults } from "./premise-text.ts";
 import { allowsKind, damageOf, USUAL_PREMISE } from "./rules/premise.ts";
 import { STEP_RULES } from "./rules/step-rules.ts";
 import { TIMEOUT_MOVE_KINDS } from "./rules/timeout-moves.ts";
@@ -55,13 +46,9 @@ export function faultList({ premise: { added } }: Answer): string {
   return `${faultNames(kinds)}. With timeouts: ${faultNames(TIMEOUT_MOVE_KINDS)}`;
 }
 
-export function rulesOf({ harms }: Answer): RecordHarmRule[] {
-  return RECORD_HARMS.filter(({ name }) => harms.includes(name));
-}
-
-/** The counterexamples within the premise of an answer, including the known bugs that it tolerates. */
-export function withinPremise(answer: Answer): Counterexample[] {
-  return [...decidingRows(answer), answer.timeouts].flatMap((row) => row.counterexamples);
+/** The counterexamples of an answer's searches, including the known bugs that it tolerates. */
+export function withinPremise({ rows, timeouts }: Answer): Counterexample[] {
+  return [...rows, timeouts].flatMap((row) => row.counterexamples);
 }
 
 /**
@@ -69,10 +56,9 @@ export function withinPremise(answer: Answer): Counterexample[] {
  * verdict if there are any.
  */
 export function mainCounterexample(answer: Answer): Counterexample | undefined {
-  const { rows, timeouts, harms } = answer;
+  const { harms } = answer;
   const deciding = withinPremise(answer).filter(({ isTolerated }) => !isTolerated);
-  const all =
-    deciding.length > 0 ? deciding : [...rows, timeouts].flatMap((row) => row.counterexamples);
+  const all = deciding.length > 0 ? deciding : withinPremise(answer);
   return all.toSorted(
     (a, b) =>
       harms.indexOf(a.harm) - harms.indexOf(b.harm) ||
@@ -90,9 +76,16 @@ export function violationOf(answer: Answer): Counterexample | undefined {
 }
 
 export function headlineOf(answer: Answer): string {
-  const { reducedFrom, replicas } = answer;
-  const scope = reducedFrom ? `reduced from ${reducedFrom} replicas to ${replicas}: ` : "";
-  return scope + resultOf(answer);
+  return reductionOf([answer]) + resultOf(answer);
+}
+
+/** Begins a first line that speaks of fewer replicas than the user's topics have. */
+export function reductionOf(answers: readonly Answer[]): string {
+  const reduced = answers.filter(({ reducedFrom }) => reducedFrom !== undefined);
+  const from = [...new Set(reduced.map(({ reducedFrom }) => String(reducedFrom)))];
+  return from.length === 0
+    ? ""
+    : `reduced from ${listPhrase(from)} replicas to ${reduced[0]?.replicas}: `;
 }
 
 function resultOf(answer: Answer): string {
@@ -105,24 +98,20 @@ function resultOf(answer: Answer): string {
     const worse = sample?.harms.find(({ harm }) => isWorse(harm, main.harm));
     return worse === undefined ? own : `${own}; and ${sampledClause(worse)}`;
   }
-  if (answer.claims.length > 0) return unrefutedHeadline(answer, claimPass(answer));
-  if (answer.variant !== null) return unrefutedHeadline(answer, variantPass(answer));
-  // The pass itself tells of the kinds of harm that known bugs do when writes time out.
-  const told = answer.verdict === "held" ? answer.timeouts.counterexamples : [];
-  const found = sample?.harms.find(({ harm }) => told.every((bug) => bug.harm !== harm)) ?? null;
-  return unrefutedHeadline(
-    { ...answer, sample: sample && { ...sample, found } },
-    settingsPass(answer),
-  );
+  return unrefutedHeadline(besidesPass(answer), passOf([answer]));
 }
 
-function claimPass(answer: Answer): string {
-  const [{ name, harm }] = answer.claims as [ClaimResult];
-  const claim =
-    harm === "property"
-      ? `${name} is true with`
-      : `writes and reads recover ${healingPhrase(answer, lowestBound(answer))}, after`;
-  return `${claim} ${faultScope(answer)}, ${partitionScope(answer)}`;
+/** A pass itself tells of the kinds of harm that known bugs do when writes time out. */
+export function besidesPass(answer: Answer): Answer {
+  const { verdict, rows, timeouts, sample } = answer;
+  if (verdict !== "held") return answer;
+  const isUntold = ({ harm }: { readonly harm: string }): boolean =>
+    timeouts.counterexamples.every((bug) => bug.harm !== harm);
+  return {
+    ...answer,
+    rows: rows.map((row) => ({ ...row, counterexamples: row.counterexamples.filter(isUntold) })),
+    sample: sample && { ...sample, found: sample.harms.find(isUntold) ?? null },
+  };
 }
 
 /** For each claim, its label and its result. */
@@ -146,10 +135,8 @@ export function claimResults(answer: Answer): [label: string, result: string][] 
     const scouted = withinPremise(answer).find(({ mayNotBeShortest }) => mayNotBeShortest);
     if (scouted !== undefined && exhausted < scouted.faults)
       return [label, "no outage was found in a brief search. For a longer one, add --budget"];
-    return [
-      label,
-      exhausted < 0 ? "no bound was finished" : `${holds} with ${overallBound(answer, exhausted)}`,
-    ];
+    const bound = harm === "property" ? answer.faults : exhausted;
+    return [label, bound < 0 ? "no bound was finished" : `${holds} with ${boundPhrase(bound)}`];
   });
 }
 
@@ -191,44 +178,6 @@ export function outageSentences(
   ];
 }
 
-function verbsOf(rules: readonly RecordHarmRule[], ending: string): string[] {
-  return rules.map(({ verb }) => verb + ending);
-}
-
-function variantPass(answer: Answer): string {
-  const rules = rulesOf(answer);
-  const result =
-    rules.length === RECORD_HARMS.length
-      ? "does no harm to records that Kafka does not do too"
-      : `${listPhrase(verbsOf(rules, "s"), "or")} records only in ways that Kafka does too`;
-  const { outages } = answer;
-  const recovery = outages?.decides
-    ? `, and with ${boundPhrase(outages.exhausted)} it adds no outage that lasts ${healingPhrase(answer, outages.exhausted)}`
-    : "";
-  return `with ${faultScope(answer)}, ${partitionScope(answer)}, your variant ${result}${recovery}`;
-}
-
-function settingsPass(answer: Answer): string {
-  const bugs = answer.timeouts.counterexamples;
-  const done = rulesOf(answer).filter(({ name }) => bugs.some(({ harm }) => harm === name));
-  const denied = rulesOf(answer).filter((rule) => !done.includes(rule));
-  const scope = `with ${faultScope(answer)}, ${partitionScope(answer)}`;
-  const nouns = denied.map(({ noun }) => noun.replace(/^a /, ""));
-  const pass = `no ${listPhrase(nouns, "or")} ${scope}`;
-  if (bugs.length === 0) return pass;
-  const subject = bugsPhrase(bugs);
-  const harm = `${subject} can ${listPhrase(verbsOf(done, ""))} records`;
-  return denied.length === 0 ? `${scope}, only ${harm}` : `${pass}; ${harm}`;
-}
-
-/** It names a single bug, and one that loses records. The rows name the others. */
-function bugsPhrase(found: readonly Counterexample[]): string {
-  const { size } = new Set(found.map(({ cause }) => cause));
-  const named = size === 1 ? found[0] : found.find(({ harm }) => harm === "loss");
-  if (named === undefined) return `${size} known bugs`;
-  return `the known bug ${named.cause}${size === 1 ? "" : ` and ${plural(size - 1, "other")}`}`;
-}
-
 /** One sentence for each harm that a row has, and one for its bound unless the search has ended at one. */
 export function rowSentences(row: AnswerRow, answer: Answer): string[] {
   const { rows, timeouts, variant } = answer;
@@ -244,8 +193,7 @@ export function rowSentences(row: AnswerRow, answer: Answer): string[] {
       ? `${nounOf(found)} takes ${found.mayNotBeShortest ? "at most " : ""}${plural(found.faults, "fault")}, as above`
       : `${nounOf(found)} takes ${faultsPhrase(found, provisoFor(found))}`;
   const own = row.counterexamples.filter((found) => !isIn(timeouts, found));
-  const scope = row === timeouts || row.decides ? "" : "outside the question, ";
-  const sentences = own.map((found) => scope + describe(found));
+  const sentences = own.map(describe);
   const endsSearch = (found: Counterexample): boolean =>
     variant !== null || (found.harm === answer.harms[0] && !isKnownBug(found));
   if (!own.some(endsSearch)) {
@@ -254,17 +202,17 @@ export function rowSentences(row: AnswerRow, answer: Answer): string[] {
     const untimed = untimedFaults(answer);
     const without = untimed.length === 0 ? "" : `, not searched with ${listPhrase(untimed, "or")}`;
     const bound =
-      boundPhrase(exhaustedIn([row])) + (row === timeouts ? without : " and no timeouts");
-    sentences.push(
-      row.exhausted < 0 ? "no bound was finished" : `${scope}no ${harm} with ${bound}`,
-    );
+      (row.isComplete ? "any number of faults" : boundPhrase(row.exhausted)) +
+      (row === timeouts ? without : " and no timeouts");
+    sentences.push(row.exhausted < 0 ? "no bound was finished" : `no ${harm} with ${bound}`);
   }
   return [...sentences, ...row.ofKafka.map((found) => `Kafka's own: ${describe(found)}`)];
 }
 
-/** `subject` names the topics. By default, it has the form that the names of JUnit cases keep. */
-export function questionSentence(answer: Answer, subject = inputsName(answer.inputs)): string {
+/** The name of an answer's JUnit case. */
+export function questionSentence(answer: Answer): string {
   const { replicas, racks } = answer;
+  const subject = inputsName(answer.inputs);
   const placement = racks.includes(null) ? "" : ` in the racks ${racks.join(", ")}`;
   const values = shownSettings(answer).join(", ");
   return `${clusterPhrase(answer)}, ${subject} with ${plural(replicas, "replica")}${placement}, ${values}`;

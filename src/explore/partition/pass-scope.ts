@@ -1,52 +1,73 @@
-/** Words the one bound and the scope in the headline of a pass. The rows below it have the details. */
+/** Words the faults that an answer is about, and what its search has covered. */
 import { plural } from "../../util/numbers.ts";
 import { listPhrase } from "../engine/answer-text.ts";
-import { OUTAGES } from "./harms/outage-harms.ts";
 import type { Answer } from "./partition-answer.ts";
 import { splitOf } from "./placements.ts";
-import { boundPhrase, decidingRows, exhaustedIn, premiseNotes } from "./premise-text.ts";
+import { boundPhrase, untimedFaults } from "./premise-text.ts";
 import { mostReassignments } from "./rules/reassignments.ts";
 
-const DAMAGE_NOUNS = { "power-off": "power losses", "wipe-disk": "lost disks" } as const;
+/** By the word of `--only` or `--also`. Any other word is the name of a step, and precedes "fault". */
+const NOUNS: { readonly [word: string]: string } = {
+  kill: "crash",
+  stop: "shutdown",
+  stall: "stall",
+  "block-fetches": "stall",
+  pause: "pause",
+  partition: "network fault",
+  "lose-response": "lost response",
+  "power-off": "power loss",
+  "wipe-disk": "lost disk",
+  rack: "rack failure",
+  "lasting-cut": "lasting cut",
+};
 
-/** The number of faults up to which the pass holds in every order, including those with timeouts. */
-export function lowestBound(answer: Answer): number {
-  const { timeouts, faultsWithRebalances } = answer;
-  const rows = [...decidingRows(answer), ...(timeouts.decides ? [timeouts] : [])];
-  return Math.min(exhaustedIn(rows), faultsWithRebalances ?? Infinity);
+const USUAL_WORDS = ["kill", "pause", "partition"];
+
+/** Such as "crashes, pauses or network faults". */
+export function faultKinds({ premise, rows }: Answer, isPlural: boolean = true): string {
+  const nounOf = (word: string): string => {
+    const noun = NOUNS[word] ?? `${word} fault`;
+    return isPlural ? noun + (/(s|sh)$/.test(noun) ? "es" : "s") : noun;
+  };
+  const damages: string[] = rows.slice(1).map(({ damage }) => damage);
+  const others = (premise.only ?? [...USUAL_WORDS, ...premise.added]).filter(
+    (word) => word !== "reassign" && !damages.includes(word) && premise.atMost[word] !== 0,
+  );
+  // No sequence has both kinds of damage.
+  const lossy =
+    damages.length > 1 && isPlural
+      ? [`either ${damages.map(nounOf).join(" or ")}`]
+      : damages.map(nounOf);
+  return listPhrase([...new Set(others.map(nounOf)), ...lossy], "or");
 }
 
-/** Such as "up to 2 faults that spare the disks". A plural `noun` takes the place of the bound. */
-export function faultScope(answer: Answer, noun?: string): string {
-  const { premise, harms } = answer;
-  const faults = lowestBound(answer);
-  const damages = decidingRows(answer).flatMap(({ damage }) =>
-    damage === "none" ? [] : DAMAGE_NOUNS[damage],
-  );
-  const needsQuorum = premise.added.includes("rack") || harms.includes(OUTAGES.writes.name);
-  const spared = [
-    ...(damages.length === 0 && premise.only === null ? ["the disks"] : []),
-    ...(needsQuorum ? ["the quorum"] : []),
-  ];
-  // No row has both kinds of damage.
-  const included = damages.length > 1 ? `either ${damages.join(" or ")}` : damages[0];
-  const isIncluded = included !== undefined && (premise.only === null || damages.length > 1);
-  const notes = [...(isIncluded ? [`including ${included}`] : []), ...premiseNotes(premise)];
-  const reassignments = mostReassignments(premise);
+/** Such as "with up to 2 crashes or stalls (at most 1 stall)". */
+export function faultScope(answer: Answer, faults: number): string {
+  const kinds = faultKinds(answer, faults !== 1);
+  const { reassign: _, ...atMost } = answer.premise.atMost;
+  const limits = Object.entries(atMost).map(([word, most]) => `at most ${most} ${word}`);
+  const count = mostReassignments(answer.premise);
+  const reassignments = plural(count, "reassignment");
+  if (faults === 0 || kinds === "")
+    return count === 0 ? "without a fault" : `with up to ${reassignments} and no fault`;
   return [
-    noun ?? boundPhrase(faults),
-    ...(spared.length > 0
-      ? [`that spare${faults === 1 && !noun ? "s" : ""} ${listPhrase(spared)}`]
-      : []),
-    ...(reassignments > 0 ? [`and ${plural(reassignments, "reassignment")}`] : []),
-    ...(notes.length > 0 ? [`(${notes.join("; ")})`] : []),
+    `with up to ${faults} ${kinds}`,
+    ...(limits.length > 0 ? [`(${limits.join(", ")})`] : []),
+    ...(count > 0 ? [`and ${reassignments}`] : []),
   ].join(" ");
 }
 
-/** Such as "in one partition with 3 records". */
-export function partitionScope({ records, racks, premise, harms }: Answer): string {
+/** The row `Searched`. A pass has its bound in the first line. */
+export function searchScope(answer: Answer): string {
+  const { verdict, faults, records, racks, premise, harms, timeouts } = answer;
+  if (faults < 0) return "no bound was finished";
   const readsRacks = premise.added.includes("rack") || harms.includes("property");
-  const split =
-    readsRacks && new Set(racks).size > 1 ? `, split ${splitOf(racks)} over the racks` : "";
-  return `in one partition with ${plural(records, "record")}${split}`;
+  const untimed = timeouts.decides ? untimedFaults(answer) : [];
+  return [
+    `every order of writes${faults === 0 ? " and fetches" : ", fetches and faults"}`,
+    ` in one partition with ${plural(records, "record")}`,
+    readsRacks && new Set(racks).size > 1 ? `, split ${splitOf(racks)} over the racks` : "",
+    verdict === "held" ? "" : `, with ${boundPhrase(faults)}`,
+    untimed.length > 0 ? `; ${listPhrase(untimed)} only without timeouts` : "",
+  ].join("");
 }

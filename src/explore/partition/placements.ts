@@ -1,5 +1,5 @@
 /** The ways in which the replicas of a topic's partitions can be spread over racks. */
-import { rackOf } from "../../cluster/backend.ts";
+import { rackOf, rackOfBroker } from "../../cluster/backend.ts";
 import { alternateRacks, assignReplicasToRacks } from "../../model/kafka/controller/assignment.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
@@ -14,8 +14,9 @@ export type Placement = readonly (string | null)[];
 export function placementsOf(scenario: Scenario, topic: Scenario["topics"][number]): Placement[] {
   const { brokers: count, firstBroker = 1, racks, controllers } = scenario.cluster;
   const { replicas: [assigned] = [], replicationFactor } = topic;
-  const rackOfBroker = (id: number): string | null => rackOf(scenario, id - firstBroker);
-  if (assigned !== undefined) return [assigned.map(rackOfBroker)];
+  const racksOf = (ids: readonly number[]): Placement =>
+    ids.map((id) => rackOfBroker(scenario, id));
+  if (assigned !== undefined) return [racksOf(assigned)];
   const indexes = Array.from({ length: count }, (_, index) => index);
   const brokers = indexes.map((index) => ({
     id: firstBroker + index,
@@ -27,10 +28,7 @@ export function placementsOf(scenario: Scenario, topic: Scenario["topics"][numbe
     const input = { brokers, replicationFactor, partitions: count, start: 0, firstPartition: 0 };
     lists.push(...indexes.flatMap((shift) => assignReplicasToRacks({ ...input, shift })));
   }
-  return distinctBy(
-    lists.map((list) => list.map(rackOfBroker)),
-    splitOf,
-  );
+  return distinctBy(lists.map(racksOf), splitOf);
 }
 
 export function splitOf(placement: Placement): string {

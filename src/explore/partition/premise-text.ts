@@ -1,83 +1,19 @@
 /** Words the bound and the premise of an answer for a partition. */
 import type { StepKind } from "../../scenario/steps/steps.ts";
-import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
-import type { AnswerRow } from "../engine/answer.ts";
 import { listPhrase } from "../engine/answer-text.ts";
 import type { Answer } from "./partition-answer.ts";
-import {
-  damageOf,
-  hasLastingFaults,
-  mostOfKind,
-  type Premise,
-  standsFor,
-} from "./rules/premise.ts";
-import { mostReassignments } from "./rules/reassignments.ts";
+import { damageOf, hasLastingFaults, mostOfKind, standsFor } from "./rules/premise.ts";
 import { TIMEOUT_MOVE_KINDS } from "./rules/timeout-moves.ts";
 
-export function decidingRows({ rows }: Answer): AnswerRow[] {
-  return rows.filter(({ decides }) => decides);
-}
-
-export function exhaustedIn(rows: readonly AnswerRow[]): number {
-  return Math.min(
-    ...rows.map(({ exhausted, isComplete }) => (isComplete ? Number.POSITIVE_INFINITY : exhausted)),
-  );
-}
-
 export function boundPhrase(faults: number): string {
-  return Number.isFinite(faults) ? `up to ${plural(faults, "fault")}` : "any number of faults";
-}
-
-/** Such as "up to 3 faults (only kill; 2 if leadership moves back)". */
-export function overallBound(
-  answer: Answer,
-  faults: number = exhaustedIn(decidingRows(answer)),
-): string {
-  const { timeouts, premise } = answer;
-  const reassignments = mostReassignments(premise);
-  const untimed = untimedFaults(answer);
-  const notes = [
-    ...premiseNotes(premise),
-    ...lowerBounds(answer, faults),
-    ...(timeouts.decides && untimed.length > 0
-      ? [`${listPhrase(untimed)} without lost requests or timeouts`]
-      : []),
-  ];
-  const others = reassignments > 0 ? ` and ${plural(reassignments, "reassignment")}` : "";
-  return boundPhrase(faults) + others + (notes.length > 0 ? ` (${notes.join("; ")})` : "");
-}
-
-/** The kinds of fault that the user has chosen, added or limited. */
-export function premiseNotes({ only, added, atMost }: Premise): string[] {
-  const { reassign: _, ...limits } = atMost;
-  return [
-    ...(only === null
-      ? added.filter((word) => word !== "reassign").map((word) => `including ${word}`)
-      : [`only ${listPhrase(only)}`]),
-    ...Object.entries(limits).map(([word, most]) => `at most ${most} ${word}`),
-  ];
+  return `up to ${plural(faults, "fault")}`;
 }
 
 /** The kinds of fault that the user has named, and that the search with timeouts lacks. */
 export function untimedFaults({ premise }: Answer): string[] {
   return (premise.only ?? premise.added).filter(
     (word) => word !== "lose-response" && !TIMEOUT_MOVE_KINDS.some((kind) => standsFor(word, kind)),
-  );
-}
-
-/** The events with which a sequence has fewer than `faults`. */
-function lowerBounds({ timeouts, faultsWithRebalances }: Answer, faults: number): string[] {
-  const bounds = [
-    { event: "writes time out", most: timeouts.decides ? timeouts.exhausted : faults },
-    { event: "leadership moves back", most: faultsWithRebalances ?? faults },
-  ].filter(({ most }) => most < faults);
-  return [...groupBy(bounds, ({ most }) => most)].map(
-    ([most, alike]) =>
-      `${most} if ${listPhrase(
-        alike.map(({ event }) => event),
-        "or",
-      )}`,
   );
 }
 
@@ -89,7 +25,7 @@ function mostDown(answer: Answer, faults: number): number {
   const { premise } = answer;
   const crashes = premise.added.includes("rack") ? ["kill-rack" as const] : CRASHES;
   const possible = [...crashes, "hang-disk" as const]
-    .filter((kind) => decidingRows(answer).some(({ damage }) => damage === damageOf(kind)))
+    .filter((kind) => answer.rows.some(({ damage }) => damage === damageOf(kind)))
     .reduce((total, kind) => total + mostOfKind(premise, kind), 0);
   return Math.min(answer.down, faults, possible);
 }
@@ -115,7 +51,7 @@ export function assumptionsOutsideSearch({ assumed, settings, mode }: Answer): s
   const values = listPhrase(assumed.map((key) => `${key}=${settings[key]}`));
   return [
     ...(assumed.length > 0 ? [`${values}, where Kafka's default is 1`] : []),
-    `the ${mode === "kraft" ? "KRaft" : "ZooKeeper"} quorum survives`,
+    `a majority of the ${mode === "kraft" ? "controllers" : "ZooKeeper servers"} survives`,
   ];
 }
 

@@ -8,6 +8,7 @@ import { bugsOfCluster } from "../engine/bugs-beyond.ts";
 import type { Doubt } from "../engine/doubts.ts";
 import { unknownValues } from "../engine/unknown-values.ts";
 import { changedKeys, replacedFieldsNote } from "../engine/unused-input.ts";
+import { ownReplicasOf } from "./broker-names.ts";
 import { isSearchedSetting, type Question, releaseOf } from "./question.ts";
 import type { Claim } from "./rules/claim.ts";
 import type { Premise } from "./rules/premise.ts";
@@ -203,19 +204,15 @@ export function needsCoordinators(question: Question): boolean {
 }
 
 export function scenarioNotes(question: Question): string[] {
-  const { scenario, topic, claim } = question;
+  const { scenario, claim } = question;
   const { cluster } = scenario;
   const unused = unsearchedSettings(question);
   const perBroker = new Set(Object.values(cluster.brokerConfig).flatMap((own) => Object.keys(own)));
-  const assigned =
-    topic.replicas?.[0] ?? claim.replicas.map((id) => id + (cluster.firstBroker ?? 1) - 1);
-  const hasOnePartition = scenario.topics.length === 1 && scenario.topics[0]?.partitions === 1;
-  const isRenumbered = assigned.some((id, index) => id !== claim.replicas[index]);
+  const isRenumbered = ownReplicasOf(question).join() !== claim.replicas.join();
   return [
     isRenumbered &&
-      (hasOnePartition
-        ? `the brokers ${assigned.join(", ")} have the IDs ${claim.replicas.join(", ")} in the search`
-        : "the brokers of each partition have the IDs from 1 on in the search"),
+      claim.variant !== null &&
+      "in the search, your variant sees the brokers of a partition with the IDs from 1 on",
     unused.length > 0 &&
       `not varied by the search, and used only in trials: ${[...new Set(unused)].join(", ")}`,
     perBroker.size > 0 &&

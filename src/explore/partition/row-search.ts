@@ -1,4 +1,4 @@
-/** The searches behind the three rows of an answer. */
+/** The searches behind the rows of an answer. */
 
 import { faultsIn, type Step } from "../../scenario/steps/steps.ts";
 import { getOrCreate } from "../../util/maps.ts";
@@ -15,8 +15,9 @@ import { SmallPartition } from "./small-partition.ts";
 
 export type RowEvent = Progress | Harmful<Step, string>;
 
-/** Few states are settled while the leadership can move back, so a further fault would take many minutes. */
+/** Few states are settled while the leadership can move back, so further faults get a search of their own. */
 export function mostFaultsWithRebalances(claim: Claim): number {
+  if (claim.hasAllRebalances) return Number.POSITIVE_INFINITY;
   return claim.replicas.length > 3 || hasReassignments(claim) ? 1 : 2;
 }
 

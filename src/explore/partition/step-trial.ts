@@ -10,8 +10,8 @@ import {
 } from "../../scenario/steps/steps.ts";
 import { nameOfRecord, type Picture, type ReplicaPicture } from "../../trial/steps/pictures.ts";
 import type { State } from "../engine/search.ts";
+import { brokersAround } from "./broker-names.ts";
 import type { Question } from "./question.ts";
-import { brokerRacksOf } from "./rules/reassignments.ts";
 import { isRunning } from "./rules/replica.ts";
 import type { SmallPartition } from "./small-partition.ts";
 
@@ -26,7 +26,9 @@ export interface OtherSettings {
   readonly producer: Settings;
 }
 
-interface StepChecks {
+interface StepOptions {
+  /** The IDs that the steps have for the replicas. The default is those of the search. */
+  readonly replicas?: readonly number[];
   readonly stepCheck?: string | undefined;
   readonly stepStates?: readonly string[] | undefined;
 }
@@ -36,7 +38,7 @@ export function stepScenario(
   question: Question,
   steps: readonly Step[],
   other?: OtherSettings,
-  checks: StepChecks = {},
+  { replicas = question.claim.replicas, ...checks }: StepOptions = {},
 ): ResolvedScenario {
   const { scenario, topic, producerSettings, claim } = question;
   const { kafka, timeouts, scaleTcp, scaleReconnects, cluster } = scenario;
@@ -50,15 +52,12 @@ export function stepScenario(
     duration: "1s",
     cluster: {
       ...(claim.isKRaft ? { controllers: 1 } : { zookeeper: 1 }),
-      brokers: brokersOfSteps(claim.replicas, steps.map(formatStep)).length + 1,
-      racks: cluster.racks && brokerRacksOf(claim).filter((rack) => rack !== null),
+      ...brokersAround(question, brokersOfSteps(replicas, steps.map(formatStep)), 1),
       config: other?.broker ?? cluster.config,
       features: cluster.features,
       zookeeperConfig: other?.zookeeper ?? cluster.zookeeperConfig,
     },
-    topics: [
-      { name: topic.name, replicas: [claim.replicas], config: other?.topic ?? topic.config },
-    ],
+    topics: [{ name: topic.name, replicas: [replicas], config: other?.topic ?? topic.config }],
     producers: [
       { count: STEP_PRODUCERS.length, sends: [], config: other?.producer ?? producerSettings },
     ],
@@ -81,6 +80,7 @@ export function pictureOf({ parts }: SmallPartition, state: State): Picture {
     const replica = parts.replicaIn(state, id);
     const { leadership, highWatermark, entries } = replica;
     return {
+      broker: id,
       isUp: isRunning(replica),
       leadership: leadership && { leaderEpoch: replica.leaderEpoch, isr: leadership.isr },
       highWatermark,

@@ -2,7 +2,7 @@
 
 import type { Problem } from "../../scenario/scenario-error.ts";
 import { VariantError } from "../../trial/variant/variant.ts";
-import type { Job, JobEvent } from "../engine/inquiry.ts";
+import { type Job, type JobEvent, turnOf } from "../engine/inquiry.ts";
 import { isAllocationFailure, isHeapNearlyFull } from "./memory-limit.ts";
 
 /** Errors lose their class when they cross threads, so a mistake in a variant also travels as data. */
@@ -21,17 +21,17 @@ export interface JobMessage {
     | { readonly kind: "finished" | "out-of-memory" | "not-loaded" };
 }
 
-/** Every job gets to each number of faults before any goes deeper. `own` has the indexes of those to run. */
+/** Every job gets to each turn before any goes further. `own` has the indexes of those to run. */
 export function* interleave(
   jobs: readonly Job[],
   own: readonly number[],
   isCanceled: (job: number) => boolean,
 ): Generator<JobMessage, void, void> {
-  const running = new Set(own.map((job) => ({ job, faults: 0, events: (jobs[job] as Job).run() })));
+  const running = new Set(own.map((job) => ({ job, turn: 0, events: (jobs[job] as Job).run() })));
   while (running.size > 0) {
-    const next = [...running].reduce((best, other) => (other.faults < best.faults ? other : best));
+    const next = [...running].reduce((best, other) => (other.turn < best.turn ? other : best));
     const event = isCanceled(next.job) ? null : advance(next.events);
-    if (event?.kind === "progress") next.faults = event.faults;
+    if (event?.kind === "progress") next.turn = turnOf(event);
     else if (event?.kind !== "report") running.delete(next);
     if (event !== null) yield { job: next.job, event };
   }

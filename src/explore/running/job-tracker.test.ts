@@ -47,3 +47,15 @@ it("gives the same reports however fast each job is, and the first of the shorte
   });
   fc.assert(property, { seed: 1, numRuns: 300 });
 });
+
+it("drops a costly bound once a cheap one has a violation, however far it has come", () => {
+  const reportOf = (states) => ({ kind: "report", report: { ...emptyReport([]), states } });
+  const progressOf = (faults, turn) => ({ kind: "progress", faults, turn, states: 0, done: 0 });
+  const jobs = [{ initial: emptyReport([]) }, { initial: emptyReport([]), cheapFaults: 2 }];
+  const tracker = new JobTracker(jobs, false, (job) => job === 0);
+  for (const event of [progressOf(2, 2), reportOf(20), progressOf(3, 4), reportOf(30)])
+    tracker.note(1, event);
+  expect(tracker.isNeeded(1)).toBe(true);
+  for (const event of [progressOf(3, 3), reportOf(3)]) tracker.note(0, event);
+  expect([tracker.isNeeded(1), tracker.reports()[1].states]).toEqual([false, 20]);
+});

@@ -1,20 +1,23 @@
 /**
  * Follows the jobs of one inquiry, so that its answer does not depend on which of them was faster.
  *
- * Their work has one order: by the number of faults, and then by job. The first refutation or error in that
+ * Their work has one order: by the turn of a bound, and then by job. The first refutation or error in that
  * order decides. Its job goes on alone, and whatever the others have found after that point is dropped.
  *
  * If an ordinary trial refutes the answer, the jobs finish its number of faults. They go on only if they
  * have a counterexample of their own by then.
+ *
+ * Once a cheap bound has a violation, the costly bounds are dropped.
  */
 import { isKnownBug, type SampledHarm } from "../engine/answer.ts";
-import type { Job, JobProgress } from "../engine/inquiry.ts";
+import { type Job, type JobProgress, turnOf } from "../engine/inquiry.ts";
 import type { Report } from "../engine/report.ts";
 import { errorOf, type JobFailure, type JobMessage } from "./interleave.ts";
 import { ScoutedEnds } from "./scouted-ends.ts";
 
 interface Tracked {
-  /** By number of faults, the last report from that bound. */
+  readonly cheapFaults: number;
+  /** By turn, the last report from that bound. */
   readonly reports: Map<number, Report>;
   progress: JobProgress;
   isRunning: boolean;
@@ -30,10 +33,18 @@ export class JobTracker {
   /** The harms with which ordinary trials refute the answer, or null while those are running. */
   #sampled: readonly Pick<SampledHarm, "harm" | "faults">[] | null;
   readonly #scouted = new ScoutedEnds();
+  readonly #isViolatedBy: (job: number, report: Report) => boolean;
+  #hasCheapViolation = false;
 
-  constructor(jobs: readonly Job[], awaitsSample: boolean = false) {
+  constructor(
+    jobs: readonly Job[],
+    awaitsSample: boolean = false,
+    isViolatedBy: (job: number, report: Report) => boolean = () => false,
+  ) {
+    this.#isViolatedBy = isViolatedBy;
     this.#sampled = awaitsSample ? null : [];
-    this.#jobs = jobs.map(({ initial }) => ({
+    this.#jobs = jobs.map(({ initial, cheapFaults = NEVER }) => ({
+      cheapFaults,
       reports: new Map([[-1, initial]]),
       progress: { kind: "progress", faults: 0, states: 0, done: 0 },
       isRunning: true,
@@ -44,14 +55,17 @@ export class JobTracker {
 
   note(index: number, event: JobMessage["event"]): void {
     const job = this.#jobs[index] as Tracked;
+    const turn = turnOf(job.progress);
     if (event.kind === "progress") job.progress = event;
     else if (event.kind === "report") {
-      job.reports.set(job.progress.faults, event.report);
-      this.#scouted.note(index, job.progress.faults, event.report);
+      job.reports.set(turn, event.report);
+      this.#scouted.note(index, turn, event.report);
+      this.#hasCheapViolation ||=
+        turn <= job.cheapFaults && this.#isViolatedBy(index, event.report);
       job.decidedAt = event.report.refutedAt ?? NEVER;
     } else if (event.kind === "failed") {
       job.failure = event;
-      job.decidedAt = Math.min(job.decidedAt, job.progress.faults);
+      job.decidedAt = Math.min(job.decidedAt, turn);
     }
     if (event.kind === "finished" || event.kind === "failed") job.isRunning = false;
   }
@@ -68,7 +82,7 @@ export class JobTracker {
   isNeeded(index: number): boolean {
     const { isRunning, progress } = this.#jobs[index] as Tracked;
     const lastBound = this.#lastBoundOf(index);
-    return isRunning && progress.faults <= lastBound && !this.#scouted.reportOf(index, lastBound);
+    return isRunning && turnOf(progress) <= lastBound && !this.#scouted.reportOf(index, lastBound);
   }
 
   /** The error that decides, once no other job can come before it. */
@@ -108,7 +122,7 @@ export class JobTracker {
     const sampled = this.#sampled ?? [];
     const bound = Math.min(...sampled.map(({ faults }) => faults));
     if (bound === NEVER || this.#deciding.decidedAt <= bound) return NEVER;
-    if (this.#jobs.some(({ isRunning, progress }) => isRunning && progress.faults <= bound))
+    if (this.#jobs.some(({ isRunning, progress }) => isRunning && turnOf(progress) <= bound))
       return NEVER;
     const hasOwn = this.#jobs
       .flatMap(({ reports }) => [...reports].filter(([faults]) => faults <= bound))
@@ -121,6 +135,14 @@ export class JobTracker {
   #lastBoundOf(index: number): number {
     const sampled = this.#sampledBound;
     if (sampled !== NEVER) return sampled;
+    const { cheapFaults } = this.#jobs[index] as Tracked;
+    return Math.min(
+      this.#lastBoundBeforeDecision(index),
+      this.#hasCheapViolation ? cheapFaults : NEVER,
+    );
+  }
+
+  #lastBoundBeforeDecision(index: number): number {
     const deciding = this.#deciding;
     const position = this.#jobs.indexOf(deciding);
     if (index === position) return NEVER;

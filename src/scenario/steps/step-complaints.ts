@@ -1,4 +1,5 @@
 /** Validates that a scenario with `steps` has the cluster and the clients that they act on. */
+import { brokerIds } from "../cluster/broker-ids.ts";
 import type { ParsedScenario as Scenario } from "../schema/scenario-schema.ts";
 import type { Complaint } from "../schema/schema-message.ts";
 import {
@@ -29,15 +30,16 @@ export function stepComplaints(scenario: Scenario): Complaint[] {
   if (replicas === undefined || topics.length > 1 || otherPartitions.length > 0) {
     return complaint("one topic with one partition, and its replicas, as in replicas: [[1, 2, 3]]");
   }
-  if (replicas.length > MAX_REPLICAS || replicas.some((id, index) => id !== index + 1)) {
-    return complaint(`at most ${MAX_REPLICAS} replicas, on the brokers from 1 on in that order`);
-  }
-  if (cluster.brokers <= replicas.length || cluster.combined || (cluster.firstBroker ?? 1) !== 1) {
+  if (replicas.length > MAX_REPLICAS) return complaint(`at most ${MAX_REPLICAS} replicas`);
+  if (cluster.brokers <= replicas.length || cluster.combined) {
     return complaint("a further broker without a replica, and controllers that are not combined");
   }
   const brokers = brokersOfSteps(replicas, steps);
   if (cluster.brokers <= brokers.length)
     return complaint("two further brokers without a replica, because they have a reassignment");
+  const added = brokers[replicas.length];
+  if (added !== undefined && !brokerIds(cluster).includes(added))
+    return complaint(`the broker b${added}, because they have a reassignment`);
   const [{ count = 0, sends = null } = {}, ...otherProducers] = producers;
   if (count !== STEP_PRODUCERS.length || sends?.length !== 0 || otherProducers.length > 0) {
     return complaint(`one entry in producers, with count: ${STEP_PRODUCERS.length} and sends: []`);

@@ -26,7 +26,15 @@ it.each([
   [{ steps: ["kill z1"] }, "expected one of"],
   [{ steps: ["write b1", "fetch b3"] }, "b3 has no replica"],
   [{ topics: [{ name: "orders" }] }, "one topic with one partition"],
-  [{ topics: [{ name: "orders", replicas: [[2, 1]] }] }, "in that order"],
+  [{ topics: [{ name: "orders", replicas: [[3, 2]] }] }, "b1 has no replica"],
+  [
+    {
+      cluster: { brokers: 4 },
+      topics: [{ name: "orders", replicas: [[4, 1]] }],
+      steps: ["reassign b1 b5"],
+    },
+    "the broker b5",
+  ],
   [{ cluster: { brokers: 2 } }, "a further broker"],
   [{ producers: [{}] }, "one entry in producers"],
 ])("rejects %j", (change, message) => {

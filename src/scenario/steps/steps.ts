@@ -182,13 +182,13 @@ export function rackmatesOf(broker: number, racks: readonly (string | null)[]): 
   return [broker, ...all.filter((id) => id > broker), ...all.filter((id) => id < broker)];
 }
 
-/** The brokers that steps act on: those of the initial replicas, and one more if a step reassigns. */
+/** The brokers that steps act on: those of the initial replicas, and the next one if a step reassigns. */
 export function brokersOfSteps(
   replicas: readonly number[],
   steps: readonly string[] = [],
 ): readonly number[] {
   const reassigns = steps.some((text) => parseStep(text)?.kind === "reassign");
-  return reassigns ? [...replicas, replicas.length + 1] : replicas;
+  return reassigns ? [...replicas, Math.max(...replicas) + 1] : replicas;
 }
 
 /** The target of a `reassign` step, or null unless it replaces a replica with a broker that has none. */

@@ -94,7 +94,7 @@ export class FetchSteps {
       const former = before[index] as Following;
       const { leader, leaderEpoch, incarnation } = this.#following(id);
       const hasMovedOn = leader !== former.leader || incarnation !== former.incarnation;
-      if (keepsLate && former.leader > 0 && hasMovedOn) this.#keepLate(id, former.leader);
+      if (keepsLate && former.leader >= 0 && hasMovedOn) this.#keepLate(id, former.leader);
       if (leader === former.leader && leaderEpoch === former.leaderEpoch) continue;
       this.replaceRequests(id);
     }

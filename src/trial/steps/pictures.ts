@@ -8,6 +8,7 @@ import type { World } from "../../sim/index.ts";
 import type { TrialParts } from "../extension.ts";
 
 export interface ReplicaPicture {
+  readonly broker: number;
   /** A broker that is shutting down counts as down. */
   readonly isUp: boolean;
   /** Null unless the broker believes that it leads. */
@@ -23,8 +24,12 @@ export interface Picture {
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly isr: readonly number[];
-  /** By broker ID minus one. The first reassignment adds a broker. */
+  /** In their initial order of preference. The first reassignment adds a broker. */
   readonly replicas: readonly ReplicaPicture[];
+}
+
+export function leaderLogIn({ leader, replicas }: Picture): readonly string[] {
+  return replicas.find(({ broker }) => broker === leader)?.log ?? [];
 }
 
 export function nameOfRecord(record: number): string {
@@ -66,6 +71,7 @@ export function watchSteps(
     const { role, leaderEpoch, isr, highWatermark } = history.replica(id);
     const isWiped = wiped.has(`b${broker}`);
     return {
+      broker,
       isUp: !injector.inForce.some(
         ({ fault, targets }) => effectsOf(fault).node?.stopsAs && targets.includes(`b${broker}`),
       ),

@@ -47,6 +47,10 @@ export class SenderSteps {
   holdRequests(): void {
     this.#stage.hold({ type: REQUEST, from: this.#node });
     this.#stage.hold(this.#metadata);
+    for (const broker of this.#stage.idleBrokers) {
+      this.#allow(broker, false);
+      this.#reset(broker);
+    }
     this.disconnect();
   }
 
@@ -213,7 +217,11 @@ export class SenderSteps {
   }
 
   #requests(broker?: number): Route {
-    return { type: REQUEST, from: this.#node, ...(broker && { to: this.#stage.node(broker) }) };
+    return {
+      type: REQUEST,
+      from: this.#node,
+      ...(broker !== undefined && { to: this.#stage.node(broker) }),
+    };
   }
 
   get #metadata(): Route {

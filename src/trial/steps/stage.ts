@@ -4,6 +4,7 @@ import { resolveProducerConfig } from "../../model/clients/producer/producer-con
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import type { PartitionView, ReplicaView } from "../../observe/state/cluster-view.ts";
 import { brokerName } from "../../observe/state/roles.ts";
+import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { brokersOfSteps } from "../../scenario/steps/steps.ts";
@@ -29,6 +30,8 @@ export class Stage extends MessageGate {
   readonly replicas: readonly number[];
   /** A broker that no step touches. With ZooKeeper, it is the controller. */
   readonly spareBroker: number;
+  /** The other brokers that no step touches. */
+  readonly idleBrokers: readonly number[];
 
   /** The scenario must have passed `stepComplaints`. */
   constructor(parts: TrialParts) {
@@ -40,7 +43,9 @@ export class Stage extends MessageGate {
     this.isKRaft = cluster.zooKeepers.length === 0;
     this.topic = scenario.topics[0]?.name ?? "";
     this.replicas = brokersOfSteps(scenario.topics[0]?.replicas?.[0] ?? [], scenario.steps);
-    this.spareBroker = this.replicas.length + 1;
+    const others = brokerIds(scenario.cluster).filter((id) => !this.replicas.includes(id));
+    this.spareBroker = others[0] as number;
+    this.idleBrokers = others.slice(1);
   }
 
   get partition(): PartitionView {

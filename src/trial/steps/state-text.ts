@@ -7,7 +7,13 @@ import type { RecordBatch } from "../../protocol/records.ts";
 import { hasTimeoutSteps, STEP_PRODUCERS } from "../../scenario/steps/steps.ts";
 import type { HeldMessage } from "../../sim/index.ts";
 import { distinctBy } from "../../util/group-by.ts";
-import { nameOfValue, type Picture, type WatchedTrial, watchSteps } from "./pictures.ts";
+import {
+  leaderLogIn,
+  nameOfValue,
+  type Picture,
+  type WatchedTrial,
+  watchSteps,
+} from "./pictures.ts";
 import { promisesIn } from "./promises.ts";
 import { producerConfigOf } from "./stage.ts";
 
@@ -37,13 +43,13 @@ export const PART_SEPARATOR = "; ";
 
 export function describeReplication(state: ReplicationState): string {
   const { leader, leaderEpoch, isr, assigned, replicas, proposing, nextBatch, promised } = state;
-  const ofReplicas = replicas.map(({ isUp, leadership, highWatermark, log }, index) => {
-    if (!isUp) return `b${index + 1} down`;
-    if (state.withoutRole.includes(index + 1)) return `b${index + 1} has no role [${log.join("")}]`;
+  const ofReplicas = replicas.map(({ broker, isUp, leadership, highWatermark, log }) => {
+    if (!isUp) return `b${broker} down`;
+    if (state.withoutRole.includes(broker)) return `b${broker} has no role [${log.join("")}]`;
     const role = leadership
       ? `leads e${leadership.leaderEpoch} [${leadership.isr.toSorted()}]`
       : "follows";
-    return `b${index + 1} ${role} HW ${highWatermark} [${log.join("")}]`;
+    return `b${broker} ${role} HW ${highWatermark} [${log.join("")}]`;
   });
   return [
     `leader ${leader} e${leaderEpoch} ISR [${isr.toSorted()}] of [${assigned}]`,
@@ -54,13 +60,14 @@ export function describeReplication(state: ReplicationState): string {
   ].join(PART_SEPARATOR);
 }
 
-export function describeWrites({ leader, replicas, unread, acknowledged }: WriteState): string {
+export function describeWrites(state: WriteState): string {
+  const { leader, unread, acknowledged } = state;
   const next = unread.map(
     ({ record, producerEpoch, sequence }) =>
       `${record} with epoch ${producerEpoch} and sequence ${sequence}`,
   );
   return [
-    `leader ${leader} [${replicas[leader - 1]?.log.join("") ?? ""}]`,
+    `leader ${leader} [${leaderLogIn(state).join("")}]`,
     `next requests [${next.sort()}]`,
     ...(acknowledged === null ? [] : [`acknowledged [${acknowledged.toSorted()}]`]),
   ].join(PART_SEPARATOR);
@@ -88,7 +95,7 @@ function replicationOf(trial: WatchedTrial, picture: Picture): ReplicationState 
   const request = hasPipeline ? sentBy(STEP_PRODUCERS[0], "Produce.request") : undefined;
   const promises = distinctBy(promisesIn(trial), ({ offset }) => offset);
   const partition = view.partition(scenario.topics[0]?.name ?? "", 0);
-  const running = picture.replicas.flatMap(({ isUp }, index) => (isUp ? [index + 1] : []));
+  const running = picture.replicas.flatMap(({ broker, isUp }) => (isUp ? [broker] : []));
   return {
     ...picture,
     assigned: partition.assignment?.replicas ?? [],

@@ -6,7 +6,7 @@
  */
 
 import type { MessagesHeld } from "../../checks/invariants/server-health.ts";
-import { rackOf } from "../../cluster/backend.ts";
+import { rackOfBroker } from "../../cluster/backend.ts";
 import {
   checkpointWait,
   describeStep,
@@ -270,8 +270,10 @@ export class StepRunner implements Participant {
   /** No broker learns of another's crash, so this is the same as a crash of all at once. */
   *#crashRack(first: number, how: Crash): Script<boolean> {
     const stage = this.#stage;
-    const racks = stage.replicas.map((id) => rackOf(stage.parts.scenario, id - 1));
-    const running = rackmatesOf(first, racks).filter((id) => this.#brokers.isUp(id));
+    const racks = stage.replicas.map((id) => rackOfBroker(stage.parts.scenario, id));
+    const running = rackmatesOf(stage.replicas.indexOf(first) + 1, racks)
+      .map((position) => stage.replicas[position - 1] as number)
+      .filter((id) => this.#brokers.isUp(id));
     for (const broker of running) {
       this.#brokers.delayMetadata(broker);
       this.#producers.brokerLost(broker);

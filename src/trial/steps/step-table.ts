@@ -28,7 +28,7 @@ export interface StepTable<Row = StepRow> {
 
 /** The steps, each with the leader, the ISR and every replica's log after it. */
 export function tabulateSteps({ steps }: PicturedSteps<Picture>): StepTable {
-  const brokers = steps.at(-1)?.after.replicas.map((_, index) => `b${index + 1}`) ?? [];
+  const brokers = steps.at(-1)?.after.replicas.map(({ broker }) => `b${broker}`) ?? [];
   return {
     columns: ["leader", "ISR", ...brokers],
     rows: steps.map(({ description, isFault, after }) => ({
@@ -72,7 +72,7 @@ export function alignedRows(rows: readonly (readonly string[])[]): string[] {
 function cellsOf({ leader, isr, replicas }: Picture): string[] {
   return [
     leader < 0 ? "none" : `b${leader}`,
-    isr.toSorted().join(",") || "none",
+    isr.toSorted((a, b) => a - b).join(",") || "none",
     ...replicas.map(({ isUp, log }) => (isUp ? `[${log.join("")}]` : "down")),
   ];
 }

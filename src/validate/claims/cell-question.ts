@@ -7,17 +7,18 @@ export interface CellQuestion {
   readonly set: { readonly [key: string]: string };
   /** The kind of fault, as `--only` takes it. */
   readonly only: string;
-  readonly faults: number;
+  /** Null for the default of the search. */
+  readonly faults: number | null;
 }
 
 /** `last-power-loss` is missing because it prescribes an order of faults, which the search cannot do. */
 const COLUMNS: { readonly [failure: string]: Omit<CellQuestion, "set"> } = {
-  crash: { only: "kill", faults: 3 },
+  crash: { only: "kill", faults: null },
   // The search has the same steps for pauses as for partitions.
-  pause: { only: "pause,partition", faults: 3 },
-  partition: { only: "pause,partition", faults: 3 },
+  pause: { only: "pause,partition", faults: null },
+  partition: { only: "pause,partition", faults: null },
   "one-power-loss": { only: "power-off", faults: 1 },
-  "power-loss": { only: "power-off", faults: 3 },
+  "power-loss": { only: "power-off", faults: null },
 };
 
 /** Returns null if the search does not apply to the cell's kind of failure. */
@@ -27,5 +28,6 @@ export function questionOf(cell: Omit<LossCell, "name">): CellQuestion | null {
 }
 
 export function exploreCommand({ set, only, faults }: CellQuestion): string {
-  return `${TRIAL_COMMAND} explore ${settingFlags(set)} --only ${only} --faults ${faults} --fail-on loss`;
+  const bound = faults === null ? "" : ` --faults ${faults}`;
+  return `${TRIAL_COMMAND} explore ${settingFlags(set)} --only ${only}${bound} --fail-on loss`;
 }

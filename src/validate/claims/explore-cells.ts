@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { sampleVariant } from "../../api/explore/variant-sample.ts";
 import { Store } from "../../campaign/files/store.ts";
-import { DAMAGES } from "../../explore/engine/answer.ts";
 import { Exploration } from "../../explore/exploration.ts";
 import type { Answer } from "../../explore/partition/partition-answer.ts";
 import { type CellQuestion, exploreCommand, questionOf } from "./cell-question.ts";
@@ -51,8 +50,6 @@ async function answerOf(
       budgetMs: null,
       also: [],
       only: [only],
-      // This saves the time for the rows that do not decide the answer.
-      atMost: DAMAGES.slice(1).flatMap((damage) => (damage === only ? [] : `${damage}=0`)),
       failOn: ["loss"],
       sampler: sampleVariant,
       // The cell has had its own sample.

@@ -10,9 +10,10 @@ const UNWAIVED = { all: "violation", "1": "C-4", "0": "C-5" } as const;
 
 /** Returns null if the answer is inconclusive, or if its losses need another kind of failure. */
 export function exploredCell(answer: Answer, { acks, failure }: LossCell): ExploredCell | null {
-  const rows = answer.rows.filter(({ decides }) => decides);
   // A known bug that the verdict tolerates still loses a record.
-  const losses = [...rows, answer.timeouts].flatMap(({ counterexamples }) => counterexamples);
+  const losses = [...answer.rows, answer.timeouts].flatMap(
+    ({ counterexamples }) => counterexamples,
+  );
   const [shortest] = losses
     .filter((loss) => failure !== "pause" || needsOnlyPauses(loss))
     .sort((a, b) => a.faults - b.faults);
@@ -24,11 +25,7 @@ export function exploredCell(answer: Answer, { acks, failure }: LossCell): Explo
     };
   }
   if (losses.length > 0 || answer.verdict !== "held") return null;
-  return {
-    faults: Math.min(...rows.map(({ exhausted }) => exhausted)),
-    faultsWithTimeouts: answer.timeouts.exhausted,
-    clause: null,
-  };
+  return { faults: answer.faults, clause: null };
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Labels for the cells of the durability matrix, and a legend for its clauses. */
 import { plural } from "../../util/numbers.ts";
 import type { MatrixRow } from "./matrix.ts";
-import type { ExploredCell, MeasuredCell, MeasuredCells } from "./measured.ts";
+import type { MeasuredCell, MeasuredCells } from "./measured.ts";
 
 const LEGEND: { readonly [clause: string]: string } = {
   "C-1a": "all ISR members lost power at the same time",
@@ -45,15 +45,10 @@ export function passesOf({ cells, seeds }: MeasuredCells): (readonly [string, st
       cellLabel(cell),
       cell.explored === undefined
         ? `no loss in ${sample}, which does not rule one out`
-        : `no loss in an exhaustive search of ${boundOf(cell.explored)}, or in ${sample}`,
+        : `no loss in an exhaustive search of up to ${plural(cell.explored.faults, "fault")}, or in ${sample}`,
     );
   }
   return [...legend];
-}
-
-function boundOf({ faults, faultsWithTimeouts = faults }: ExploredCell): string {
-  const timeouts = faultsWithTimeouts < faults ? ` (${faultsWithTimeouts} if writes time out)` : "";
-  return `up to ${plural(faults, "fault")}${timeouts}`;
 }
 
 /** Explains how a record was lost for each clause in the matrix. */

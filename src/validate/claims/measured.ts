@@ -31,8 +31,6 @@ export interface MeasuredCell {
 export interface ExploredCell {
   /** The number of faults that the loss takes, or else the bound up to which there is no loss. */
   readonly faults: number;
-  /** Without a loss, the bound for sequences in which writes time out. */
-  readonly faultsWithTimeouts?: number;
   /** The clause that explains the loss, or null if there is no loss. */
   readonly clause: string | null;
 }

@@ -61,6 +61,7 @@ interface CommonRule {
 export interface RecordHarmRule extends CommonRule {
   /** What a sequence does to a record, such as "lose". */
   readonly verb: string;
+  readonly participle: string;
   /** Labels the row of the guarantee that it breaks. */
   readonly label: string;
   /** `records` is null while no broker leads in the current epoch. */

@@ -1,7 +1,7 @@
 /** The harms to records. The tests in `../shortcuts` search for them with and without each shortcut. */
 
 import { acksOf } from "../../../model/clients/producer/producer-config.ts";
-import { LAST_RECORD, type Picture } from "../../../trial/steps/pictures.ts";
+import { LAST_RECORD, leaderLogIn, type Picture } from "../../../trial/steps/pictures.ts";
 import type { Promised } from "../../../trial/steps/promises.ts";
 import { missingOffset } from "../rules/client-rules.ts";
 import { NONE } from "../rules/messages.ts";
@@ -22,6 +22,7 @@ export const LOSS: RecordHarmRule = {
   name: "loss",
   noun: "a loss",
   verb: "lose",
+  participle: "lost",
   label: "Loss",
   checks: ["NoAcknowledgedWriteLost", "OffsetImmutability"],
   failOn: ["loss"],
@@ -52,6 +53,7 @@ const REORDER: RecordHarmRule = {
   name: "reorder",
   noun: "a reordering",
   verb: "reorder",
+  participle: "reordered",
   label: "Reordering",
   checks: ["OrderPerKey"],
   failOn: ["reorder"],
@@ -72,6 +74,7 @@ export const DUPLICATE: RecordHarmRule = {
   name: "duplicate",
   noun: "a duplicate",
   verb: "duplicate",
+  participle: "duplicated",
   label: "Duplicates",
   checks: ["duplicate"],
   failOn: ["duplicate"],
@@ -97,10 +100,6 @@ function inversionIn<Name extends number | string>(log: readonly Name[]): Name[]
 
 function repeatedIn(log: readonly string[]): string[] {
   return log.filter((record, offset) => log.indexOf(record) < offset);
-}
-
-function leaderLogIn({ leader, replicas }: Picture): readonly string[] {
-  return replicas[leader - 1]?.log ?? [];
 }
 
 /** `strongest` is the promise that Kafka keeps best with these settings. */

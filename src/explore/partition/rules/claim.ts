@@ -24,6 +24,8 @@ export interface Claim {
   readonly hasTimeouts: boolean;
   /** True if a preferred election needs no fault. */
   readonly rebalances: boolean;
+  /** True for the search that takes those elections with any number of faults. */
+  readonly hasAllRebalances?: boolean;
 }
 
 /** The one value of the clock. A follower that last caught up before a stall has lagged for this long. */

@@ -1,5 +1,5 @@
 /** Takes a snapshot of a trial's partition after each of its `steps`. */
-import { brokerConfigOf, rackOf } from "../../../cluster/backend.ts";
+import { brokerConfigOf, rackOfBroker } from "../../../cluster/backend.ts";
 import { ClusterHistory } from "../../../cluster/driver/cluster-history.ts";
 import { topicConfig } from "../../../model/kafka/config.ts";
 import { segmentOffsets, segmentPath } from "../../../model/kafka/log/segment.ts";
@@ -16,7 +16,10 @@ import {
   type ToldRecord,
 } from "./snapshot.ts";
 
-/** Call it before the trial starts. Only the model's disks show what has been flushed. */
+/**
+ * Call it before the trial starts. As in the search, a snapshot numbers the brokers from 1. Only the model's
+ * disks show what has been flushed.
+ */
 export function watchSnapshots(
   trial: WatchedTrial & { readonly isReal?: boolean },
   onStep: (index: number, snapshot: PartitionSnapshot) => void,
@@ -31,16 +34,15 @@ export function watchSnapshots(
       directories.set(opened.broker, `${opened.root}${topic}-0/`);
   });
   const snapshotOf = (
-    { isUp, leadership, highWatermark, log }: ReplicaPicture,
+    { broker, isUp, leadership, highWatermark, log }: ReplicaPicture,
     index: number,
   ): ReplicaSnapshot => {
-    const broker = index + 1;
     const node = world.nodeNamed(brokerName(broker)) as SimNode;
     const records = log.length === 0 ? [] : history.records({ topic, partition: 0, broker });
     const directory = directories.get(broker);
     return {
-      broker,
-      rack: rackOf(scenario, index),
+      broker: index + 1,
+      rack: rackOfBroker(scenario, broker),
       isUp,
       leaderEpoch: isUp ? (leadership?.leaderEpoch ?? null) : null,
       log: records.map(({ value }) => nameOfValue(String(value))),
@@ -56,12 +58,13 @@ export function watchSnapshots(
           how === way && offset !== null ? { record, offset } : [],
         ),
       );
+    const numberOf = (id: number): number => replicas.findIndex(({ broker }) => broker === id) + 1;
     onStep(index, {
-      leader: leader < 0 ? null : leader,
+      leader: leader < 0 ? null : numberOf(leader),
       leaderEpoch,
-      isr: isr.toSorted(),
-      elr: view.partition(topic, 0).state?.eligible?.toSorted() ?? [],
-      assigned: view.partition(topic, 0).assignment?.replicas ?? [],
+      isr: isr.map(numberOf).sort(),
+      elr: view.partition(topic, 0).state?.eligible?.map(numberOf).sort() ?? [],
+      assigned: view.partition(topic, 0).assignment?.replicas.map(numberOf) ?? [],
       minIsr,
       replicas: replicas.map(snapshotOf),
       acknowledged: told("acknowledged"),
