@@ -1,5 +1,6 @@
 /** Looks for an outage that a variant has only after more writes than the search takes. */
 
+import { ownReplicasOf } from "../../explore/partition/broker-names.ts";
 import type { SampleFinding, SampleRequest } from "../../explore/partition/sample-job.ts";
 import { timeoutsOf } from "../../explore/sample/timeouts.ts";
 import { brokerName } from "../../observe/state/roles.ts";
@@ -15,8 +16,9 @@ export function* sampleOutage(
 ): Sampling<SampleFinding | null> {
   const { session, lag, request: timeout } = timeoutsOf(request.scenario, request.producerSettings);
   const recovery = Math.ceil((session + lag + timeout) / SECOND) * SECOND;
-  for (const broker of request.claim.replicas.slice(0, 2).map(brokerName)) {
-    const result = yield* runner.run(scenarioWithBrokerDown(request, broker, 2 * recovery), "1");
+  for (const [index, broker] of ownReplicasOf(request).slice(0, 2).map(brokerName).entries()) {
+    const target = brokerName(index + 1);
+    const result = yield* runner.run(scenarioWithBrokerDown(request, target, 2 * recovery), "1");
     if (!lastsUntilRestart(result, recovery)) continue;
     if (lastsUntilRestart(yield* runner.runOnKafka(result), recovery)) continue;
     return {

@@ -29,12 +29,16 @@ const WRITE_INTERVAL: Micros = 400 * MILLISECOND;
 const MAX_WRITES = 50;
 const BURST_SIZES: readonly number[] = [1, 1, 2, 3, 6];
 
-/** The replicas are on the user's brokers. The quorum has one server, to save time. */
-export function sampleScenario(subject: Question, plan: SamplePlan, dice: Dice): Scenario {
+/** The plan's `b1`, `b2` and so on become `replicas`. The quorum has one server, to save time. */
+export function sampleScenario(
+  subject: Question,
+  plan: SamplePlan,
+  dice: Dice,
+  replicas: readonly number[] = ownReplicasOf(subject),
+): Scenario {
   const { scenario, topic, producerSettings: config, claim } = subject;
   const { kafka, timeouts, scaleTcp, scaleReconnects, cluster } = scenario;
   const { isKRaft } = claim;
-  const replicas = ownReplicasOf(subject);
   const faults = isKRaft ? plan.faults.map(retargetFault) : plan.faults;
   const fields = {
     name: "counterexample",

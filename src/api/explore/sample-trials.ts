@@ -43,7 +43,12 @@ export function scenarioWithBrokerDown(
 /** The sequence never ends, and depends only on the subject. */
 export function* sampleTrials(subject: Question): Generator<Scenario, never> {
   const dice = newDice();
-  const calm = sampleScenario(subject, { faults: [], load: LOAD, bursts: [] }, dice);
+  const calm = sampleScenario(
+    subject,
+    { faults: [], load: LOAD, bursts: [] },
+    dice,
+    subject.claim.replicas,
+  );
   const timeouts = timeoutsOf(subject.scenario, subject.producerSettings);
   const { scale } = timeouts;
   for (const opening of openings(timeouts)) {
