@@ -1,4 +1,4 @@
-/** The table of a search with several answers, unless all hold: for each, its topics, settings, verdict and fewest faults. */
+/** The table of several answers that do not all hold: their topics, settings, verdicts and fewest faults. */
 
 import type { SummaryRow } from "../../analysis/summary/row.ts";
 import { formatNames } from "../../analysis/summary/summary.ts";

@@ -123,7 +123,7 @@ function headlineOfAll(answers: readonly AnyAnswer[], summaries: readonly Answer
   return `${summaries[0]?.headline}; of ${plural(answers.length, "answer")}, ${listPhrase(counts)}`;
 }
 
-/** If the answers differ in the harm that does not count, it has only the kinds, and the rows have the rest. */
+/** Of several harms that do not count, it has only the kinds, and the rows have the rest. */
 function passOfAll(answers: readonly Answer[]): string {
   const pass = reductionOf(answers) + passOf(answers);
   const clauses = [...new Set(answers.flatMap((answer) => otherHarms(besidesPass(answer))))];

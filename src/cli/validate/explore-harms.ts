@@ -1,4 +1,4 @@
-/** The rows of an answer that give each harm to records, with the fewest faults that do it, and its causes. */
+/** The rows of an answer for each harm to records: the fewest faults that do it, and its causes. */
 
 import type { SummaryRow } from "../../analysis/summary/row.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
