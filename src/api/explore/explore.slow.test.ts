@@ -87,10 +87,11 @@ it.each([
 
 it("names a known bug in every row, and exhausts the bound past it", () => {
   const set = { replicationFactor: 1, "flush.messages": 1 };
-  const [{ rows }] = explore({ set, faults: 4, also: ["power-off", "wipe-disk"], cwd }).answers;
+  const [{ rows }] = explore({ set, faults: 4, also: ["power-off"], cwd }).answers;
   expect(rows[1].exhausted).toBe(4);
   expect(rows[1].counterexamples.map(({ cause }) => cause)).toEqual(["producer-state-lost"]);
-  expect(rows[2].counterexamples.map(({ harm }) => harm)).toEqual(["loss", "duplicate"]);
+  const [wiped] = explore({ set, also: ["wipe-disk"], cwd }).answers;
+  expect(wiped.rows[1].counterexamples.map(({ harm }) => harm)).toEqual(["loss", "duplicate"]);
 }, 600_000);
 
 it("explains the paths to a known bug by its fix, and other paths by their rules", () => {
