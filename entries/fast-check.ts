@@ -4,6 +4,7 @@
  */
 import { realKafkaFor } from "../extensions/real-kafka/properties.ts";
 import type { GeneratedTrial } from "../src/api/fast-check/generated-scenario.ts";
+import type { PropertyHost } from "../src/api/fast-check/property-options.ts";
 import { readExamples } from "../src/api/fast-check/stored-examples.ts";
 import {
   trialProperty as coreProperty,
@@ -12,9 +13,26 @@ import {
   type TrialPropertyOptions,
 } from "../src/api/fast-check/trial-property.ts";
 import type { Property } from "../src/api/fast-check/versions.ts";
+import { forScenarios, readRequest } from "../src/cli/request/request-options.ts";
+import { COMMAND_EXTENSIONS } from "./command-extensions.ts";
 import { EXTENSIONS } from "./extensions.ts";
 
 export * from "../src/api/fast-check/index.ts";
+
+const HOST: PropertyHost = {
+  extensions: EXTENSIONS,
+  realKafkaFor,
+  readRequest(source, config, { real, zookeeper, clients }) {
+    const flags = {
+      config,
+      ...(real && { real }),
+      ...(zookeeper && { zookeeper }),
+      ...(clients && { clients }),
+    };
+    const io = { cwd: process.cwd(), extensions: COMMAND_EXTENSIONS };
+    return forScenarios(readRequest(flags, io, [source]), [source], flags, io);
+  },
+};
 
 /**
  * Creates a property that runs one trial for each generated case.
@@ -26,18 +44,20 @@ export * from "../src/api/fast-check/index.ts";
  * Shrinking keeps the same failure. The report has the minimal
  * scenario as YAML, an explanation, and commands that replay it from `store/`.
  *
- * Timeouts are shortened unless the cluster has `timeouts: "default"`. If the predicate reads a duration,
- * the cluster must name its `timeouts`. The property is also inconclusive if a fault or an action that you
+ * With `scenario`, the trials keep that file's cluster, settings, timeouts and clients. Otherwise,
+ * timeouts are shortened unless the cluster has `timeouts: "default"`. If the predicate reads a duration,
+ * such a cluster must name its `timeouts`. The property is also inconclusive if a fault or an action that you
  * wrote happens in none of its runs.
  *
- * @param arbitraries The parts of the trial: `cluster`, `settings`, `workload`, `faults`, `actions`, `seed`,
- *   `ownFaults` and `ownWorkloads`.
+ * @param arbitraries The parts of the trial: `faults`, `actions`, `seed`, `ownFaults` and `ownWorkloads`, and
+ *   either `scenario` and `config`, or `cluster`, `settings` and `workload`.
  * @param predicate Your claim about the result. It also sees losses that are expected or due to a known bug.
  * @returns A synchronous property for `assertProperty` or `fc.assert`.
+ * @throws ScenarioError or UsageError if the scenario or a settings file is missing or invalid.
  * @example
  * await fc.assert(
  *   trialProperty(
- *     { settings: settings({ acks: "all" }), faults: faultPlans({ kinds: ["kill", "partition"] }) },
+ *     { scenario: "shop.yaml", faults: faultPlans({ maxDown: { zones: 1 } }) },
  *     (result) => result.outcome.lost === 0,
  *   ),
  * );
@@ -47,7 +67,7 @@ export function trialProperty(
   predicate: TrialPredicate,
   options: TrialPropertyOptions = {},
 ): Property<[GeneratedTrial]> {
-  return coreProperty(arbitraries, predicate, options, { extensions: EXTENSIONS, realKafkaFor });
+  return coreProperty(arbitraries, predicate, options, HOST);
 }
 
 /**

@@ -17,6 +17,7 @@ import { MILLISECOND, type Micros, RandomStream, SECOND } from "../../sim/index.
 import type { FaultFields } from "./fault-fields.ts";
 import { withOrigin } from "./origins.ts";
 import type { DenseSetup, Pace } from "./pace.ts";
+import { placesOf } from "./scenario/site.ts";
 
 /** The default duration of the load under dense faults, with `timeouts: fast`. */
 export const DENSE_LOAD: Micros = 16 * SECOND;
@@ -99,9 +100,12 @@ export class DensePlans {
     const { scale, load } = this.#pace;
     const usual =
       this.#pace.dense?.layer ?? layerOfAnyCluster(dense === true ? "partition" : dense);
+    const { site, mixed } = this.#pace;
+    // A mixed plan has to know whether a fault that destroys data hits brokers or the quorum.
+    const places = site === undefined || mixed !== undefined ? [] : placesOf(site);
     const layer = targets
       ? { ...usual, members: targets, neighbors: [], groups: [], whole: null }
-      : usual;
+      : { ...usual, neighbors: [...usual.neighbors, ...places] };
     // The first writes come before the faults, and the last faults have time to take effect.
     const margin = Math.floor(Math.min(within ?? load, load) / 16 / MILLISECOND) * MILLISECOND;
     const start = Math.floor((this.#limits.start ?? margin) / MILLISECOND) * MILLISECOND;

@@ -32,8 +32,15 @@ export interface Attempt {
   readonly inputs: readonly string[];
 }
 
-/** Call it before the trial starts, and call the returned function after it has ended. */
-export function watchAttempts(generated: GeneratedTrial, trial: Trial): () => Attempt[] {
+/**
+ * Call it before the trial starts, and call the returned function after it has ended. `firstAction` is the
+ * position of the property's actions in the scenario's `admin`.
+ */
+export function watchAttempts(
+  generated: GeneratedTrial,
+  trial: Trial,
+  firstAction: number,
+): () => Attempt[] {
   // A request for elections in all partitions also succeeds if none needs one.
   let hasElected = false;
   if (generated.actions.some(({ elect }) => elect !== undefined)) {
@@ -43,16 +50,17 @@ export function watchAttempts(generated: GeneratedTrial, trial: Trial): () => At
         hasElected ||= trial.operator.electing(`${topic}-${partition}`, at) !== undefined;
     });
   }
-  return () => attemptsOf(generated, trial, hasElected);
+  return () => attemptsOf(generated, trial, hasElected, firstAction);
 }
 
 function attemptsOf(
   { faults, actions }: GeneratedTrial,
   trial: Trial,
   hasElected: boolean,
+  firstAction: number,
 ): Attempt[] {
   const { scenario, injector, operator } = trial;
-  const problems = operator.problemsOf(scenario.admin);
+  const problems = operator.problemsOf(scenario.admin).slice(firstAction);
   return [
     ...inTimeOrder(faults).map((written, i): Attempt => {
       const fault = scenario.faults[i] as Fault;

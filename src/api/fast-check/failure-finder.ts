@@ -31,6 +31,7 @@ import { harmReadBy, type ReadHarm } from "./predicate-reads.ts";
 import type { TrialPredicate, TrialPropertyOptions } from "./property-options.ts";
 import {
   describeUnmet,
+  missedActionsOfFile,
   missedAttempts,
   missedOwnFaults,
   missingLayer,
@@ -235,6 +236,7 @@ export class FailureFinder {
       ...this.#effectiveness.impossibleObservations(generated, this.#runner.observed),
       ...this.#effectiveness.futileOptions(required),
       ...missedAttempts(required),
+      ...(allowMisses ? [] : missedActionsOfFile(generated, result)),
       ...(allowMisses || allowNoFaults ? [] : missedOwnFaults(generated, result)),
       ...missingLayer(generated, result),
     ];

@@ -2,12 +2,22 @@
 import type { LayerName } from "../../faults/dense-layers.ts";
 import type { FaultKind } from "../../faults/plan.ts";
 
+/** How many brokers, racks or zones may be down at once. If you give several limits, all of them hold. */
+export interface MaxDown {
+  /** The number of brokers. */
+  readonly brokers?: number;
+  /** The number of racks. If the scenario has only zones, those count. */
+  readonly racks?: number;
+  /** The number of zones, each with its brokers, quorum servers and clients. Without zones, racks count. */
+  readonly zones?: number;
+}
+
 /** The options of `faultPlans`. */
 export interface FaultPlanOptions {
   /**
    * Mixes dense and related faults, adds faults of disks, and destroys data wherever Kafka promises to
-   * survive that. Use it unless your claim is about particular faults. The only other option that it takes
-   * is `kinds`.
+   * survive that. Use it unless your claim is about particular faults. The only other options that it takes
+   * are `kinds` and `maxDown`.
    */
   readonly mixed?: boolean;
   /**
@@ -26,6 +36,11 @@ export interface FaultPlanOptions {
   readonly triggers?: readonly string[] | false;
   /** The maximum number of faults in a plan. Defaults to 4. */
   readonly maxFaults?: number;
+  /**
+   * With the part `scenario`: the most that may be down at once, such as `{ zones: 1 }`. A server counts from
+   * the start of any fault on it until it is back.
+   */
+  readonly maxDown?: MaxDown;
   /** Faults start within this time after the load starts. Defaults to `"6s"`, scaled to the timeouts. */
   readonly within?: string;
   /**

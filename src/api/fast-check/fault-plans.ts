@@ -7,11 +7,13 @@ import { parseTarget } from "../../faults/targets.ts";
 import { checkTrigger } from "../../faults/triggers/index.ts";
 import type { WrittenFault } from "../../faults/written.ts";
 import { type FaultFields, hasFixedDuration } from "./fault-fields.ts";
-import type { FaultPlanOptions } from "./fault-plan-options.ts";
+import type { FaultPlanOptions, MaxDown } from "./fault-plan-options.ts";
 import { checkCount, checkList, checkNames, checkOptions } from "./options.ts";
 import { Paced } from "./paced.ts";
-import { densePlans, mixedPlans, relatedPlans } from "./plan-arbitraries.ts";
+import { densePlans, type Adapter, mixedPlans, relatedPlans } from "./plan-arbitraries.ts";
 import { exercisedOptions, kindsOf, relatedLimits, timeLimitOf } from "./related-plans.ts";
+import { UNITS } from "./scenario/layout.ts";
+import { type PlanGenerator, ScenarioPlans } from "./scenario/scenario-plans.ts";
 
 const LIMITS = ["dense", "targets", "triggers", "maxFaults", "within", "maxDuration"] as const;
 
@@ -23,6 +25,7 @@ const LIMITS = ["dense", "targets", "triggers", "maxFaults", "within", "maxDurat
  * @throws RangeError if an option is invalid or cannot take effect.
  * @example
  * faultPlans({ mixed: true });
+ * faultPlans({ maxDown: { zones: 1 } });
  * faultPlans({ kinds: ["kill", "partition", "loss"], maxFaults: 6 });
  */
 export function faultPlans(options: FaultPlanOptions = {}): fc.Arbitrary<readonly WrittenFault[]> {
@@ -30,8 +33,12 @@ export function faultPlans(options: FaultPlanOptions = {}): fc.Arbitrary<readonl
   const { mixed, dense, targets, maxFaults } = options;
   const kinds = kindsOf(options);
   const plans = new Paced<readonly FaultFields[]>((pace) => {
-    if (mixed) return mixedPlans(options.kinds && kinds, pace);
-    if (!dense) return relatedPlans(relatedLimits(options, pace));
+    const adapt: Adapter = (usual) =>
+      pace.site
+        ? new ScenarioPlans(usual, options, pace, pace.site)
+        : withoutScenario(usual, options);
+    if (mixed) return mixedPlans(options.kinds && kinds, pace, adapt);
+    if (!dense) return relatedPlans(relatedLimits(options, pace), adapt);
     const limits = {
       dense,
       kinds,
@@ -41,19 +48,41 @@ export function faultPlans(options: FaultPlanOptions = {}): fc.Arbitrary<readonl
       maxDuration: timeLimitOf(options, "maxDuration"),
       optionsOf: (kind: FaultKind, target: string) => exercisedOptions(options, kind, target),
     };
-    return densePlans(limits, pace);
+    return densePlans(limits, pace, adapt);
   });
   return plans as fc.Arbitrary<unknown> as fc.Arbitrary<readonly WrittenFault[]>;
 }
 
+/** Only a scenario file says which nodes there are. */
+function withoutScenario(plans: PlanGenerator, { maxDown }: FaultPlanOptions): PlanGenerator {
+  if (maxDown === undefined) return plans;
+  return {
+    generate() {
+      throw new RangeError(
+        'maxDown: needs a property with a scenario, as in scenario: "shop.yaml"',
+      );
+    },
+  };
+}
+
+function checkMaxDown(maxDown: MaxDown): void {
+  checkOptions("maxDown limit", maxDown, UNITS);
+  const limits = Object.entries(maxDown).filter(([, count]) => count !== undefined);
+  if (limits.length === 0) throw new RangeError("maxDown: expected a limit, such as { zones: 1 }");
+  for (const [unit, count] of limits) checkCount(`maxDown.${unit}`, count, 1);
+}
+
 function checkPlanOptions(options: FaultPlanOptions): void {
-  checkOptions("faultPlans option", options, ["mixed", "kinds", ...LIMITS]);
+  checkOptions("faultPlans option", options, ["mixed", "kinds", "maxDown", ...LIMITS]);
+  if (options.maxDown !== undefined) checkMaxDown(options.maxDown);
   const { mixed = false, dense = false, targets, maxFaults = 4 } = options;
   if (typeof mixed !== "boolean")
     throw new RangeError(`mixed: expected true or false, not ${JSON.stringify(mixed)}`);
   const limit = LIMITS.find((name) => options[name] !== undefined);
   if (mixed && limit !== undefined)
-    throw new RangeError(`${limit}: cannot be combined with mixed, which takes only kinds`);
+    throw new RangeError(
+      `${limit}: cannot be combined with mixed, which takes only kinds and maxDown`,
+    );
   if (typeof dense !== "boolean") checkNames("layer", [String(dense)], LAYER_NAMES);
   const kinds = kindsOf(options);
   checkList("kinds", kinds, "kind of fault");

@@ -20,6 +20,11 @@ import type { Workload } from "./workloads.ts";
 
 /** One generated test case. */
 export interface GeneratedTrial {
+  /**
+   * The property's scenario file, if it has one. `cluster` and `workload` then only summarize it, with the topic
+   * that the run aims at, and `settings` is empty. The result's `scenario` has all of it.
+   */
+  readonly scenario?: string;
   readonly cluster: ClusterShape;
   readonly settings: KafkaSettings;
   readonly workload: Workload;
@@ -57,7 +62,14 @@ export function loadOf({ workload }: Pick<GeneratedTrial, "workload">): Micros |
 }
 
 /** Fixed parts and custom generators bypass the validation of the generators' options. */
-function checkParts({ cluster, settings, workload, faults, actions, seed }: GeneratedTrial): void {
+export function checkParts({
+  cluster,
+  settings,
+  workload,
+  faults,
+  actions,
+  seed,
+}: GeneratedTrial): void {
   checkOptions("cluster option", cluster, [...CLUSTER_FIELDS, "extras"]);
   checkOptions("settings", settings);
   checkOptions("workload", workload);
@@ -164,7 +176,7 @@ function fieldsOf(
   return applyOverrides(scenario, overrides);
 }
 
-function yamlOf(fields: unknown): string {
+export function yamlOf(fields: unknown): string {
   const document = new Document(fields, { aliasDuplicateObjects: false });
   visit(document, {
     Map(_, node, path) {

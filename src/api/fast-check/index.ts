@@ -9,7 +9,7 @@ export type { Call } from "./call-file.ts";
 export type { Choice } from "./choices.ts";
 export { type ClusterArbitraries, clusterProperty } from "./cluster-property.ts";
 export type { RecordCounts } from "./cluster-records.ts";
-export type { FaultPlanOptions } from "./fault-plan-options.ts";
+export type { FaultPlanOptions, MaxDown } from "./fault-plan-options.ts";
 export { faultPlans } from "./fault-plans.ts";
 export type { GeneratedTrial } from "./generated-scenario.ts";
 export {
@@ -25,6 +25,7 @@ export {
   type OperatorActionOptions,
   operatorActions,
 } from "./operator-actions.ts";
+export type { ScenarioParts } from "./scenario/own-scenario.ts";
 export {
   type ConsumedRecord,
   type ProduceResult,

@@ -1,5 +1,6 @@
 /** Generates operator actions, each after those that it needs in order to take effect. */
 import * as fc from "fast-check";
+import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
 import { formatDuration, MILLISECOND, type Micros } from "../../sim/index.ts";
 import { durations, oneOf } from "./choices.ts";
@@ -8,38 +9,51 @@ import { checkCount, checkList, checkNames, checkOptions, readDuration } from ".
 import { nameOfInput, originOf, withOrigin } from "./origins.ts";
 import { windowOf } from "./pace.ts";
 import { Paced } from "./paced.ts";
+import type { Site } from "./scenario/site.ts";
 import { Sublists } from "./shrink-list.ts";
 import { Whole } from "./situations.ts";
 
 /** An entry of a scenario's `admin:` list. */
 export type OperatorAction = AdminEntry;
 
+/** What the generated actions work on. */
+interface Subject {
+  readonly topic: string;
+  /** Such as `orders-0`. */
+  readonly partition: string;
+  readonly brokers: number[];
+  /** The fewest and the most replicas that a reassignment leaves. */
+  readonly least: number;
+  readonly most: number;
+}
+
 /** The operations that are valid on any generated cluster, at any time. */
 const ACTIONS = {
   elect: () => fc.constant({ elect: "preferred" as const }),
-  reassign: (brokers: number[], least: number) =>
+  reassign: ({ partition, brokers, least, most }: Subject) =>
     fc.record({
-      reassign: fc.constant("orders-0"),
-      to: fc.shuffledSubarray(brokers, { minLength: least }),
+      reassign: fc.constant(partition),
+      to: fc.shuffledSubarray(brokers, { minLength: least, maxLength: most }),
     }),
-  "cancel-reassignment": () => fc.constant({ "cancel-reassignment": "orders-0" }),
-  "add-partitions": () =>
-    fc.record({ "add-partitions": fc.constant("orders"), count: oneOf([4, 5]) }),
-  configure: () =>
+  "cancel-reassignment": ({ partition }: Subject) =>
+    fc.constant({ "cancel-reassignment": partition }),
+  "add-partitions": ({ topic }: Subject) =>
+    fc.record({ "add-partitions": fc.constant(topic), count: oneOf([4, 5]) }),
+  configure: ({ topic }: Subject) =>
     fc.record({
-      configure: fc.constant("orders"),
+      configure: fc.constant(topic),
       set: fc.record({ "min.insync.replicas": oneOf([2, 1]) }),
     }),
-  "delete-records": () => fc.constant({ "delete-records": "orders-0" }),
+  "delete-records": ({ partition }: Subject) => fc.constant({ "delete-records": partition }),
 } satisfies { [Operation in keyof AdminEntry]?: unknown };
 
 /** The options of `operatorActions`. */
 export interface OperatorActionOptions {
   /** Defaults to `elect`, `reassign` and `cancel-reassignment`. The others can delete records, reorder a key or change a setting. */
   readonly kinds?: readonly (keyof typeof ACTIONS)[];
-  /** Reassignments choose among this many brokers. Defaults to 3. */
+  /** Reassignments choose among this many brokers. Defaults to 3, or to all brokers of a `scenario`. */
   readonly brokers?: number;
-  /** The fewest replicas that a reassignment leaves. Defaults to 2. */
+  /** The fewest replicas that a reassignment leaves. Defaults to 2. In a `scenario`, it keeps their number by default. */
   readonly minReplicas?: number;
   /** Defaults to 3. */
   readonly maxActions?: number;
@@ -67,26 +81,25 @@ export function operatorActions(
   const { brokers = 3, minReplicas = 2, maxActions = 3, within } = options;
   checkCount("maxActions", maxActions, 1);
   checkCount("minReplicas", minReplicas, 1);
-  checkCount("brokers", brokers, minReplicas);
+  if (options.brokers !== undefined) checkCount("brokers", brokers, minReplicas);
   for (const name of ["brokers", "minReplicas"] as const) {
     if (options[name] === undefined || kinds.includes("reassign")) continue;
     throw new RangeError(`${name}: has no effect unless kinds includes "reassign"`);
   }
-  const ids = Array.from({ length: brokers }, (_, i) => i + 1);
   const given = within === undefined ? undefined : readDuration("within", within);
   const generated = (action: OperatorAction): OperatorAction =>
     withOrigin(action, {
       options: options.kinds ? [nameOfInput("operator action", kindOfAction(action))] : [],
       within: given,
     });
-  const seriesUntil = (latest: Micros): fc.Arbitrary<OperatorAction[]>[] =>
+  const seriesUntil = (latest: Micros, subject: Subject): fc.Arbitrary<OperatorAction[]>[] =>
     kinds.map((kind) => {
-      const needed = kinds.includes("reassign") ? preparationsOf(kind, ids, minReplicas) : [];
+      const needed = kinds.includes("reassign") ? preparationsOf(kind, subject) : [];
       return fc
         .tuple(
           new Sublists([...Array(needed.length + 1).keys()].slice(-maxActions)),
           durations(100 * MILLISECOND, latest),
-          ACTIONS[kind](ids, minReplicas) as fc.Arbitrary<object>,
+          ACTIONS[kind](subject) as fc.Arbitrary<object>,
           fc.tuple(...needed),
         )
         .map(([kept, at, operation, preparations]) =>
@@ -97,16 +110,18 @@ export function operatorActions(
     });
   const joinIfRoom = (all: OperatorAction[], series: OperatorAction[]): OperatorAction[] =>
     all.length + series.length > maxActions ? all : [...all, ...series];
-  const isAllowed = (action: OperatorAction): boolean =>
+  const isAllowed = (action: OperatorAction, { brokers: ids, least, most }: Subject): boolean =>
     kinds.some((kind) => kind in action && kind !== "configure") &&
     action.elect !== "unclean" &&
-    (action.to ?? ids).length >= minReplicas &&
+    (action.to ?? ids).length >= least &&
+    (action.to ?? []).length <= most &&
     (action.to ?? []).every((id) => ids.includes(id));
   return new Paced((pace) => {
     const latest = given ?? windowOf(pace);
+    const subject = subjectOf(options, pace.site);
     const offered = pace.offer?.take("admin", (actions) => {
       const fit = actions.every(
-        (one) => isAllowed(one as OperatorAction) && timeOf(one["at"]) <= latest,
+        (one) => isAllowed(one as OperatorAction, subject) && timeOf(one["at"]) <= latest,
       );
       return fit && actions.length <= maxActions
         ? null
@@ -114,13 +129,33 @@ export function operatorActions(
     });
     if (!offered)
       return fc
-        .array(fc.oneof(...seriesUntil(latest)), { maxLength: maxActions, size: "max" })
+        .array(fc.oneof(...seriesUntil(latest, subject)), { maxLength: maxActions, size: "max" })
         .map((series) => series.reduce(joinIfRoom, []));
     const all = offered.map((one) =>
       withOrigin(one as OperatorAction, { options: [], within: given }),
     );
     return new Whole(all);
   });
+}
+
+/** Throws RangeError if the scenario lacks a topic, or the brokers that the options ask for. */
+function subjectOf(options: OperatorActionOptions, site: Site | undefined): Subject {
+  if (site === undefined) {
+    const { minReplicas: least = 2, brokers: most = Math.max(3, least) } = options;
+    const brokers = Array.from({ length: most }, (_, i) => i + 1);
+    return { topic: "orders", partition: "orders-0", brokers, least, most };
+  }
+  const { topic, partition, layout } = site;
+  if (topic === undefined) throw new RangeError("operatorActions: the scenario has no topic");
+  const all = brokerIds(layout.scenario.cluster);
+  for (const name of ["brokers", "minReplicas"] as const) {
+    if ((options[name] ?? 0) <= all.length) continue;
+    throw new RangeError(`${name}: expected at most ${all.length}, the scenario's brokers`);
+  }
+  const brokers = all.slice(0, options.brokers);
+  const least = options.minReplicas ?? Math.min(topic.replicationFactor, brokers.length);
+  const most = Math.min(Math.max(least, topic.replicationFactor), brokers.length);
+  return { topic: topic.name, partition: `${topic.name}-${partition}`, brokers, least, most };
 }
 
 /** Such as `reassign`. */
@@ -131,17 +166,15 @@ export function kindOfAction(action: OperatorAction): string {
 /** Generates the reassignments that give an action something to do, each as a function of the action's time. */
 function preparationsOf(
   kind: keyof typeof ACTIONS,
-  brokers: number[],
-  least: number,
+  { partition, brokers, least, most: all }: Subject,
 ): fc.Arbitrary<(at: Micros) => OperatorAction>[] {
   const reassignment = (minLength: number, maxLength: number, before: (at: Micros) => Micros) =>
     fc.shuffledSubarray(brokers, { minLength, maxLength }).map((to) => (at: Micros) => ({
       at: formatDuration(Math.max(0, before(at))),
-      reassign: "orders-0",
+      reassign: partition,
       to,
     }));
   const halfway = (at: Micros): Micros => Math.floor(at / 2 / MILLISECOND) * MILLISECOND;
-  const all = brokers.length;
   // The leader keeps its role when another replica becomes the preferred one.
   if (kind === "elect") return [reassignment(least, all, halfway)];
   if (kind !== "cancel-reassignment") return [];
@@ -155,7 +188,9 @@ export function fitToTopic(
   actions: readonly OperatorAction[],
   partitions = 1,
 ): readonly OperatorAction[] {
-  const additions = actions.filter((action) => action["add-partitions"] === "orders");
+  const topic = actions.find((one) => originOf(one) && one["add-partitions"])?.["add-partitions"];
+  if (topic === undefined) return actions;
+  const additions = actions.filter((action) => action["add-partitions"] === topic);
   let fitted = actions;
   let count = partitions;
   for (const action of additions.sort((a, b) => timeOf(a.at) - timeOf(b.at))) {

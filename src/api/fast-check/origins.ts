@@ -4,10 +4,14 @@
  */
 import type { LayerName } from "../../faults/dense-layers.ts";
 import type { Micros } from "../../sim/index.ts";
+import type { MaxDown } from "./fault-plan-options.ts";
 import type { SurvivableLoss } from "./survivable-losses.ts";
 
 /** A node that only some workloads have. `trialProperty` resolves it once the workload is known. */
 export type WorkloadRole = "consumer" | "producer" | "coordinator";
+
+/** The target of each role, or undefined if the workload lacks it. */
+export type WorkloadNodes = { readonly [Role in WorkloadRole]: string | undefined };
 
 export interface Origin {
   /** The user's options that this entry exercises, such as `target "b1"`. */
@@ -16,6 +20,8 @@ export interface Origin {
   readonly within?: Micros | undefined;
   /** The `maxDuration` option, if the user set it. */
   readonly maxDuration?: Micros | undefined;
+  /** The `maxDown` option, if the user set it. */
+  readonly maxDown?: MaxDown | undefined;
   /** True if the fault was generated to outlast a client's timeout. */
   readonly isLong?: boolean;
   /** The `dense` option, if the fault is part of a dense plan. */
@@ -50,6 +56,10 @@ export function originOf(entry: object): Origin | undefined {
 
 export function hasLongFault(faults: readonly object[]): boolean {
   return faults.some((fault) => originOf(fault)?.isLong);
+}
+
+export function maxDownOf(faults: readonly object[]): MaxDown | undefined {
+  return faults.map((fault) => originOf(fault)?.maxDown).find(Boolean);
 }
 
 /** The generated consumers for which the user did not choose how they commit. */

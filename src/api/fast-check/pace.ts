@@ -1,8 +1,9 @@
 /** Fits the default times of generated faults, actions and workloads to a trial's timeouts. */
 import type { Layer } from "../../faults/dense-layers.ts";
 import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
-import { type Micros, SECOND } from "../../sim/index.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import type { MixedSetup } from "./mixed-setup.ts";
+import type { Site } from "./scenario/site.ts";
 import type { Offer } from "./situations.ts";
 
 /** The default duration of the load with `timeouts: fast`. */
@@ -42,9 +43,16 @@ export interface Pace {
   readonly offer?: Offer;
   readonly dense?: DenseSetup;
   readonly mixed?: MixedSetup;
+  /** Set if the cluster and the clients come from a scenario file. */
+  readonly site?: Site;
 }
 
 /** The default of `within`. It grows with the timeouts, as far as the load has room for that. */
-export function windowOf({ scale, load }: Pace): Micros {
+export function windowOf({ scale, load, site }: Pace): Micros {
+  // A file's load has a fixed length, and a session should still expire after the last fault has started.
+  if (site !== undefined) {
+    const window = Math.max(load - 1.5 * site.layout.session, load / 4);
+    return Math.ceil(window / MILLISECOND) * MILLISECOND;
+  }
   return Math.floor(FAULT_WINDOW * Math.min(scale, Math.max(1, load / LOAD)));
 }

@@ -12,8 +12,11 @@ const paces = new WeakMap<fc.Random, Pace>();
 
 /** Returns a copy of `random` from which the generators produce values at this pace. */
 export function withPace(random: fc.Random, pace: Pace): fc.Random {
-  const copy = random.clone();
+  const { clone } = Object.getPrototypeOf(random) as fc.Random;
+  const copy = clone.call(random);
   paces.set(copy, pace);
+  // While `chain` shrinks, it generates again from a clone.
+  copy.clone = () => withPace(copy, pace);
   return copy;
 }
 

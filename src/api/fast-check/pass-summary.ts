@@ -8,9 +8,11 @@ import { getOrCreate } from "../../util/maps.ts";
 import { plural } from "../../util/numbers.ts";
 import { describeBugs } from "./known-bugs.ts";
 import { nameOfInput } from "./origins.ts";
+import type { OwnScenario } from "./scenario/own-scenario.ts";
 import { DAMAGE_LABELS } from "./statistics.ts";
 import type { Run } from "./trial-runner.ts";
 import { unmetBySetting } from "./unused-settings.ts";
+import { PREREQUISITES } from "./watch-coordinators.ts";
 import { LOSSES } from "./watch-losses.ts";
 
 /** The events that a cluster without brokers can have. */
@@ -37,6 +39,10 @@ export class PassSummary {
   #hasBrokers = false;
   /** The runs in which the user's variant differed from Kafka, or null without a variant. */
   #differed: number | null = null;
+  /** The fields of the property's scenario file that its runs left out. */
+  #replaced = "";
+  /** The events that some run could observe, apart from those that every run can. */
+  readonly #events = new Set<string>();
   readonly #labels = new Tally();
   /** For each piece of input that a run had, whether it took effect in any. */
   readonly #effects = new Map<string, boolean>();
@@ -44,7 +50,9 @@ export class PassSummary {
   readonly #discarded = new Tally();
   readonly #knownBugs = new Map<string, { runs: number; readonly file: string | null }>();
 
-  add(run: Run, labels: readonly string[]): void {
+  add(run: Run, labels: readonly string[], own: OwnScenario | null): void {
+    if (own?.replaced.length) this.#replaced = `${own.replaced.join(", ")} of ${own.name}`;
+    for (const event of run.events.keys()) this.#events.add(event);
     const { scenario, variantReport } = run.result;
     this.#runs++;
     this.#hasBrokers ||= scenario.cluster.brokers > 0;
@@ -90,9 +98,13 @@ export class PassSummary {
   }
 
   #rows(): { label: string; lines: string[] }[] {
-    const events = REACHED_EVENTS.filter(
-      (event) => this.#hasBrokers || OF_ENSEMBLE.includes(event),
-    );
+    const events = [
+      ...REACHED_EVENTS.filter((event) => this.#hasBrokers || OF_ENSEMBLE.includes(event)),
+      ...[...this.#events].filter((event) => {
+        const prerequisite = PREREQUISITES[event];
+        return prerequisite === undefined || this.#labels.has(prerequisite);
+      }),
+    ];
     const missed = events.filter((event) => !this.#labels.has(event));
     const unused = MODEL_FAULT_KINDS.filter(
       (kind) =>
@@ -112,6 +124,7 @@ export class PassSummary {
       { label: "Lost data", lines: [this.#lossLine()] },
       { label: "Never fired", lines: [unused.join(", ")] },
       { label: "No effect", lines: [ineffective.sort().join(", ")] },
+      { label: "Left out", lines: [this.#replaced] },
       { label: "Your variant", lines: this.#differed === null ? [] : [differed] },
       {
         label: "Not counted",

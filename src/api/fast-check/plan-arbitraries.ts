@@ -5,13 +5,13 @@
 import * as fc from "fast-check";
 import { READABLE_PLAN } from "../../analysis/shrink/timings.ts";
 import type { FaultKind } from "../../faults/plan.ts";
-import type { Dice } from "../../scenario/situations/schedule.ts";
 import { type DenseLimits, DensePlans } from "./dense-plans.ts";
 import type { FaultFields } from "./fault-fields.ts";
 import { MixedPlans } from "./mixed-plans.ts";
 import { originOf } from "./origins.ts";
 import type { Pace } from "./pace.ts";
 import { type RelatedLimits, RelatedPlans, relatedLimits, TARGETS } from "./related-plans.ts";
+import type { PlanGenerator } from "./scenario/scenario-plans.ts";
 import { shorterLists } from "./shrink-list.ts";
 import { simplerFields, simplerPlans } from "./shrink-plan.ts";
 import { diceOf } from "./situations.ts";
@@ -20,9 +20,8 @@ import { type Shrinks, shrinksOf } from "./versions.ts";
 type Plan = readonly FaultFields[];
 type Shrinker = fc.Arbitrary<Plan>["shrink"];
 
-interface PlanGenerator {
-  generate(dice: Dice): Plan;
-}
+/** Adapts a generator to the trial's scenario file. */
+export type Adapter = (plans: PlanGenerator) => PlanGenerator;
 
 class PlanArbitrary extends fc.Arbitrary<Plan> {
   readonly #plans: PlanGenerator;
@@ -43,22 +42,23 @@ class PlanArbitrary extends fc.Arbitrary<Plan> {
   }
 }
 
-export function relatedPlans(limits: RelatedLimits): fc.Arbitrary<Plan> {
-  return new PlanArbitrary(new RelatedPlans(limits), (plan, context) =>
+export function relatedPlans(limits: RelatedLimits, adapt: Adapter): fc.Arbitrary<Plan> {
+  return new PlanArbitrary(adapt(new RelatedPlans(limits)), (plan, context) =>
     shrinkShortPlan(plan, context, limits),
   );
 }
 
-export function densePlans(limits: DenseLimits, pace: Pace): fc.Arbitrary<Plan> {
-  return new PlanArbitrary(new DensePlans(limits, pace), shrinkLongPlan);
+export function densePlans(limits: DenseLimits, pace: Pace, adapt: Adapter): fc.Arbitrary<Plan> {
+  return new PlanArbitrary(adapt(new DensePlans(limits, pace)), shrinkLongPlan);
 }
 
 export function mixedPlans(
   kinds: readonly FaultKind[] | undefined,
   pace: Pace,
+  adapt: Adapter,
 ): fc.Arbitrary<Plan> {
   const limits = relatedLimits({ ...(kinds && { kinds }) }, pace);
-  return new PlanArbitrary(new MixedPlans(kinds, pace), (plan, context) => {
+  return new PlanArbitrary(adapt(new MixedPlans(kinds, pace)), (plan, context) => {
     // Another target or time could make a loss of data one that Kafka does not survive.
     const isShort = plan.length <= READABLE_PLAN && !plan.some((fault) => originOf(fault)?.loss);
     return isShort ? shrinkShortPlan(plan, context, limits) : shrinkLongPlan(plan, context);
@@ -69,9 +69,10 @@ export function mixedPlans(
 function shrinkShortPlan(
   plan: Plan,
   context: unknown,
-  { given, maxDuration }: RelatedLimits,
+  { given, maxDuration, pace }: RelatedLimits,
 ): Shrinks<Plan> {
-  const [simplest] = given.targets ?? TARGETS;
+  // A scenario file may lack the topic `orders`.
+  const [simplest] = given.targets ?? pace.site?.layout.servers ?? TARGETS;
   const values = simplerPlans(plan, simplest as string, maxDuration).map(
     (simpler, i) => new fc.Value(simpler, i),
   );

@@ -1,6 +1,8 @@
 /** The arguments of `trialProperty`, apart from its generators. */
 
 import type { Extension } from "../../campaign/extension.ts";
+import type { ScenarioSource } from "../../campaign/library.ts";
+import type { TrialRequest } from "../../campaign/trial-request.ts";
 import type { OwnCheck } from "../../trial/own-parts.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
@@ -50,6 +52,12 @@ export interface TrialPropertyOptions {
 /** What the entry file passes in. */
 export interface PropertyHost {
   readonly extensions: readonly Extension[];
+  /** Reads the settings files, and what the options imply, as `trial run` does. */
+  readRequest(
+    source: ScenarioSource,
+    config: readonly string[],
+    options: TrialPropertyOptions,
+  ): Pick<TrialRequest, "overrides" | "notes">;
   /** Returns the backend for a release or a folder of jars. */
   realKafkaFor(
     kafka: string | { readonly folder: string },

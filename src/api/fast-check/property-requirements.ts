@@ -50,14 +50,24 @@ export class PredicateQuestions {
   /** The trial's requirements that bear on those questions. Call it after the predicate. */
   requirementsOf(result: TrialResult): Requirement[] {
     // A trial cannot tell written faults and actions from generated ones, so the property lists them.
-    const isMiss = (one: Requirement): boolean =>
-      (one.kind === "fault" || one.kind === "action") && "isOnceEnough" in one;
     const own = this.#unanswered.get(result);
     return [
       ...bearingOn([...this.#aspects], result.requirements).filter((one) => !isMiss(one)),
       ...(own === undefined ? [] : [own]),
     ];
   }
+}
+
+function isMiss(one: Requirement): boolean {
+  return (one.kind === "fault" || one.kind === "action") && "isOnceEnough" in one;
+}
+
+/** The actions in the `admin` of a scenario file that did not happen in this run. */
+export function missedActionsOfFile(
+  { scenario }: GeneratedTrial,
+  { requirements }: TrialResult,
+): Requirement[] {
+  return scenario === undefined ? [] : requirements.filter(isMiss);
 }
 
 /** The written faults and operator actions that did not happen in this run. */

@@ -33,6 +33,8 @@ const MAX_UNTESTED = 30;
 const MAX_UNCHANGED = 100;
 /** A property fails if this many runs in a row fail without its variant being the cause. */
 const MAX_ACQUITTED_IN_A_ROW = 30;
+/** A property is inconclusive if this many runs in a row exceed `maxDown`. */
+const MAX_BEYOND_LIMIT_IN_A_ROW = 30;
 /** After a failure without damage, this many other runs may show some. Real programs get fewer. */
 const FURTHER_RUNS = { onModel: 30, onRealPrograms: 3 };
 
@@ -69,6 +71,7 @@ export class PropertySearch {
   #discardedInARow = 0;
   #unfiredInARow = 0;
   #acquittedInARow = 0;
+  #beyondLimitInARow = 0;
   /** The runs so far, or null once a user's variant has differed from Kafka. */
   #unchanged: number | null = 0;
   /** The property fails on this run, unless one of the next has real damage. */
@@ -91,7 +94,7 @@ export class PropertySearch {
     this.#trials = trials;
     this.#options = options;
     this.#effectiveness = new Effectiveness(trials);
-    const runner = new TrialRunner(options, host);
+    const runner = new TrialRunner(options, host, trials.own);
     const finder = new FailureFinder(predicate, options, runner, this.#effectiveness);
     this.#context = { options, runner, finder, blame: new VariantBlame(runner, finder) };
   }
@@ -148,6 +151,7 @@ export class PropertySearch {
     this.#shrinking = null;
     this.#isFinal = true;
     const run = this.#run(generated);
+    this.#discardIfBeyondLimit(run);
     const found = this.#context.finder.failureOf(run);
     const failure = found ?? this.#context.finder.unfiredPlan(run);
     this.#isFinal = false;
@@ -183,6 +187,17 @@ export class PropertySearch {
       if (mistake !== null) throw new RangeError(mistake);
     }
     return this.#context.runner.run(generated);
+  }
+
+  /** A plan leaves time for each server to come back, but only the trial shows whether that was enough. */
+  #discardIfBeyondLimit(run: Run): void {
+    this.#beyondLimitInARow = run.exceedsLimit ? this.#beyondLimitInARow + 1 : 0;
+    if (!run.exceedsLimit) return;
+    const reason = "more was down at once than maxDown allows";
+    if (this.#beyondLimitInARow < MAX_BEYOND_LIMIT_IN_A_ROW) this.#discard(reason);
+    this.#beyondLimitInARow = 0;
+    const message = `In ${MAX_BEYOND_LIMIT_IN_A_ROW} runs in a row, ${reason}. Raise it, or remove the faults that you add to the plan.`;
+    this.#fail(run.generated, { run, failure: unproven(message) }, this.#folderOf(run));
   }
 
   /**
@@ -257,9 +272,10 @@ export class PropertySearch {
     this.#requireDifference(result);
     if (result.notes?.includes(BUG_IN_DOUBT)) this.#discard(BUG_IN_DOUBT);
     if (!this.#isShrunk) this.#requireTested(run);
-    const labels = [...run.reachOf().keys(), ...labelsOf(result, attempts)];
+    const events = [...run.events].flatMap(([event, hasOccurred]) => (hasOccurred ? event : []));
+    const labels = [...run.reachOf().keys(), ...events, ...labelsOf(result, attempts)];
     this.#options.statistics?.add(labels, this.#trials.situationsTriedFor(generated));
-    this.summary.add(run, labels);
+    this.summary.add(run, labels, this.#trials.own);
     this.#countKnownBugs(run);
   }
 
@@ -392,7 +408,7 @@ export class PropertySearch {
     let saved: Saved | undefined;
     const save = (): Saved => (saved ??= write());
     const isHeld = (): boolean => this.#reported?.trial === current;
-    describeAs(current, () => (isHeld() ? `${run.text}\n${save().report}` : run.text));
+    describeAs(current, () => (isHeld() ? `${run.shown}\n${save().report}` : run.shown));
     this.#reported = { trial: current, knownBugs: failure.knownBugs, save };
     throw failure.error;
   }
@@ -407,6 +423,6 @@ export class PropertySearch {
       recorded,
       this.#options,
     );
-    return { error, file, report, text: run.text };
+    return { error, file, report, text: run.shown };
   }
 }

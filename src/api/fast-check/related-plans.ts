@@ -24,8 +24,16 @@ import {
 import { generatePattern, leadUpTo, longOutage } from "./fault-patterns.ts";
 import type { FaultPlanOptions } from "./fault-plan-options.ts";
 import { readDuration } from "./options.ts";
-import { nameOfInput, type Origin, originOf, type WorkloadRole, withOrigin } from "./origins.ts";
+import {
+  nameOfInput,
+  type Origin,
+  originOf,
+  type WorkloadNodes,
+  type WorkloadRole,
+  withOrigin,
+} from "./origins.ts";
 import { FAULT_WINDOW, type Pace, windowOf } from "./pace.ts";
+import { placesOf, type Site } from "./scenario/site.ts";
 import type { Workload } from "./workloads.ts";
 
 /** These use ZooKeeper's terms. `trialProperty` translates them for a KRaft cluster. */
@@ -155,9 +163,17 @@ export class RelatedPlans {
     return plan;
   }
 
+  /** Turns steps into faults that keep their lengths, unless the user set `maxDuration`. */
+  placeWhole(dice: Dice, steps: readonly Step[]): Plan {
+    const { given, pace } = this.#limits;
+    if (given.maxDuration !== undefined) return this.#place(dice, steps);
+    return new RelatedPlans({ ...this.#limits, maxDuration: pace.load }).#place(dice, steps);
+  }
+
   /** Returns why the options rule out a situation's faults, or null. */
   #objection(plan: Plan): string | null {
     const { kinds, triggers, maxFaults, within, maxDuration, pace, given } = this.#limits;
+    if (given.maxDown !== undefined) return "Its faults may exceed maxDown.";
     if (plan.length > maxFaults) return "It has more faults than maxFaults.";
     if (plan.every(({ when }) => when)) return "None of its faults has a fixed time.";
     for (const fault of plan) {
@@ -260,12 +276,12 @@ export class RelatedPlans {
   }
 
   #independent(dice: Dice, mayWait: boolean): FaultFields {
-    const { kinds, triggers, within, maxDuration, given } = this.#limits;
+    const { kinds, triggers, within, maxDuration, given, pace } = this.#limits;
     const kind = dice.pick(kinds);
     const waits = mayWait && triggers.length > 0 && dice.between(1, 3) === 1;
     const timing = waits ? { when: dice.pick(triggers) } : this.#at(dice.between(0, within));
     const lasting = this.#for(kind, dice.between(0, maxDuration));
-    const target = dice.pick(given.targets ?? TARGETS);
+    const target = dice.pick(given.targets ?? (pace.site ? targetsOf(pace.site) : TARGETS));
     const { shape, ...fields } = this.#fields(dice, kind);
     // A shaped partition divides the brokers among themselves, so it has no peers.
     return shape === undefined || (given.targets !== undefined && target !== "brokers")
@@ -324,6 +340,11 @@ export class RelatedPlans {
   }
 }
 
+/** Any broker can take the place of `b1`, and racks and zones fail too. */
+function targetsOf(site: Site): string[] {
+  return [...TARGETS.map((one) => (one === "b1" ? (site.broker ?? one) : one)), ...placesOf(site)];
+}
+
 /** Names the user's options that a fault exercises. */
 export function exercisedOptions(
   given: FaultPlanOptions,
@@ -349,21 +370,27 @@ export function aimAtWorkload(plan: readonly WrittenFault[], workload: Workload)
   const exists = (clients?: { readonly count?: unknown }) => clients && clients.count !== 0;
   const group = consumers.find((one) => exists(one) && one.group !== undefined)?.group;
   const writer = exists(transfers) ? "t1" : undefined;
-  const nodes = {
+  return aimAtNodes(plan, {
     consumer: consumers.some(exists) ? "c1" : undefined,
     producer: producers.some(exists) ? "p1" : writer,
     coordinator: group === undefined ? undefined : `coordinator(${group})`,
-  };
+  });
+}
+
+export function aimAtNodes<Fault extends { readonly when?: unknown }>(
+  plan: readonly Fault[],
+  nodes: WorkloadNodes,
+): Fault[] {
   return plan.map((fault) => {
     const origin = originOf(fault);
     const [target, peers] = [origin?.target, origin?.peers].map((role) => role && nodes[role]);
     if (origin === undefined || (!target && !peers)) return fault;
     const kind = kindOf(fault);
     const isInTransaction =
-      target === "t1" &&
+      /^t\d+$/.test(target ?? "") &&
       fault.when === WORK_IN_FLIGHT &&
       !origin.options.some((one) => one.includes(WORK_IN_FLIGHT));
-    const when = isInTransaction && { when: "transaction(t1) is decided" };
+    const when = isInTransaction && { when: `transaction(${target}) is decided` };
     return withOrigin(
       { ...fault, ...(target && { [kind]: target }), ...(peers && { peers }), ...when },
       origin,

@@ -192,8 +192,9 @@ export class Shrinking {
   /** Returns null unless the trial has the failure that is being shrunk. */
   #repeat(generated: GeneratedTrial, timing?: Timing): FailedRun | null {
     const run = this.#run(generated, timing);
-    const failure = run && this.#context.finder.failureOf(run);
-    if (run === null || failure === null) return null;
+    if (run === null || run.exceedsLimit) return null;
+    const failure = this.#context.finder.failureOf(run);
+    if (failure === null) return null;
     const isSame =
       failure.signature === this.#first.failure.signature ||
       hasSoughtViolation(run.result, this.#first);

@@ -1,6 +1,7 @@
 /** Turns generated scenarios and a predicate into a fast-check property. */
 
 import * as fc from "fast-check";
+import { missingExtension } from "../../campaign/extension.ts";
 import { VARIANT_FILES } from "../../campaign/variants/variant-files.ts";
 import { keepingUserStack } from "../user-stack.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
@@ -11,6 +12,7 @@ import {
   type TrialPropertyOptions,
 } from "./property-options.ts";
 import { PropertySearch } from "./property-search.ts";
+import { readOwnScenario } from "./scenario/own-scenario.ts";
 import { storedExampleOf } from "./stored-examples.ts";
 import { type TrialArbitraries, Trials } from "./trials.ts";
 import type { Property } from "./versions.ts";
@@ -19,6 +21,10 @@ export type { TrialArbitraries, TrialPredicate, TrialPropertyOptions };
 
 const MODEL_ONLY: PropertyHost = {
   extensions: [VARIANT_FILES],
+  readRequest(_source, config, { clients }) {
+    if (config.length > 0 || clients !== undefined) missingExtension("config or clients");
+    return {};
+  },
   realKafkaFor() {
     throw new RangeError('real: needs trialProperty from "kafka-trial/fast-check"');
   },
@@ -36,7 +42,8 @@ export function trialProperty(
   checkPropertyOptions(options);
   if (typeof predicate !== "function")
     throw new TypeError("trialProperty: expected a predicate function");
-  const trials = new Trials(arbitraries, options.clients !== undefined);
+  const own = readOwnScenario({ ...arbitraries }, options, host);
+  const trials = new Trials(arbitraries, options.clients !== undefined, own);
   const search = new PropertySearch(trials, predicate, options, host);
   const property = fc.property(
     trials,

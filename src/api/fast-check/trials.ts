@@ -18,6 +18,10 @@ import { OWN_PARTS } from "./own-parts.ts";
 import { type DenseSetup, LOAD, type LongFault, type Pace } from "./pace.ts";
 import { Paced, withPace } from "./paced.ts";
 import { aimAtWorkload } from "./related-plans.ts";
+import { layoutOf } from "./scenario/layout.ts";
+import type { OwnScenario, ScenarioParts } from "./scenario/own-scenario.ts";
+import { keepsScenario, paceOf, scenarioParts } from "./scenario/scenario-parts.ts";
+import { drawSite, onFirstPartition } from "./scenario/site.ts";
 import { Sublists } from "./shrink-list.ts";
 import type { Move } from "./shrink-moves.ts";
 import { MAX_SEED, type Node, ShrinkTree } from "./shrink-tree.ts";
@@ -27,8 +31,8 @@ import { type Shrinks, shrinksOf } from "./versions.ts";
 import { endingAt, workloads } from "./workloads.ts";
 
 /** An arbitrary or a fixed value for each part of a trial. A missing part gets its default generator. */
-export type TrialArbitraries = {
-  readonly [Part in keyof GeneratedTrial]?:
+export type TrialArbitraries = ScenarioParts & {
+  readonly [Part in Exclude<keyof GeneratedTrial, "scenario">]?:
     | fc.Arbitrary<GeneratedTrial[Part]>
     | GeneratedTrial[Part];
 };
@@ -37,6 +41,8 @@ export type TrialArbitraries = {
 const LONG_FAULT_ODDS = 10;
 /** One of this many other trials plays any situation of the library that suits its cluster and clients. */
 const SITUATION_ODDS = 5;
+
+type GenerateAt = (pace: Pace) => fc.Value<GeneratedTrial>;
 
 /** How an attempt at shrinking came about. */
 export interface Derivation {
@@ -48,6 +54,8 @@ export interface Derivation {
 export class Trials extends fc.Arbitrary<GeneratedTrial> {
   /** False if the part `cluster` has its default generator. */
   readonly hasOwnCluster: boolean;
+  /** Null unless the cluster and the clients come from a file. */
+  readonly own: OwnScenario | null;
   readonly #names: readonly string[];
   readonly #parts: readonly fc.Arbitrary<unknown>[];
   readonly #tree: ShrinkTree;
@@ -58,10 +66,11 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
   readonly #hasLibrary: boolean;
   #attempts = 0;
 
-  constructor(arbitraries: TrialArbitraries, hasLibrary = false) {
+  constructor(all: TrialArbitraries, hasLibrary = false, own: OwnScenario | null = null) {
     super();
+    this.own = own;
     this.#hasLibrary = hasLibrary;
-    const isAlone = isEnsemble(arbitraries?.cluster);
+    const isAlone = own ? own.resolve(1).scenario.cluster.brokers === 0 : isEnsemble(all?.cluster);
     const defaults = {
       // They shrink in this order.
       faults: faultPlans(isAlone ? { dense: true } : {}),
@@ -71,9 +80,13 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
       workload: workloads(isAlone ? { kind: "znodes" } : {}),
       seed: fc.noShrink(fc.noBias(fc.nat(MAX_SEED))),
     };
-    checkOptions("part of a trial", arbitraries, [...Object.keys(defaults), ...OWN_PARTS]);
+    const known = [...Object.keys(defaults), ...OWN_PARTS, "scenario", "config"];
+    checkOptions("part of a trial", all, known);
+    const { scenario: _scenario, config: _config, ...arbitraries } = all;
     const thresholds = new Paced(({ dense }) => new Sublists(dense?.thresholds ?? []));
-    const parts = { ...defaults, ...arbitraries, thresholds };
+    const parts = own
+      ? { ...defaults, ...scenarioParts(own.name, arbitraries), ...arbitraries }
+      : { ...defaults, ...arbitraries, thresholds };
     for (const [name, part] of Object.entries(parts)) {
       if (part != null && typeof part !== "function") continue;
       throw new TypeError(
@@ -118,19 +131,54 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
 
   /** The pace depends on the cluster and the clients, so a trial at another pace is generated again. */
   generate(random: fc.Random, bias: number | undefined): fc.Value<GeneratedTrial> {
+    if (this.own !== null) return this.#generateFor(this.own, random, bias);
     const sources: fc.Random[] = [];
     const values = this.#parts.map((part) => {
       sources.push(random.clone());
       return part.generate(random, bias);
     });
     const usual = this.#assemble({ values, current: 0 });
-    const scale = scaleOf(timeoutsOf(usual.value.cluster));
-    const generateAt = (pace: Pace): fc.Value<GeneratedTrial> => {
+    const generateAt: GenerateAt = (pace) => {
       const paced = this.#parts.map((part, i) =>
         part.generate(withPace(sources[i] as fc.Random, pace), bias),
       );
       return this.#assemble({ values: paced, current: 0 });
     };
+    return this.#generateFrom(usual, generateAt, scaleOf(timeoutsOf(usual.value.cluster)), random);
+  }
+
+  /** The seed comes first, because it makes the file's random choices, such as the number of brokers. */
+  #generateFor(
+    own: OwnScenario,
+    random: fc.Random,
+    bias: number | undefined,
+  ): fc.Value<GeneratedTrial> {
+    const position = this.#names.indexOf("seed");
+    const seed = (this.#parts[position] as fc.Arbitrary<string | number>).generate(random, bias);
+    const site = drawSite(layoutOf(own.resolve(seed.value).scenario), diceOf(random));
+    const usual = paceOf(site);
+    const generateWith = (paced: fc.Random): fc.Value<GeneratedTrial> => {
+      const values = this.#parts.map((part, i) =>
+        i === position ? seed : part.generate(paced, bias),
+      );
+      return this.#assemble({ values, current: 0 });
+    };
+    const generateAt: GenerateAt = (pace) => {
+      const aimed = pace.offer ? onFirstPartition(site) : site;
+      return generateWith(withPace(random, { ...usual, ...pace, load: usual.load, site: aimed }));
+    };
+    // The style is chosen with the random numbers that follow those of the parts.
+    const first = withPace(random, usual);
+    return this.#generateFrom(generateWith(first), generateAt, usual.scale, first);
+  }
+
+  /** Chooses the style of a trial whose `usual` form has shown which generators it has. */
+  #generateFrom(
+    usual: fc.Value<GeneratedTrial>,
+    generateAt: GenerateAt,
+    scale: number,
+    random: fc.Random,
+  ): fc.Value<GeneratedTrial> {
     if (usual.value.faults.some((fault) => originOf(fault)?.isMixed)) {
       const mixed = this.#generateMixed(generateAt, scale, random);
       if (mixed !== null) return mixed;
@@ -140,7 +188,7 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
       const pace = { scale, load: scale * DENSE_LOAD, longFault: null };
       const longer = generateAt(pace);
       const load = loadOf(longer.value) ?? pace.load;
-      const scenario = scenarioOf({ ...longer.value, faults: [] });
+      const scenario = scenarioOf({ ...longer.value, faults: [] }, this.own);
       if (scenario === null) return longer;
       return generateAt({
         ...pace,
@@ -159,11 +207,12 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     // Long faults and situations are about Kafka.
     if (this.#isEnsemble) return generateWith(null);
     if (random.nextInt(1, LONG_FAULT_ODDS) === 1) {
-      const long = generateWith(pickLongFault(usual.value, random));
+      const long = generateWith(pickLongFault(scenarioOf(usual.value, this.own), random));
       if (hasLongFault(long.value.faults)) return long;
     }
     const paced = scale === 1 ? usual : generateWith(null);
-    const scenario = random.nextInt(1, SITUATION_ODDS) === 1 ? scenarioOf(paced.value) : null;
+    const scenario =
+      random.nextInt(1, SITUATION_ODDS) === 1 ? scenarioOf(paced.value, this.own) : null;
     if (scenario === null) return paced;
     const pace = { scale, load: loadOf(paced.value) ?? scale * LOAD, longFault: null };
     const tried: SituationsTried = new Map();
@@ -176,7 +225,7 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
 
   /** Returns null for a run that gets an ordinary plan of related faults. */
   #generateMixed(
-    generateAt: (pace: Pace) => fc.Value<GeneratedTrial>,
+    generateAt: GenerateAt,
     scale: number,
     random: fc.Random,
   ): fc.Value<GeneratedTrial> | null {
@@ -187,7 +236,7 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
       isEnsemble: this.#isEnsemble,
     };
     const { value: first } = generateAt(longer);
-    const scenario = scenarioOf({ ...first, faults: [] });
+    const scenario = scenarioOf({ ...first, faults: [] }, this.own);
     const dice = diceOf(random);
     const style = scenario && drawStyle(scenario, dice);
     if (scenario === null || style === null) return null;
@@ -198,7 +247,7 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     const writers = style === "races" && { rates: [5, 10, 10, 20], producers: [1, 2, 2, 2] };
     const dense = { ...usual, ...writers, thresholds: [...usual.thresholds, ...storage] };
     const pace = { ...longer, load, dense };
-    const premises = premisesOf(generateAt(pace).value) ?? scenario;
+    const premises = premisesOf(generateAt(pace).value, this.own) ?? scenario;
     const hasOwnFaults =
       Boolean(first.ownFaults?.length) || first.faults.some((fault) => !originOf(fault)?.isMixed);
     const mixed = mixedSetupOf(style, premises, hasOwnFaults);
@@ -222,7 +271,8 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
       const trial = candidate.value;
       const keepsWritten = (loadOf(trial) ?? 0) >= Math.min(load, this.#tree.endOfWritten(next));
       const keepsPremises = move.kind !== "simplify" || this.#names[next.current] === "faults";
-      if (!keepsWritten || !(keepsPremises || survivesItsLosses(trial))) continue;
+      if (!keepsWritten || !(keepsPremises || survivesItsLosses(trial, this.own))) continue;
+      if (this.own !== null && !keepsScenario(this.own, current, trial)) continue;
       this.#derivations.set(trial, { parent, move });
       // With `ignoreEqualValues`, fast-check would repeat an earlier result for a trial that looks the same.
       const number = ++this.#attempts;
@@ -268,8 +318,9 @@ export function describeAs(generated: GeneratedTrial, text: () => string): void 
 }
 
 /** Returns null if the trial is invalid. Running it reports the error, together with the trial. */
-function scenarioOf(trial: GeneratedTrial): Scenario | null {
+function scenarioOf(trial: GeneratedTrial, own: OwnScenario | null): Scenario | null {
   try {
+    if (own !== null) return own.trialFor(trial).scenario.scenario;
     return prepareGenerated(trial).scenarioFor(String(trial.seed)).scenario;
   } catch {
     return null;
@@ -277,23 +328,22 @@ function scenarioOf(trial: GeneratedTrial): Scenario | null {
 }
 
 /** The scenario without what a mixed plan adds to it, apart from settings. */
-function premisesOf(trial: GeneratedTrial): Scenario | null {
+function premisesOf(trial: GeneratedTrial, own: OwnScenario | null): Scenario | null {
   const actions = trial.actions.filter((action) => !originOf(action)?.isBackground);
-  return scenarioOf({ ...trial, faults: [], actions });
+  return scenarioOf({ ...trial, faults: [], actions }, own);
 }
 
 /** False if shrinking has removed a reason why Kafka survives the plan's loss of data. */
-function survivesItsLosses(trial: GeneratedTrial): boolean {
+function survivesItsLosses(trial: GeneratedTrial, own: OwnScenario | null): boolean {
   const losses = trial.faults.flatMap((fault) => originOf(fault)?.loss ?? []);
-  const scenario = losses.length === 0 ? null : premisesOf(trial);
+  const scenario = losses.length === 0 ? null : premisesOf(trial, own);
   if (scenario === null) return true;
   const survivable = survivableLosses(scenario);
   return losses.every((loss) => survivable.has(loss));
 }
 
 /** Returns null if the trial has no clients, or is invalid. */
-function pickLongFault(trial: GeneratedTrial, random: fc.Random): LongFault | null {
-  const scenario = scenarioOf(trial);
+function pickLongFault(scenario: Scenario | null, random: fc.Random): LongFault | null {
   if (scenario === null) return null;
   const faults = longFaultsOf(scenario);
   return faults[random.nextInt(0, Math.max(0, faults.length - 1))] ?? null;

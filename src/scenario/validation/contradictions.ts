@@ -303,7 +303,7 @@ function impossibleTarget(target: Target, scenario: Scenario): string | null {
   }
 }
 
-function nodeNames(scenario: Scenario): string[] {
+export function nodeNames(scenario: Scenario): string[] {
   const sum = (groups: readonly { readonly count: number }[]) =>
     groups.reduce((total, { count }) => total + count, 0);
   const named = (prefix: string, count: number) =>

@@ -1,0 +1,93 @@
+/** Describes a scenario's nodes, and the racks and zones in which they fail together. */
+
+import { rackOf } from "../../../cluster/backend.ts";
+import { brokerName } from "../../../observe/state/roles.ts";
+import { brokerIds } from "../../../scenario/cluster/broker-ids.ts";
+import { zoneOf } from "../../../scenario/cluster/zones.ts";
+import { brokerConfigs } from "../../../scenario/facts.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import { nodeNames } from "../../../scenario/validation/contradictions.ts";
+import { MILLISECOND, type Micros } from "../../../sim/index.ts";
+
+/** The nodes that one failure takes down: a single server, a rack or a zone. */
+export interface Domain {
+  /** Such as `b1` or `zone(a)`. */
+  readonly target: string;
+  readonly nodes: readonly string[];
+}
+
+export interface Layout {
+  readonly scenario: Scenario;
+  readonly nodes: readonly string[];
+  readonly brokers: readonly string[];
+  /** The ZooKeeper servers or KRaft controllers. A combined controller has the name of its broker. */
+  readonly quorum: readonly string[];
+  readonly servers: readonly string[];
+  /** The racks that have a broker. A rack has only brokers. */
+  readonly racks: readonly Domain[];
+  /** The zones that have a server. */
+  readonly zones: readonly Domain[];
+  /** The longest time until the control plane notices a dead broker. */
+  readonly session: Micros;
+}
+
+export function layoutOf(scenario: Scenario): Layout {
+  const { cluster, zones } = scenario;
+  const nodes = nodeNames(scenario);
+  const brokers = brokerIds(cluster).map(brokerName);
+  const quorum = cluster.combined
+    ? brokers.slice(0, cluster.controllers)
+    : nodes.filter((name) => /^(zk|ctl)\d+$/.test(name));
+  const servers = [...new Set([...brokers, ...quorum])];
+  const machines = nodes.filter((name) => !(cluster.combined && /^ctl\d+$/.test(name)));
+  const hasServer = (domain: Domain): boolean => domain.nodes.some((one) => servers.includes(one));
+  const timeout =
+    cluster.controllers === undefined
+      ? "zookeeper.session.timeout.ms"
+      : "broker.session.timeout.ms";
+  const sessions = brokerConfigs(scenario).map((config) => config[timeout]);
+  return {
+    scenario,
+    nodes: machines,
+    brokers,
+    quorum,
+    servers,
+    racks: [...new Set(cluster.racks)]
+      .map((rack) => ({
+        target: `rack(${rack})`,
+        nodes: brokers.filter((_, i) => rackOf(scenario, i) === rack),
+      }))
+      .filter(hasServer),
+    zones: [...new Set(zones?.names)]
+      .map((zone) => ({
+        target: `zone(${zone})`,
+        nodes: machines.filter((one) => zones && zoneOf(zones, one, cluster.firstBroker) === zone),
+      }))
+      .filter(hasServer),
+    session: Math.max(...sessions) * MILLISECOND,
+  };
+}
+
+export const UNITS = ["brokers", "racks", "zones"] as const;
+export type Unit = (typeof UNITS)[number];
+
+/**
+ * Racks stand in for missing zones, and zones for missing racks. A rack that has exactly the brokers of a zone
+ * is that zone, so it takes the zone's other nodes with it.
+ */
+export function domainsOf({ brokers, racks, zones }: Layout, unit: Unit): readonly Domain[] {
+  if (unit === "brokers") return singly(brokers);
+  if (unit === "zones") return zones.length > 0 ? zones : racks;
+  const brokersIn = ({ nodes }: Domain): string =>
+    brokers.filter((name) => nodes.includes(name)).join();
+  const places = racks.map(
+    (rack) => zones.find((zone) => brokersIn(zone) === brokersIn(rack)) ?? rack,
+  );
+  // A further zone may have only a server of the quorum.
+  return places.every((place) => zones.includes(place)) ? zones : places;
+}
+
+/** One domain for each node. */
+export function singly(nodes: readonly string[]): Domain[] {
+  return nodes.map((name) => ({ target: name, nodes: [name] }));
+}

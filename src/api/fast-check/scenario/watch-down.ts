@@ -1,0 +1,59 @@
+/** Observes how many brokers, racks and zones the faults of a trial really keep down at once. */
+
+import { effectsOf, type Fault } from "../../../faults/plan.ts";
+import type { Trial } from "../../../trial/trial.ts";
+import { plural } from "../../../util/numbers.ts";
+import type { MaxDown } from "../fault-plan-options.ts";
+import { DownLimit, exactly } from "./down-limit.ts";
+import { domainsOf, layoutOf, UNITS } from "./layout.ts";
+
+export interface Downtime {
+  /** True if a fault began while more was down than `maxDown` allows, as after a slow restart. */
+  exceedsLimit: boolean;
+  /** For each event such as `1 zone down`, whether the trial had it. */
+  readonly events: Map<string, boolean>;
+}
+
+/** Call it before the trial starts. The result changes as the trial runs. */
+export function watchDown(trial: Trial, maxDown: MaxDown | undefined): Downtime {
+  const { world, injector, scenario } = trial;
+  const layout = layoutOf(scenario);
+  const limit = maxDown && new DownLimit(layout, maxDown);
+  const goals = UNITS.flatMap((unit) => {
+    const count = maxDown ? maxDown[unit] : Math.min(1, layout[unit].length);
+    if (!count) return [];
+    const event = `${plural(count, unit.slice(0, -1))} down`;
+    return { event, count, domains: domainsOf(layout, unit) };
+  });
+  const downtime = { exceedsLimit: false, events: new Map(goals.map((one) => [one.event, false])) };
+  /** The servers that a fault has hit, and that have not been seen back since. */
+  let struck: string[] = [];
+  world.observers.on("FaultStarted", (started) => {
+    const active = [...injector.inForce, started];
+    const targets = active.flatMap((one) => one.targets);
+    struck = [...new Set([...struck.filter((name) => !isBack(trial, name)), ...targets])];
+    if (limit?.allows([exactly(struck)]) === false) downtime.exceedsLimit = true;
+    struck = struck.filter((name) => layout.servers.includes(name));
+    const out = active.flatMap((one) => (takesOut(one.fault) ? one.targets : []));
+    const isOut = (name: string): boolean => out.includes(name) || !layout.servers.includes(name);
+    for (const { event, count, domains } of goals)
+      if (domains.filter(({ nodes }) => nodes.every(isOut)).length >= count)
+        downtime.events.set(event, true);
+  });
+  return downtime;
+}
+
+/** A broker is back once it has registered again. It may still be catching up. */
+function isBack({ roles, view }: Trial, name: string): boolean {
+  if (roles.node(name)?.running !== true) return false;
+  const [, id] = /^b(\d+)$/.exec(name) ?? [];
+  if (id === undefined) return true;
+  return view.liveBrokers.has(Number(id)) && view.brokers[Number(id)]?.registered === true;
+}
+
+/** False for a fault under which its targets may go on working. */
+function takesOut(fault: Fault): boolean {
+  const { node, link } = effectsOf(fault);
+  const isIsolated = link?.hindrance === "blocked" && !("peers" in fault && fault.peers !== null);
+  return isIsolated || (node?.stopsAs !== undefined && !node.diesAtDiskStep);
+}
