@@ -18,6 +18,7 @@ function node(...args) {
 }
 
 const PROGRAM = `import assert from "node:assert";
+import { writeFileSync } from "node:fs";
 import * as fc from "fast-check";
 import { assertProperty, clusterProperty, clusters, faultPlans, trialProperty } from "kafka-trial/fast-check";
 
@@ -31,6 +32,11 @@ assertProperty(holds, { seed: 1, numRuns: 1 });
 const fails = () => trialProperty(parts, () => false);
 assert.throws(() => assertProperty(fails(), { seed: 1 }), /trial replay.*Shrunk [1-9]/s);
 await assert.rejects(async () => fc.assert(fails(), { seed: 1, endOnFailure: true }), /trial replay/);
+
+writeFileSync("shop.yaml", "timeouts: fast\\nduration: 3s\\nzones: { names: [a, b] }\\ntopics: [{ name: sales }]\\nproducers: [{ rate: 2 }]");
+writeFileSync("server.properties", "broker.id=1\\nmin.insync.replicas=2");
+const own = { scenario: "shop.yaml", config: "server.properties", faults: faultPlans({ maxDown: { zones: 1 } }) };
+assert.throws(() => assertProperty(trialProperty(own, () => false), { seed: 1 }), /scenario: shop.yaml.*Shrunk [1-9]/s);
 
 const commands = clusterProperty({ commands: fc.nat() }, (_, count) => count < 7);
 await assert.rejects(async () => fc.assert(commands, { seed: 1, endOnFailure: true }), /Counterexample/);

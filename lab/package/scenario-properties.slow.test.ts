@@ -78,8 +78,8 @@ function failureOf(property, parameters = {}): string {
 
 /** Counts from the processes' own events, and knows nothing of faults. A broker is back once it registers. */
 function downCounter(placeOf: (broker: number) => unknown) {
-  const counter = {
-    most: 0,
+  const counter = { most: 0 };
+  const invariant = {
     name: "down",
     attach(observers) {
       counter.most = 0;
@@ -96,7 +96,7 @@ function downCounter(placeOf: (broker: number) => unknown) {
       }
     },
   };
-  return counter;
+  return { counter, invariant };
 }
 
 describe("maxDown", () => {
@@ -109,12 +109,12 @@ describe("maxDown", () => {
     ["racks.yaml", { kinds, mixed: true, maxDown: { racks: 1 } }, byPlace, 1],
     ["racks.yaml", { kinds: ["rolling-restart"], maxDown: { brokers: 1 } }, byBroker, 1],
   ])("holds and is reached in %s with %j", (scenario, options, placeOf, limit) => {
-    const counter = downCounter(placeOf);
+    const { counter, invariant } = downCounter(placeOf);
     const peaks: number[] = [];
     const property = trialProperty(
       { scenario, faults: faultPlans(options) },
       () => void peaks.push(counter.most),
-      { invariants: [counter] },
+      { invariants: [invariant] },
     );
     passOf(property, sized(6, 100));
     expect(Math.max(...peaks)).toBe(limit);
@@ -122,7 +122,7 @@ describe("maxDown", () => {
   });
 
   test("holds while shrinking, which keeps the file", () => {
-    const counter = downCounter(byBroker);
+    const { counter, invariant } = downCounter(byBroker);
     const seen = { peaks: new Set(), scenarios: new Set() };
     const faults = faultPlans({ kinds: ["kill"], triggers: false, maxDown: { brokers: 1 } });
     const predicate = ({ scenario: { faults: plan, ...scenario } }) => {
@@ -130,7 +130,7 @@ describe("maxDown", () => {
       seen.scenarios.add(JSON.stringify(scenario));
       return new Set(plan.map(({ target }) => target).filter((one) => /^b\d$/.test(one))).size < 2;
     };
-    const options = { invariants: [counter] };
+    const options = { invariants: [invariant] };
     const report = failureOf(trialProperty({ scenario: "zones.yaml", faults }, predicate, options));
     expect(report).toMatch(/Shrunk [1-9]/);
     expect(Math.max(...seen.peaks)).toBe(1);

@@ -160,6 +160,7 @@ export class Shrinking {
       const { run, failure } = this.whole(step);
       return (
         failure.signature === this.#first.failure.signature &&
+        !run.exceedsLimit &&
         !disablesFault(this.#first.run.attempts, run.attempts) &&
         !this.#failsByLoadAlone(run) &&
         this.#context.blame.acquittalOf(run, failure, WEAK) === null
