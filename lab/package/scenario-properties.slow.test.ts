@@ -125,7 +125,7 @@ describe("maxDown", () => {
     const { counter, invariant } = downCounter(byBroker);
     const seen = { peaks: new Set(), scenarios: new Set() };
     const faults = faultPlans({ kinds: ["kill"], triggers: false, maxDown: { brokers: 1 } });
-    const predicate = ({ scenario: { faults: plan, ...scenario } }) => {
+    const predicate = ({ scenario: { faults: plan, phase: _ofSeed, ...scenario } }) => {
       seen.peaks.add(counter.most);
       seen.scenarios.add(JSON.stringify(scenario));
       return new Set(plan.map(({ target }) => target).filter((one) => /^b\d$/.test(one))).size < 2;
@@ -252,7 +252,10 @@ describe("a mistake is rejected before any trial", () => {
     [() => limited({ maxDown: { zones: 1 } }), "has no cluster.racks or zones"],
     [() => limited({ maxDown: { broker: 1 } }), 'Did you mean "brokers"'],
     [() => limited({ maxDown: { brokers: 1 }, targets: ["brokers"] }), "than maxDown allows"],
-    [() => ({ faults: faultPlans({ maxDown: { brokers: 1 } }) }), "needs a property with a scenario"],
+    [
+      () => ({ faults: faultPlans({ maxDown: { brokers: 1 } }) }),
+      "needs a property with a scenario",
+    ],
   ])("case %#", (parts, message) => {
     expect(() => assertProperty(trialProperty(parts(), () => false))).toThrow(message);
   });

@@ -10,7 +10,7 @@ import { type FaultFields, hasFixedDuration } from "./fault-fields.ts";
 import type { FaultPlanOptions, MaxDown } from "./fault-plan-options.ts";
 import { checkCount, checkList, checkNames, checkOptions } from "./options.ts";
 import { Paced } from "./paced.ts";
-import { densePlans, type Adapter, mixedPlans, relatedPlans } from "./plan-arbitraries.ts";
+import { type Adapter, densePlans, mixedPlans, relatedPlans } from "./plan-arbitraries.ts";
 import { exercisedOptions, kindsOf, relatedLimits, timeLimitOf } from "./related-plans.ts";
 import { UNITS } from "./scenario/layout.ts";
 import { type PlanGenerator, ScenarioPlans } from "./scenario/scenario-plans.ts";
