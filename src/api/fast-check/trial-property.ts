@@ -12,7 +12,7 @@ import {
   type TrialPropertyOptions,
 } from "./property-options.ts";
 import { PropertySearch } from "./property-search.ts";
-import { readOwnScenario } from "./scenario/own-scenario.ts";
+import { readOwnScenario } from "./scenario/read-scenario.ts";
 import { storedExampleOf } from "./stored-examples.ts";
 import { type TrialArbitraries, Trials } from "./trials.ts";
 import type { Property } from "./versions.ts";

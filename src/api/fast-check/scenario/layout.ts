@@ -72,8 +72,8 @@ export const UNITS = ["brokers", "racks", "zones"] as const;
 export type Unit = (typeof UNITS)[number];
 
 /**
- * Racks stand in for missing zones, and zones for missing racks. A rack that has exactly the brokers of a zone
- * is that zone, so it takes the zone's other nodes with it.
+ * Racks stand in for missing zones, and zones for missing racks. A rack that has exactly the brokers of a
+ * zone is that zone, so it takes the zone's other nodes with it.
  */
 export function domainsOf({ brokers, racks, zones }: Layout, unit: Unit): readonly Domain[] {
   if (unit === "brokers") return singly(brokers);

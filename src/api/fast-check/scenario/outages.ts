@@ -59,7 +59,7 @@ function drawTargets(limits: OutageLimits, dice: Dice): string[] {
   return targets;
 }
 
-/** Lists of targets of one kind, of which the limit allows at least one. A likelier list occurs more often. */
+/** Lists of targets of one kind, of which the limit allows at least one. Likelier lists are repeated. */
 function candidatesOf({ site, given, limit }: OutageLimits): (readonly string[])[] {
   if (given.targets !== undefined) return [given.targets];
   const { layout, topic, partition, clients } = site;

@@ -1,12 +1,10 @@
 /** A user's scenario file as the fixed part of a property's trials. */
 
 import { scenarioText } from "../../../analysis/shrink/regression.ts";
-import { findScenario } from "../../../campaign/library.ts";
 import {
   type PreparedRequest,
   prepare,
   type SeededTrial,
-  type TrialRequest,
 } from "../../../campaign/trial-request.ts";
 import { retargetFault } from "../../../scenario/cluster/mode.ts";
 import type { ResolvedScenario } from "../../../scenario/scenario.ts";
@@ -14,9 +12,7 @@ import { ScenarioError } from "../../../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../../../scenario/scenario-file.ts";
 import { rejectIgnoredInput } from "../../../scenario/settings/setting-requirements.ts";
 import type { TrialResult } from "../../../trial/result.ts";
-import { variantName } from "../../../trial/variant/names.ts";
 import { checkParts, type GeneratedTrial, inTimeOrder, yamlOf } from "../generated-scenario.ts";
-import type { PropertyHost, TrialPropertyOptions } from "../property-options.ts";
 
 /** The parts of `trialProperty` that name files. */
 export interface ScenarioParts {
@@ -37,34 +33,6 @@ const RESULT_FIELDS = ["expect", "owed"];
 const SCRIPT_FIELDS = ["focus", "overlaps", "steps", "quorumSteps", "rollout"];
 
 type Request = Parameters<typeof prepare>[0];
-
-/** Returns null without the part `scenario`. Throws if a file is missing or invalid. */
-export function readOwnScenario(
-  { scenario, config }: ScenarioParts,
-  options: TrialPropertyOptions,
-  host: PropertyHost,
-): OwnScenario | null {
-  if (scenario === undefined) {
-    if (config === undefined) return null;
-    throw new RangeError('config: needs a scenario to apply to, as in scenario: "shop.yaml"');
-  }
-  if (typeof scenario !== "string" || scenario === "")
-    throw new TypeError('scenario: expected the path of a file, such as "shop.yaml"');
-  const paths = [config ?? []].flat();
-  if (paths.some((path) => typeof path !== "string" || path === ""))
-    throw new TypeError(
-      "config: expected the path of a settings file or a folder, or a list of them",
-    );
-  const { extensions } = host;
-  const source = findScenario(scenario, process.cwd(), extensions);
-  const { overrides = [], notes = [] }: Partial<TrialRequest> = host.readRequest(
-    source,
-    paths,
-    options,
-  );
-  const variant = variantName(options.variant ?? null);
-  return new OwnScenario({ source, overrides, notes, variant, extensions });
-}
 
 export class OwnScenario {
   /** The scenario as the user named it. */
