@@ -5,7 +5,8 @@ import type { Host } from "../../explore/engine/subject.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { ReviewOption } from "../../trial/options.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { runTrial, type TrialOptions } from "../../trial/trial.ts";
+import { Trial, type TrialOptions } from "../../trial/trial.ts";
+import type { Strike } from "../../trial/variant/bold-moments.ts";
 import { onKafkaInsteadOf, type RerunEnding } from "../../trial/variant/report.ts";
 
 /** Yields the share of the sample that is done, after each trial. */
@@ -25,6 +26,7 @@ const MAX_EVENTS = 50_000;
 
 export class SampleRunner {
   readonly #host: Host;
+  readonly #strikes = new WeakMap<TrialResult, readonly Strike[]>();
   #cost = 0;
 
   constructor(host: Host) {
@@ -39,6 +41,11 @@ export class SampleRunner {
   /** Leaves out the trial's own comparison with Kafka, which can take 16 more trials. */
   run(scenario: Scenario, seed: string): Sampling<TrialResult> {
     return this.#run(scenario, seed, { needsReview: () => false });
+  }
+
+  /** The failures of a leader that would test where the variant was bolder than Kafka in a trial. */
+  strikesIn(result: TrialResult): readonly Strike[] {
+    return this.#strikes.get(result) ?? [];
   }
 
   /** Gives the result that a replay has. */
@@ -59,7 +66,7 @@ export class SampleRunner {
 
   *#run(scenario: Scenario, seed: string, options: RunOptions): Sampling<TrialResult> {
     const { variant = null, extensions } = this.#host;
-    const result = runTrial({
+    const trial = new Trial({
       scenario: { scenario, drawn: [] },
       seed,
       variant,
@@ -68,6 +75,8 @@ export class SampleRunner {
       limits: { maxEvents: MAX_EVENTS },
       ...options,
     });
+    const result = trial.run();
+    this.#strikes.set(result, trial.strikes);
     this.#cost +=
       TRIAL_COST +
       Math.min(result.events, BUSY_EVENTS) +

@@ -27,6 +27,8 @@ export interface SamplePlan {
 const WRITE_INTERVAL: Micros = 400 * MILLISECOND;
 /** The writes of a longer load are further apart. */
 const MAX_WRITES = 50;
+/** A leader takes one request of a producer at a time, so a follower is at most one batch behind it. */
+const BATCH_SIZE = 500_000;
 const BURST_SIZES: readonly number[] = [1, 1, 2, 3, 6];
 
 /** The plan's `b1`, `b2` and so on become `replicas`. The quorum has one server, to save time. */
@@ -57,7 +59,10 @@ export function sampleScenario(
     topics: [{ name: topic.name, replicas: [replicas], config: topic.config }],
     // The records of one producer are the same on every leader, so only two make logs differ.
     producers: [
-      { sends: sendsOf(subject, plan, BURST_SIZES, dice), config },
+      {
+        sends: sendsOf(subject, plan, BURST_SIZES, dice),
+        config: { "batch.size": BATCH_SIZE, ...config },
+      },
       { sends: sendsOf(subject, { ...plan, bursts: [[0, 1]] }, [1], dice), config },
       ...(plan.latecomers ?? []).map((at) => ({
         sends: [sendAt(0, topic.name), sendAt(at, topic.name)],

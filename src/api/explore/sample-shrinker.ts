@@ -3,6 +3,7 @@
  * cluster and the settings, because they are part of the question.
  */
 
+import type { Send } from "../../analysis/shrink/case.ts";
 import {
   countFaults,
   injectedFaults,
@@ -16,6 +17,11 @@ import type { SampleRunner, Sampling } from "./sample-runner.ts";
 
 /** Shrinking one trial may cost this many times the budget of the sample. */
 const ALLOWANCE = 1.5;
+
+/** Keeps the first record of each burst, and one in `ratio` of the others. */
+function thinned(sends: readonly Send[], ratio: number): Send[] {
+  return sends.filter(({ at }, index) => at !== sends[index - 1]?.at || index % ratio === 0);
+}
 
 export class SampleShrinker {
   readonly #runner: SampleRunner;
@@ -42,15 +48,19 @@ export class SampleShrinker {
     return this.#best;
   }
 
-  /** Tries each producer without any records, and then without bursts. */
+  /** Tries each producer without any records, then without bursts, and then with ever smaller ones. */
   *removeRecords(): Sampling<TrialResult> {
     for (const [index, producer] of this.#best.scenario.producers.entries()) {
-      const { sends: all = [] } = producer;
-      const single = all.filter(({ at }, position) => at !== all[position - 1]?.at);
-      for (const sends of [[], single].filter(({ length }) => length < all.length)) {
-        const producers = this.#best.scenario.producers.with(index, { ...producer, sends });
-        if (yield* this.#attempt({ producers })) break;
-      }
+      const attempt = (sends: Send[]): Sampling<boolean> =>
+        this.#attempt({
+          producers: this.#best.scenario.producers.with(index, { ...producer, sends }),
+        });
+      let { sends = [] } = producer;
+      if (sends.length === 0 || (yield* attempt([]))) continue;
+      const single = thinned(sends, Infinity);
+      if (single.length === sends.length || (yield* attempt(single))) continue;
+      while (sends.length > 2 * single.length && (yield* attempt(thinned(sends, 2))))
+        sends = thinned(sends, 2);
     }
     return this.#best;
   }

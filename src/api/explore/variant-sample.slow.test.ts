@@ -14,6 +14,10 @@ describe("the sample of a variant", { timeout: 120_000 }, () => {
     ["acknowledge-under-large-backlog", "4.4", "loss", 1],
     ["read-ahead-in-long-logs", "3.9", "loss", 1],
     ["join-when-close", "4.4", "loss", 2],
+    ["ignore-100-behind", "3.9", "loss", 1],
+    ["ignore-4000-behind", "4.4", "loss", 1],
+    // Only a strike finds this one, because the controller replaces a leader sooner than the follower is ignored.
+    ["ignore-long-silent", "4.4", "loss", 2],
   ])("refutes %s on Kafka %s with a trial that replays", (name, kafka, harm, faults) => {
     const { found } = sampleOf(UNSAFE[name], { kafka }, 2);
     expect(found).toMatchObject({ harm, faults });
@@ -23,6 +27,7 @@ describe("the sample of a variant", { timeout: 120_000 }, () => {
   });
 
   it.each([
+    ["await-only-members", { kafka: "4.4" }],
     ["leave-early", { "min.insync.replicas": 1 }],
     ["elect-last-in-isr", { kafka: "4.4", acks: 1 }],
     ["accept-every-write", { "enable.idempotence": false }],

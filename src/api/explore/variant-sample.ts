@@ -9,6 +9,8 @@ import type {
   VariantSample,
 } from "../../explore/partition/sample-job.ts";
 import { countFaults, injectedFaults } from "../../explore/sample/injected-faults.ts";
+import { timeoutsOf } from "../../explore/sample/timeouts.ts";
+import type { Fault } from "../../faults/plan.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import {
   alwaysHoldsOnKafka,
@@ -38,17 +40,39 @@ export function* sampleVariant(request: SampleRequest): Sampling<VariantSample> 
   const runner = new SampleRunner(request);
   let trials = 0;
   let best: Blamed | null = null;
+  // A bold variant must not get fewer trials than a timid one, so strikes are outside the budget.
+  let spentOnStrikes = 0;
   for (const scenario of sampleTrials(request)) {
     trials++;
     const result = yield* runner.run(scenario, String(trials));
-    const blamed = yield* blame(runner, result, request.harms);
+    let blamed = yield* blame(runner, result, request.harms);
+    const before = runner.spent;
+    blamed ??= yield* strike(runner, result, request);
+    spentOnStrikes += runner.spent - before;
     if (blamed !== null && (best === null || blamed.faults < best.faults)) best = blamed;
     if (best !== null && best.faults <= request.faults) break;
-    if (runner.spent >= (best === null ? 1 : EXTENDED_BUDGET)) break;
+    if (runner.spent - spentOnStrikes >= (best === null ? 1 : EXTENDED_BUDGET)) break;
   }
   if (best !== null) return { trials, found: yield* findingOf(runner, best) };
   const seeksOutages = request.harms.includes("write-outage");
   return { trials, found: seeksOutages ? yield* sampleOutage(runner, request) : null };
+}
+
+/** Reruns a harmless trial, and kills the leader just after the variant was bolder than Kafka. */
+function* strike(
+  runner: SampleRunner,
+  harmless: TrialResult,
+  { harms, producerSettings }: SampleRequest,
+): Sampling<Blamed | null> {
+  const { scenario, seed } = harmless;
+  const duration = 2 * timeoutsOf(scenario, producerSettings).session;
+  for (const { leader, at } of runner.strikesIn(harmless)) {
+    const kill: Fault = { kind: "kill", target: leader, at, duration };
+    const struck = yield* runner.run({ ...scenario, faults: [...scenario.faults, kill] }, seed);
+    const blamed = yield* blame(runner, struck, harms);
+    if (blamed !== null) return blamed;
+  }
+  return null;
 }
 
 /** Returns the trial with its fewest faults, or null if it says nothing against the variant. */

@@ -12,6 +12,7 @@ import type { EpochEnd, LogInput } from "../../model/variants/custom/decisions.t
 import type { ReplacedByVariant } from "../../model/variants/registry.ts";
 import type { Micros, ProcessContext } from "../../sim/index.ts";
 import type { OptionsOf } from "../options.ts";
+import { type BoldMoment, riskOf } from "./bold-moments.ts";
 import { type CheckedDecision, checkedDecisions } from "./checked-decision.ts";
 import { isVariantPath } from "./names.ts";
 import { type LocatedVariant, VariantError, validateVariant } from "./variant.ts";
@@ -31,6 +32,7 @@ export class RunningVariant {
   readonly located: LocatedVariant;
   readonly decisions: readonly CheckedDecision[];
   readonly departures: Departure[] = [];
+  readonly boldMoments: BoldMoment[] = [];
   readonly assumptions = new Set<string>();
   readonly replaced: ReplacedByVariant = {
     inProcess: (process, config) => this.#tablesOf(process, config),
@@ -104,14 +106,10 @@ export class RunningVariant {
     if (result === ofKafka) return result;
     const { decision } = checked;
     const partition = input.topic === undefined ? null : `${input.topic}-${input.partition}`;
-    this.departures.push({
-      at: process.kernel.now,
-      node: process.name,
-      decision,
-      partition,
-      result,
-      ofKafka,
-    });
+    const moment = { at: process.kernel.now, node: process.name };
+    this.departures.push({ ...moment, decision, partition, result, ofKafka });
+    const risk = riskOf(decision, input, result, ofKafka);
+    if (risk !== null) this.boldMoments.push({ ...moment, risk });
     return result;
   }
 

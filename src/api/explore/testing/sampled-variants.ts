@@ -3,12 +3,40 @@
 import { prepareText } from "../../../campaign/trial-request.ts";
 import { type Question, questionsOf } from "../../../explore/partition/question.ts";
 import type { VariantSample } from "../../../explore/partition/sample-job.ts";
-import type { VariantDecisions } from "../../../model/variants/custom/decisions.ts";
+import type {
+  LeaderInput,
+  ReplicaState,
+  VariantDecisions,
+} from "../../../model/variants/custom/decisions.ts";
 import { sampleVariant } from "../variant-sample.ts";
 
 type Variants = { readonly [name: string]: VariantDecisions };
 
+/** Commits without the members of the ISR that `isIgnored` selects, as long as enough others are left. */
+function committingWithout(
+  isIgnored: (follower: ReplicaState, leader: LeaderInput) => boolean,
+): VariantDecisions {
+  return {
+    highWatermark(input, kafka) {
+      const awaited = input.replicas.filter(
+        (replica) =>
+          [...input.isr, ...(input.proposedIsr ?? [])].includes(replica.broker) &&
+          (replica.logEndOffset < 0 || !isIgnored(replica, input)),
+      );
+      if (awaited.length < input.minIsr) return kafka();
+      return Math.max(kafka(), Math.min(...awaited.map(({ logEndOffset }) => logEndOffset)));
+    },
+  };
+}
+
 export const UNSAFE: Variants = {
+  "ignore-100-behind": committingWithout(
+    (follower, { logEndOffset }) => logEndOffset - follower.logEndOffset > 100,
+  ),
+  "ignore-4000-behind": committingWithout(
+    (follower, { logEndOffset }) => logEndOffset - follower.logEndOffset > 4_000,
+  ),
+  "ignore-long-silent": committingWithout(({ lagMs }, { maxLagMs }) => lagMs > 0.8 * maxLagMs),
   "ignore-producer-epoch": {
     checkSequence: ({ batch, recent }, kafka) =>
       recent.some((known) => known.lastSequence >= batch.lastSequence) ? "duplicate" : kafka(),
@@ -61,6 +89,8 @@ export const UNSAFE: Variants = {
 };
 
 export const SAFE: Variants = {
+  // This is bolder than Kafka, which also waits for followers that are caught up but outside the ISR.
+  "await-only-members": committingWithout(() => false),
   "followers-flush": { flush: ({ isLeader }, kafka) => !isLeader || kafka() },
   "accept-every-write": { acceptWrite: () => true },
   "elect-last-in-isr": {
