@@ -1,4 +1,5 @@
 /** How results describe a waived finding. */
+import type { Micros } from "../../sim/index.ts";
 import { isBugName, type KnownBug, knownBug } from "../bugs/catalog.ts";
 import { type WaiverKind, type WaiverRow, waiversOf } from "./table.ts";
 
@@ -15,6 +16,8 @@ export interface Outside {
   readonly because: string;
   /** Present if and only if `kind` is `known-bug`. */
   readonly bug?: KnownBug;
+  /** When the known bug struck. */
+  readonly since?: Micros;
 }
 
 /** The name under which screens show a waived finding: that of its bug, or else of its waiver. */

@@ -131,7 +131,11 @@ function outsideOf(waiver: Waiver | null, finding: Subject): Outside | null {
   const bug = waiver.bug?.name;
   const because = waiver.because(finding);
   const outside = { waiver: row.name, clause: row.clause, because, ...classify(row, bug) };
-  return outside.bug !== undefined && waiver.extent.isUnconfirmedForm === true
-    ? { ...outside, bug: { ...outside.bug, isUnconfirmedForm: true } }
-    : outside;
+  if (outside.bug === undefined) return outside;
+  const { at: since, isUnconfirmedForm } = waiver.extent;
+  return {
+    ...outside,
+    since,
+    bug: { ...outside.bug, ...(isUnconfirmedForm && { isUnconfirmedForm }) },
+  };
 }

@@ -66,3 +66,26 @@ admin:
   expect(screen).not.toMatch(/\(known bug\)|Cause/);
   expect(screenOf({ failOn: ["known-bug"] })).toMatch(/Cause +misrouted-stop/);
 });
+
+test.each([
+  ["{ kill: brokers, at: 1s, for: 5s }", 1],
+  ["{ partition: p1, at: 1s, for: 5s }", 1],
+  ["{ pause: b3, at: 1s, for: 100ms }", 0],
+])("a bug's stall excuses only the outages that overlap it: %s", (earlier, exitCode) => {
+  const result = runTrial(
+    optionsOf(`kafka: 4.4
+timeouts: fast
+duration: 25s
+converge: 10s
+cluster: { controllers: 1 }
+topics: [{ name: events, replicas: [[1, 2, 3]], config: { min.insync.replicas: 2 } }]
+producers: [{ rate: 5 }]
+admin: [{ at: 14s, reassign: events-0, to: [2] }]
+faults: [${earlier}, { kill: b2, at: 17s, for: 1s }]`),
+  );
+  const failOn = ["unavailable>4s"];
+  expect(decideTrial({ failOn }, result).failed).toContainEqual(
+    expect.objectContaining({ kind: "condition" }),
+  );
+  expect(decideTrial({ failOn, allowKnownBugs: true }, result).exitCode).toBe(exitCode);
+});

@@ -85,20 +85,24 @@ function withoutRecords(outcome: Outcome, parts: readonly HarmedRecords[]): Outc
 }
 
 /**
- * A bug that stalled a partition excuses the outages there. One that stalled the cluster, a coordinator or a
- * client excuses all of them. The other figures of time cannot be divided by cause.
+ * A bug that stalled a partition excuses the outages there during the stall. One that stalled the cluster, a
+ * coordinator or a client excuses those of every partition. The other figures of time cannot be divided by cause.
  */
 function withoutStalls(outcome: Outcome, findings: readonly OutsideFinding[]): Outcome {
   const stalls = findings.filter(
     (finding) => isStall(finding) || outcome.stuck?.some(({ reason }) => reason === finding.reason),
   );
   if (stalls.length === 0) return outcome;
-  const isOfOthers = ({ partition: place }: { readonly partition: string }): boolean =>
-    stalls.every(
+  const stallsIn = (place: string): OutsideFinding[] =>
+    stalls.filter(
       ({ topic, partition }) =>
-        topic !== undefined && !topic.startsWith("__") && place !== `${topic}-${partition}`,
+        topic === undefined || topic.startsWith("__") || place === `${topic}-${partition}`,
     );
-  const outages = outcome.outages.filter(isOfOthers);
+  const isOfOthers = ({ partition }: { readonly partition: string }): boolean =>
+    stallsIn(partition).length === 0;
+  const outages = outcome.outages.filter(({ partition, from, to }) =>
+    stallsIn(partition).every(({ since = 0, at }) => to < Math.min(since, at) || from > at),
+  );
   const withoutTimes = <
     Figures extends Pick<Outcome, "load" | "health" | "lag" | "longestOutage">,
   >({
