@@ -11,11 +11,24 @@ import type { FaultPlanOptions, MaxDown } from "./fault-plan-options.ts";
 import { checkCount, checkList, checkNames, checkOptions } from "./options.ts";
 import { Paced } from "./paced.ts";
 import { type Adapter, densePlans, mixedPlans, relatedPlans } from "./plan-arbitraries.ts";
-import { exercisedOptions, kindsOf, relatedLimits, timeLimitOf } from "./related-plans.ts";
+import {
+  exercisedOptions,
+  kindsOf,
+  MAX_FAULTS,
+  relatedLimits,
+  timeLimitOf,
+} from "./related-plans.ts";
 import { UNITS } from "./scenario/layout.ts";
 import { type PlanGenerator, ScenarioPlans } from "./scenario/scenario-plans.ts";
 
 const LIMITS = ["dense", "targets", "triggers", "maxFaults", "within", "maxDuration"] as const;
+
+const givenOptions = new WeakMap<object, FaultPlanOptions>();
+
+/** Returns undefined unless the generator is the result of `faultPlans`, with nothing around it. */
+export function optionsOfPlans(plans: object): FaultPlanOptions | undefined {
+  return givenOptions.get(plans);
+}
 
 /**
  * Generates lists of faults. Most lists contain related faults, such as isolating a leader and then killing
@@ -50,6 +63,7 @@ export function faultPlans(options: FaultPlanOptions = {}): fc.Arbitrary<readonl
     };
     return densePlans(limits, pace, adapt);
   });
+  givenOptions.set(plans, options);
   return plans as fc.Arbitrary<unknown> as fc.Arbitrary<readonly WrittenFault[]>;
 }
 
@@ -75,7 +89,7 @@ function checkMaxDown(maxDown: MaxDown): void {
 function checkPlanOptions(options: FaultPlanOptions): void {
   checkOptions("faultPlans option", options, ["mixed", "kinds", "maxDown", ...LIMITS]);
   if (options.maxDown !== undefined) checkMaxDown(options.maxDown);
-  const { mixed = false, dense = false, targets, maxFaults = 4 } = options;
+  const { mixed = false, dense = false, targets, maxFaults = MAX_FAULTS } = options;
   if (typeof mixed !== "boolean")
     throw new RangeError(`mixed: expected true or false, not ${JSON.stringify(mixed)}`);
   const limit = LIMITS.find((name) => options[name] !== undefined);

@@ -1,10 +1,12 @@
 /** Chooses how one run of a mixed search attacks its cluster, and the settings that go with that. */
+
 import type { LayerName } from "../../faults/dense-layers.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { coordinatorsOf } from "../../scenario/random/dense.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Dice } from "../../scenario/situations/schedule.ts";
 import { shapeOf } from "../../scenario/situations/shape.ts";
+import type { DenseSetup } from "./pace.ts";
 import { type SurvivableLoss, survivableLosses } from "./survivable-losses.ts";
 
 /** Dense faults on a layer, or a series of races and related faults. */
@@ -43,6 +45,26 @@ export function drawStorageSettings(style: Style, dice: Dice): [name: string, va
     ...dice.pick([{}, {}, { "log.dirs": "data1,data2" }]),
     ...dice.pick([{}, { "replica.high.watermark.checkpoint.interval.ms": 200 }]),
   });
+}
+
+/**
+ * A leader takes one request of a producer at a time, so a follower in the ISR is at most one batch behind.
+ * A variant may treat a follower differently if it is far behind, so some runs get batches of 200 records.
+ */
+export function drawLargeBatches(
+  { topics }: Scenario,
+  dice: Dice,
+): Pick<DenseSetup, "rates" | "producers" | "thresholds"> | null {
+  if (dice.pick([true, false])) return null;
+  const rate = 200 * (topics[0]?.partitions ?? 1);
+  return {
+    rates: [rate],
+    producers: [1],
+    thresholds: [
+      ["linger.ms", 1_000],
+      ["batch.size", 100_000],
+    ],
+  };
 }
 
 /** `scenario` has the run's settings, and the user's own actions and faults. */

@@ -2,6 +2,8 @@
 
 import * as fc from "fast-check";
 import { formatSummary } from "../../analysis/summary/summary.ts";
+import { brokerSessionMsOf } from "../../cluster/backend.ts";
+import { MILLISECOND } from "../../sim/index.ts";
 import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
 import { decide } from "../../trial/gate/decide.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -156,13 +158,33 @@ export class PropertySearch {
     const failure = found ?? this.#context.finder.unfiredPlan(run);
     this.#isFinal = false;
     this.#discardIfMissed(run, failure, found !== null);
-    const standing = failure && this.#unlessAcquitted(run, failure, evidence);
-    if (mayPostpone && (standing === null || standing.mayYield)) this.#lookForDamage(run, standing);
-    if (standing === null) {
-      this.#count(run);
-      return;
+    let failed = failure && { run, failure: this.#unlessAcquitted(run, failure, evidence) };
+    if (failed === null || failed.failure.mayYield) failed = this.#strike(run, evidence) ?? failed;
+    if (mayPostpone && (failed === null || failed.failure.mayYield))
+      this.#lookForDamage(failed?.run ?? run, failed?.failure ?? null);
+    if (failed === null) this.#count(run);
+    else this.#shrink(generated, failed);
+  }
+
+  /**
+   * Runs the trial again with a failure of the leader, where the user's variant was bolder than Kafka. Returns
+   * null unless the claim then fails in a way that it does not on Kafka.
+   */
+  #strike({ generated, trial }: Run, evidence?: Evidence): FailedRun | null {
+    const { runner, finder, blame } = this.#context;
+    for (const strike of trial.strikes) {
+      const session = brokerSessionMsOf(trial.scenario) * MILLISECOND;
+      const struck = this.#trials.struck(generated, strike, session);
+      const run = struck && runner.run(struck);
+      if (run === null || run.exceedsLimit || run.result.verdict === "unknown") continue;
+      const failure = finder.failureOf(run);
+      if (failure === null || failure.mayYield || failure.property?.isInconclusive) continue;
+      const acquittal = blame.acquittalOf(run, failure, evidence);
+      if (acquittal === null) return { run, failure };
+      if (acquittal !== "chance") this.#ofKafka.add(failure.signature);
+      if (!this.#ofKafka.has(failure.signature)) return { run, failure: rareRace(failure) };
     }
-    this.#shrink(generated, { run, failure: standing });
+    return null;
   }
 
   /** Fails, and makes fast-check shrink the failed run in place of its `current` one. */
@@ -230,11 +252,7 @@ export class PropertySearch {
     const reason = ACQUITTALS[acquittal];
     const example = firstLineOf(failure.error);
     if (acquittal !== "chance") this.#ofKafka.add(failure.signature);
-    // A failure that Kafka has never shown may be a rare race of the variant, so it is no pass either.
-    if (!this.#ofKafka.has(failure.signature)) {
-      const message = `Kafka did not fail in this way, but ${reason}: ${example}`;
-      return { ...unproven(message), mayYield: true };
-    }
+    if (!this.#ofKafka.has(failure.signature)) return rareRace(failure);
     if (++this.#acquittedInARow < MAX_ACQUITTED_IN_A_ROW) this.#discard(reason);
     this.#isFinal = true;
     this.#acquittedInARow = 0;
@@ -425,4 +443,10 @@ export class PropertySearch {
     );
     return { error, file, report, text: run.shown };
   }
+}
+
+/** A failure that Kafka has never shown may be a rare race of the variant, so it is no pass either. */
+function rareRace({ error }: Failure): Failure {
+  const message = `Kafka did not fail in this way, but ${ACQUITTALS.chance}: ${firstLineOf(error)}`;
+  return { ...unproven(message), mayYield: true };
 }

@@ -68,6 +68,8 @@ const QUORUM_OUTAGES: readonly FaultKind[] = [
 ];
 /** Twice the longest of the quorum's timeouts, with `timeouts: fast`. */
 const LONGEST_QUORUM_OUTAGE: Micros = 4 * SECOND;
+/** The default of `maxFaults`, unless the plan is dense or mixed. */
+export const MAX_FAULTS = 4;
 const PEERS = ["brokers", "servers", "zookeeper", "clients"];
 
 /** The target of each role until `aimAtWorkload` knows better. These exist in every scenario. */
@@ -115,7 +117,7 @@ export function relatedLimits(given: FaultPlanOptions, pace: Pace): RelatedLimit
   const limits = {
     kinds: kindsOf(given),
     triggers: given.triggers === false ? [] : (given.triggers ?? USUAL_TRIGGERS),
-    maxFaults: given.maxFaults ?? 4,
+    maxFaults: given.maxFaults ?? MAX_FAULTS,
     within: timeLimitOf(given, "within") ?? windowOf(pace),
     maxDuration: timeLimitOf(given, "maxDuration") ?? pace.scale * FAULT_WINDOW,
     pace,

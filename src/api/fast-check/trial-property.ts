@@ -43,7 +43,7 @@ export function trialProperty(
   if (typeof predicate !== "function")
     throw new TypeError("trialProperty: expected a predicate function");
   const own = readOwnScenario({ ...arbitraries }, options, host);
-  const trials = new Trials(arbitraries, options.clients !== undefined, own);
+  const trials = new Trials(arbitraries, options, own);
   const search = new PropertySearch(trials, predicate, options, host);
   const property = fc.property(
     trials,

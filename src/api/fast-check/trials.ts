@@ -3,20 +3,24 @@
 import * as fc from "fast-check";
 import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import type { Micros } from "../../sim/index.ts";
+import type { Strike } from "../../trial/variant/bold-moments.ts";
 import { DENSE_LOAD, drawDenseSetup } from "./dense-plans.ts";
-import { faultPlans } from "./fault-plans.ts";
+import type { FaultFields } from "./fault-fields.ts";
+import { faultPlans, optionsOfPlans } from "./fault-plans.ts";
 import { type GeneratedTrial, loadOf, prepareGenerated, timeoutsOf } from "./generated-scenario.ts";
 import { clusters, isEnsemble, settings, withVariations, yieldingTo } from "./generators.ts";
 import { writtenValue } from "./implied-settings.ts";
 import { longFaultsOf } from "./long-faults.ts";
-import { drawStorageSettings, drawStyle, mixedSetupOf } from "./mixed-setup.ts";
+import { drawLargeBatches, drawStorageSettings, drawStyle, mixedSetupOf } from "./mixed-setup.ts";
 import { withReachableOffset } from "./offset-triggers.ts";
 import { fitToTopic } from "./operator-actions.ts";
 import { checkOptions, isArbitrary } from "./options.ts";
-import { hasLongFault, originOf } from "./origins.ts";
+import { hasLongFault, originOf, variations } from "./origins.ts";
 import { OWN_PARTS } from "./own-parts.ts";
 import { type DenseSetup, LOAD, type LongFault, type Pace } from "./pace.ts";
-import { Paced, withPace } from "./paced.ts";
+import { editedValue, Paced, withPace } from "./paced.ts";
+import type { TrialPropertyOptions } from "./property-options.ts";
 import { aimAtWorkload } from "./related-plans.ts";
 import { layoutOf } from "./scenario/layout.ts";
 import type { OwnScenario, ScenarioParts } from "./scenario/own-scenario.ts";
@@ -26,6 +30,7 @@ import { Sublists } from "./shrink-list.ts";
 import type { Move } from "./shrink-moves.ts";
 import { MAX_SEED, type Node, ShrinkTree } from "./shrink-tree.ts";
 import { diceOf, drawSituation, type SituationsTried } from "./situations.ts";
+import { withStrike } from "./strikes.ts";
 import { survivableLosses } from "./survivable-losses.ts";
 import { type Shrinks, shrinksOf } from "./versions.ts";
 import { endingAt, workloads } from "./workloads.ts";
@@ -64,12 +69,18 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
   readonly #contexts = new WeakMap<GeneratedTrial, Node>();
   readonly #tried = new WeakMap<GeneratedTrial, SituationsTried>();
   readonly #hasLibrary: boolean;
+  readonly #hasVariant: boolean;
   #attempts = 0;
 
-  constructor(all: TrialArbitraries, hasLibrary = false, own: OwnScenario | null = null) {
+  constructor(
+    all: TrialArbitraries,
+    { clients, variant }: Pick<TrialPropertyOptions, "clients" | "variant"> = {},
+    own: OwnScenario | null = null,
+  ) {
     super();
     this.own = own;
-    this.#hasLibrary = hasLibrary;
+    this.#hasLibrary = clients !== undefined;
+    this.#hasVariant = variant != null;
     const isAlone = own ? own.resolve(1).scenario.cluster.brokers === 0 : isEnsemble(all?.cluster);
     const defaults = {
       // They shrink in this order.
@@ -123,6 +134,19 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
   shrinkInstead(trial: GeneratedTrial, other: GeneratedTrial): void {
     const context = this.#contexts.get(other);
     if (context !== undefined) this.#contexts.set(trial, context);
+  }
+
+  /** Returns the trial with one more fault, or null if its generator of faults might never produce that. */
+  struck(trial: GeneratedTrial, strike: Strike, session: Micros): GeneratedTrial | null {
+    const index = this.#names.indexOf("faults");
+    const options = optionsOfPlans(this.#parts[index] as object);
+    const node = this.#contexts.get(trial);
+    if (options === undefined || node === undefined) return null;
+    const plan = node.values[index] as fc.Value<readonly FaultFields[]>;
+    const faults = withStrike(plan.value, options, strike, session);
+    if (faults === null) return null;
+    return this.#assemble({ ...node, values: node.values.with(index, editedValue(plan, faults)) })
+      .value;
   }
 
   situationsTriedFor(trial: GeneratedTrial): SituationsTried {
@@ -245,7 +269,9 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     const storage = scenario.cluster.brokers === 0 ? [] : drawStorageSettings(style, dice);
     // The records of one producer are the same on every leader, so only two make logs differ.
     const writers = style === "races" && { rates: [5, 10, 10, 20], producers: [1, 2, 2, 2] };
-    const dense = { ...usual, ...writers, thresholds: [...usual.thresholds, ...storage] };
+    const batches = this.#hasVariant && style === "races" ? drawLargeBatches(scenario, dice) : null;
+    const thresholds = [...usual.thresholds, ...storage, ...(batches?.thresholds ?? [])];
+    const dense = { ...usual, ...writers, ...batches, thresholds };
     const pace = { ...longer, load, dense };
     const premises = premisesOf(generateAt(pace).value, this.own) ?? scenario;
     const hasOwnFaults =
@@ -292,11 +318,14 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     const faults = aimAtWorkload(trial.faults, trial.workload).map((fault) =>
       withReachableOffset(fault, trial),
     );
-    const unset = thresholds.filter(([name]) => writtenValue(trial.settings, name) === undefined);
-    const settings = withVariations(
-      yieldingTo(trial.workload, trial.settings, this.#hasLibrary),
-      unset,
+    const isOpen = (name: string): boolean =>
+      writtenValue(trial.settings, name) === undefined ||
+      variations.get(trial.settings)?.includes(name) === true;
+    const varied = withVariations(
+      trial.settings,
+      thresholds.filter(([name]) => isOpen(name)),
     );
+    const settings = yieldingTo(trial.workload, varied, this.#hasLibrary);
     const { end } = context;
     const workload = end === undefined ? trial.workload : endingAt(trial.workload, end);
     // A malformed part is reported when the trial runs.

@@ -66,7 +66,7 @@ describe("a strike", () => {
       commit(5_000_000, second(1_900)),
       commit(6_000_000, second(2_500, { proposedIsr: [1, 3] })),
     ];
-    expect(strikesAt(moments, LOAD)).toEqual([{ leader: "b1", at: 3_010_000 }]);
+    expect(strikesAt(moments, LOAD)).toMatchObject([{ leader: "b1", at: 3_010_000 }]);
   });
 
   it("stays within the load, and hits the leader of each topic", () => {

@@ -23,12 +23,16 @@ export interface BoldMoment {
   readonly at: Micros;
   /** The name of the leader that decided. */
   readonly node: string;
+  /** Null for the quorum's log. */
+  readonly partition: string | null;
   readonly risk: Risk;
 }
 
 /** A failure of one leader. Its time counts from the start of the load. */
 export interface Strike {
   readonly leader: string;
+  /** Null for the leader of the quorum. */
+  readonly partition: string | null;
   readonly at: Micros;
 }
 
@@ -83,9 +87,9 @@ export function strikesAt(
         b.lagMs - a.lagMs,
     );
   const byTopic = new Map<string | null, Strike>();
-  for (const { at, node, risk } of riskiestFirst) {
+  for (const { at, node: leader, partition, risk } of riskiestFirst) {
     const soonAfter = Math.floor((at - load.from + RESPONSE_TIME) / MILLISECOND) * MILLISECOND;
-    if (!byTopic.has(risk.topic)) byTopic.set(risk.topic, { leader: node, at: soonAfter });
+    if (!byTopic.has(risk.topic)) byTopic.set(risk.topic, { leader, partition, at: soonAfter });
   }
   return [...byTopic.values()].slice(0, MAX_STRIKES);
 }

@@ -106,8 +106,8 @@ export class RunningVariant {
     if (result === ofKafka) return result;
     const { decision } = checked;
     const partition = input.topic === undefined ? null : `${input.topic}-${input.partition}`;
-    const moment = { at: process.kernel.now, node: process.name };
-    this.departures.push({ ...moment, decision, partition, result, ofKafka });
+    const moment = { at: process.kernel.now, node: process.name, partition };
+    this.departures.push({ ...moment, decision, result, ofKafka });
     const risk = riskOf(decision, input, result, ofKafka);
     if (risk !== null) this.boldMoments.push({ ...moment, risk });
     return result;
