@@ -21,6 +21,7 @@ import {
   type TrialExpectation,
 } from "../src/api/test/expect-trial.ts";
 import { EXTENSIONS } from "./extensions.ts";
+import { TEST_EXTENSIONS } from "./test-extensions.ts";
 
 export type {
   StartClusterOptions,
@@ -76,7 +77,7 @@ export function expectTrial(
   scenario: string | Main,
   options: ExpectedTrialOptions = {},
 ): TrialExpectation {
-  return expectSubject(() => testSubject(scenario, options, EXTENSIONS), options);
+  return expectSubject(() => testSubject(scenario, options, TEST_EXTENSIONS), options);
 }
 
 /**
@@ -89,7 +90,7 @@ export function expectTrial(
  * expect(explore({ variant: "./my-change.ts", faults: 2 }).verdict).toBe("held");
  */
 export function explore(options: ExploreOptions = {}): ExploreResult {
-  return exploreWith(options, EXTENSIONS);
+  return exploreWith(options, TEST_EXTENSIONS);
 }
 
 /**

@@ -6,12 +6,13 @@ import { type Decision, decide } from "../../src/trial/gate/decide.ts";
 import { aspectsOfQuestion } from "../../src/trial/gate/question.ts";
 import { STATUSES, type Status } from "../../src/trial/status.ts";
 import { distinctBy } from "../../src/util/group-by.ts";
+import type { Guess } from "../settings-files/system/guess.ts";
+import { shortName } from "../settings-files/system/unknowns.ts";
 import type { Audit } from "./audit.ts";
 import { gateOf } from "./gate.ts";
 import { lossesToBugs, withBugsAllowed } from "./known-bugs.ts";
-import { shortName } from "./reading/unknowns.ts";
 import { confirmationOf } from "./screens/audit-exposure.ts";
-import { type Guess, placeOf } from "./system.ts";
+import { placeOf } from "./system.ts";
 import type { Impacts } from "./trials.ts";
 
 /** What the command line asks of an audit. Without a condition, it only reports what it found. */

@@ -7,11 +7,12 @@ import {
   UNCLEAN,
 } from "../../src/advice/settings.ts";
 import { groupBy } from "../../src/util/group-by.ts";
+import type { Defined } from "../settings-files/system/readings.ts";
+import { UNSAFE_READING } from "../settings-files/system/unknowns.ts";
 import { keyIn } from "../settings-files/text/syntax.ts";
 import { COUNTS, nodePlaces } from "./growth.ts";
 import type { Place } from "./place.ts";
-import { UNSAFE_READING } from "./reading/unknowns.ts";
-import type { Client, Defined, System, Topic } from "./system.ts";
+import type { Client, System, Topic } from "./system.ts";
 
 export interface Edit extends Place {
   /** Kafka's name for it, or the name of a scenario's field. */

@@ -1,11 +1,12 @@
 /** Decides `--fail-on`. An unknown value counts only if it could change the answer. */
 
 import { brokenBy, type FailOn } from "../../src/trial/failure/conditions.ts";
+import type { Guess } from "../settings-files/system/guess.ts";
 import type { Audit } from "./audit.ts";
 import { canCause } from "./ensemble-failures.ts";
 import { type Impact, provesNothing } from "./impact.ts";
 import type { Incident } from "./incidents.ts";
-import type { Guess, System } from "./system.ts";
+import type { System } from "./system.ts";
 import type { Impacts } from "./trials.ts";
 
 export interface Gate {

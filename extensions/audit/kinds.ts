@@ -2,12 +2,12 @@
 
 import { MIN_ISR, settingOf, UNCLEAN } from "../../src/advice/settings.ts";
 import { distinctBy, groupBy } from "../../src/util/group-by.ts";
+import { isOfCoordinators } from "../settings-files/system/topics.ts";
 import { machinesOf } from "./machines.ts";
 import { hits, replicaFinder, requiredInSync } from "./state/availability.ts";
 import {
   type Broker,
   type Consumer,
-  isOfCoordinators,
   type Producer,
   type System,
   type Topic,

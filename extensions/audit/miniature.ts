@@ -79,7 +79,7 @@ export function miniatureOf(
       [quorum.kind]: quorum.size,
       ...(quorum.isCombined && { combined: true }),
       brokers: brokers.length,
-      ...(isRackAware && { racks: brokers.map(({ zone }) => zone) }),
+      racks: isRackAware ? brokers.map(({ zone }) => zone) : [],
       config: {
         ...without(system.config, brokerDefaultsOf({ release, from: null })),
         ...(subject.internal && internalSettings(subject.internal, system)),

@@ -9,12 +9,13 @@ import {
   TRANSACTIONS_MIN_ISR,
 } from "../../src/advice/settings.ts";
 import { BROKER_DEFAULTS } from "../../src/model/kafka/config.ts";
-import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../src/model/protocol/internal-topics.ts";
 import type { Override } from "../../src/scenario/overrides.ts";
 import type { Scenario } from "../../src/scenario/scenario.ts";
-import type { SettingNote, Unknown } from "../../src/scenario/settings/read-settings.ts";
+import type { SettingNote } from "../../src/scenario/settings/read-settings.ts";
 import type { Deployment } from "../settings-files/deployment.ts";
-import type { Syntax } from "../settings-files/text/syntax.ts";
+import type { DescribedClient } from "../settings-files/system/clients.ts";
+import type { Guess } from "../settings-files/system/guess.ts";
+import type { Defined } from "../settings-files/system/readings.ts";
 import type { PartitionState } from "../settings-files/topics/partition-state.ts";
 
 export interface Broker {
@@ -47,13 +48,6 @@ export interface Quorum {
   readonly machines?: readonly (string | undefined)[];
 }
 
-/** A part of the system. `origins` has the lines of the user's files that define it. */
-export interface Defined {
-  readonly origins: readonly Override[];
-  /** The way to add a setting to its file. */
-  readonly syntax?: Syntax | undefined;
-}
-
 export interface Topic extends Defined {
   readonly name: string;
   readonly partitions: number;
@@ -65,13 +59,7 @@ export interface Topic extends Defined {
   readonly states?: readonly PartitionState[] | undefined;
 }
 
-export interface Client<Fields> extends Defined {
-  /** The file that configures it, if there is one. */
-  readonly file: string | undefined;
-  /** Its channel or binding in that file. */
-  readonly channel?: string | undefined;
-  /** True if its file has too little to show that it configures the library that it is taken for. */
-  readonly isGuess?: boolean;
+export interface Client<Fields> extends DescribedClient {
   readonly fields: Fields;
 }
 
@@ -84,23 +72,6 @@ export interface NodeFile extends Defined {
   readonly hasBrokers: boolean;
   /** The node's own lines, which include its roles and the addresses of its quorum. */
   readonly written: readonly Override[];
-}
-
-/** A value that matters, but was neither read nor supplied by a known source. */
-export interface Guess extends Pick<Unknown, "onlyAdds" | "onlyIf" | "onlyRefers" | "remedy"> {
-  /** Its path in a scenario, or null if what was not read could change anything. */
-  readonly key: string | null;
-  /** Why it is unknown, if a file gives a reason. */
-  readonly reason?: string | undefined;
-  /** The value that is audited, if there is a single one. */
-  readonly value?: string | undefined;
-  /** True if `value` is the unsafe reading, and not only a usual value. */
-  readonly isUnsafe: boolean;
-  /** The two values that are tried. Absent if none are known to bound its effect. */
-  readonly readings?: { readonly safe: string; readonly unsafe: string } | undefined;
-  /** The file that leaves it open. Absent if no file mentions it. */
-  readonly from?: string;
-  readonly line?: number | undefined;
 }
 
 export interface System extends Defined, Pick<Scenario, "kafka" | "timeouts" | "clients"> {
@@ -128,11 +99,6 @@ export interface System extends Defined, Pick<Scenario, "kafka" | "timeouts" | "
 
 export function minIsrOf(topic: Pick<Topic, "config">, system: Pick<System, "config">): number {
   return Number(settingOf(topic, MIN_ISR, system));
-}
-
-/** True for the topics that coordinators write, and clients do not. */
-export function isOfCoordinators({ name }: Pick<Topic, "name">): boolean {
-  return name === OFFSETS_TOPIC || name === TRANSACTIONS_TOPIC;
 }
 
 export function offsetsFactorOf({ config }: Pick<System, "config">): number {

@@ -3,6 +3,7 @@ import { REPLICA_SELECTOR } from "../../src/model/kafka/config.ts";
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../src/model/protocol/internal-topics.ts";
 import type { Incident } from "../../src/scenario/situations/incident.ts";
 import { distinctBy, groupBy } from "../../src/util/group-by.ts";
+import { isOfCoordinators } from "../settings-files/system/topics.ts";
 import {
   besideLeader,
   clientKindsOf,
@@ -20,14 +21,7 @@ import {
   keepsQuorum,
 } from "./state/availability.ts";
 import type { PlacedKind } from "./state/starting-state.ts";
-import {
-  type Broker,
-  hasTransactions,
-  isOfCoordinators,
-  minIsrOf,
-  offsetsFactorOf,
-  type System,
-} from "./system.ts";
+import { type Broker, hasTransactions, minIsrOf, offsetsFactorOf, type System } from "./system.ts";
 
 type Aim = Incident["aim"];
 

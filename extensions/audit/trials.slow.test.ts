@@ -14,7 +14,10 @@ import { Trials } from "./trials.ts";
 async function impact(name, factor, minIsr, others = {}) {
   const text = `Topic: t PartitionCount: 1 ReplicationFactor: ${factor} Configs: min.insync.replicas=${minIsr}`;
   const system = systemIn({ "t.txt": text, ...others }, undefined, {
-    overrides: [{ key: "rate", value: "2" }],
+    overrides: [
+      { key: "rate", value: "2" },
+      { key: "kafka", value: "4.4" },
+    ],
   });
   const incidents = INCIDENTS.filter((one) => one.name === name);
   const options = { incidents, runner: inlineRunner(), onTrial: () => {}, now: () => 0 };

@@ -94,6 +94,8 @@ export interface ClientPart {
 
 /** What the command line and a project's other files say about how to read a file. */
 export interface Context {
+  /** True if a line that Kafka would ignore or reject is an error, also in a file that is in use. */
+  readonly isStrict?: boolean;
   readonly installations?: readonly Installation[];
   /** The name of the `Kafka` resource whose topics and node pools are wanted. */
   readonly cluster?: string;
@@ -121,7 +123,7 @@ export interface DefinedCluster {
 /** Collects what a reader finds in one file, or in several that a tool reads as one. */
 export class FileContents {
   /** See `ReadOptions`. */
-  isDeployed = false;
+  rejectsMistakes = true;
   /** True if the file is a plain list of properties. */
   hasProperties = false;
   readonly entries: Placed[] = [];
@@ -246,10 +248,10 @@ export class FileContents {
     this.warn(line, text, name, HARMLESS);
   }
 
-  /** Throws ScenarioError, unless the file is in use. An audit reports the line instead. */
+  /** Throws ScenarioError, or reports the line if the file's mistakes are not rejected. */
   reject(line: number, text: string, name = "file", values?: Unknown): void {
     const place = this.locate(line);
-    if (!this.isDeployed) throw new ScenarioError(place.file, place.line, "", text);
+    if (this.rejectsMistakes) throw new ScenarioError(place.file, place.line, "", text);
     this.unknown(values, line, text, name);
   }
 

@@ -33,6 +33,8 @@ export interface Deployment {
   readonly isStorageGuessed?: boolean;
   /** The number of zones that Kafka knows as racks, if the platform assigns them. */
   readonly zones?: number;
+  /** The zone of each broker and of each dedicated member of the quorum, if a scenario states them. */
+  readonly placed?: { readonly brokers: readonly string[]; readonly quorum: readonly string[] };
   /** The provider spreads the quorum over three zones, even if the brokers use only two. */
   readonly isManaged?: boolean;
   /** The time from SIGTERM to SIGKILL. */
@@ -67,9 +69,12 @@ export const RACKS_NOTE = "racks";
 
 export const EPHEMERAL_WARNING =
   "ephemeral storage is not simulated. A replaced pod loses its logs, which trial audit and the wipe-disk fault show";
-export const RACKS_WARNING = "the racks depend on the platform. Set cluster.racks in the scenario";
+export const RACKS_WARNING =
+  "the platform assigns the racks, so three are assumed. To name them, set cluster.racks";
 /** Platforms that assign racks usually have this many zones. */
 export const USUAL_ZONES = 3;
+/** The names of zones that the files only count. */
+export const ZONE_NAMES: readonly string[] = ["a", "b", "c"];
 
 export const SOME_RACKS_WARNING =
   "only some brokers have a rack, so an audit gives each of the others a zone of its own, and other trials have no racks";

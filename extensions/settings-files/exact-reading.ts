@@ -53,7 +53,7 @@ export function ignoredSpelling(entry: Placed, contents: FileContents): string |
   // Other client libraries have names of their own, such as `maxInFlightRequests`.
   if (given === proper || (!isOfServer && !isVerbatim && name in ALIASES[place])) return null;
   const meant = given === name ? proper : variableOf(proper, name);
-  return formatMisspelling(name, meant, contents.isDeployed);
+  return formatMisspelling(name, meant, !contents.rejectsMistakes);
 }
 
 export function formatMisspelling(name: string, meant: string, isDeployed = false): string {

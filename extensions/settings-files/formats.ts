@@ -34,9 +34,12 @@ export const DEPLOYMENT_FORMATS: readonly Format[] = [
   "terraform",
 ];
 
-/** A script counts if `resourcesIn` has reduced it to its resources. */
+/** A script counts if `resourcesIn` has reduced it to its resources, and a template if it has been filled in. */
 export function isYaml({ file, text }: NamedText): boolean {
-  return /\.(ya?ml|json)$/i.test(file) || (SCRIPT.test(file) && /^kind:/m.test(text));
+  const isFilledIn = /\.t\w*pl$/.test(file) && !/[$%{]\{/.test(text);
+  return (
+    /\.(ya?ml|json)$/i.test(file) || ((SCRIPT.test(file) || isFilledIn) && /^kind:/m.test(text))
+  );
 }
 
 /** Throws ScenarioError on malformed YAML. */

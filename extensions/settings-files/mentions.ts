@@ -126,6 +126,15 @@ export function narrowUnknownsOf(mentions: readonly Mention[]): Unknown[] {
   return unknownsOf(mentions).filter(({ keys }) => keys.length > 0 || !mentions.every(isBounded));
 }
 
+/** True if a mention may name a variable whose value a template has put into one of `rendered`. */
+export function isPassedOn(mention: Mention, rendered: readonly Mention[]): boolean {
+  const isFactor = ({ name, subject }: Mention): boolean =>
+    subject !== CONNECTOR_TOPICS && /factor/i.test(name);
+  return rendered.some(
+    (other) => other.subject === mention.subject || (isFactor(other) && isFactor(mention)),
+  );
+}
+
 export function isOfOtherServer(name: string): boolean {
   return OF_OTHER_SERVER.test(name);
 }
@@ -146,10 +155,14 @@ export function addUnreadMentions(contents: FileContents, hasVariables: boolean)
   const read = all.filter(({ line }) => lines.has(line));
   const hasTopics =
     shape.some(({ key }) => key.endsWith("Factor")) || contents.hasOnlyDisabledTopics;
+  // These resources are read as files of their own.
+  const resources = [...contents.rendered.values()].filter((text) => /^kind: *"?Kafka/m.test(text));
+  const rendered = mentionsIn(resources.flatMap((text) => text.split("\n")));
   const fileOf = ({ line }: Mention): string => contents.locate(line).file;
   // A line may also define a value that is read elsewhere, or be overridden by a service or a later file.
   const isExplained = (mention: Mention): boolean =>
     lines.has(mention.line) ||
+    isPassedOn(mention, rendered) ||
     (lines.has(mention.line + 1) && VALUE_ROW.test(contents.row(mention.line + 1))) ||
     (hasVariables &&
       mention.subject !== CONNECTOR_TOPICS &&

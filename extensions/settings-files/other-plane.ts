@@ -28,7 +28,7 @@ function isDefaultRelease({ key, isDefault }: Override): boolean {
  */
 export function withoutOtherPlane<File extends Read>(
   files: readonly File[],
-  hasEnsemble: boolean = files.some(({ source }) => source.format === "zookeeper"),
+  hasEnsemble: boolean,
 ): { readonly kept: File[]; readonly notes: SettingNote[] } {
   const planes = new Set(files.flatMap((file) => (isOfQuorum(file) ? [] : (planeOf(file) ?? []))));
   const isHinted =

@@ -112,7 +112,7 @@ export interface ReadOptions {
   readonly valueFiles?: readonly string[];
   /**
    * True if the file is in use as it is. A name that Kafka ignores then gets a warning, and is not
-   * an error.
+   * an error, unless the context is strict.
    */
   readonly isDeployed?: boolean;
 }
@@ -143,7 +143,7 @@ export function readSettingsFile(
     options.neighbors ?? NO_NEIGHBORS,
     options.context,
   );
-  contents.isDeployed = options.isDeployed === true;
+  contents.rejectsMistakes = options.isDeployed !== true || contents.context.isStrict === true;
   addFiles({ file, text }, place, options, contents);
   // A running cluster's own description has nothing to evaluate.
   const isDescription = isSnapshot(text) || contents.assignments.size > 0;
@@ -161,7 +161,7 @@ export function readSettingsFile(
 
   const known = knownVariables(contents);
   const loaded = asJavaReads(written, contents, isOfKafka);
-  const meant = recognized(loaded, options.isDeployed === true, contents)
+  const meant = recognized(loaded, contents)
     .flatMap((entry) => withVariables(entry, known, options.isDeployed === true, contents))
     .filter((entry) => !rejectsNumber(entry, contents))
     .filter((entry, i, all) => !rejectsUnsimulated(entry, all.slice(i + 1), contents));
@@ -265,11 +265,7 @@ function located<Item>(item: Item, line: number, contents: FileContents): Item {
  * Returns the entries that Kafka would recognize, and notes the others. Kafka ignores unknown names, but
  * likely typos are rejected or get a warning, because the user meant them to take effect.
  */
-function recognized(
-  entries: readonly Placed[],
-  isDeployed: boolean,
-  contents: FileContents,
-): Placed[] {
+function recognized(entries: readonly Placed[], contents: FileContents): Placed[] {
   const unknown = new Set(entries.filter(({ name, place }) => meaningOf(name, place) === null));
   const isUnrelated =
     entries.length > 0 &&
@@ -278,7 +274,7 @@ function recognized(
     !contents.notes.some((note) => note.unknown);
   const isWrong = (entry: Placed) =>
     (isUnrelated && !isVariable(entry.name) && entry.rank === undefined) ||
-    (!isDeployed && nearestOf(entry) !== null);
+    (contents.rejectsMistakes && nearestOf(entry) !== null);
   const wrong = [...unknown].filter(isWrong);
   const problems = wrong.map((one) => ({ ...problemOf(one), ...contents.locate(one.line) }));
   const [first, ...others] = problems;
@@ -401,7 +397,7 @@ function addContents(
   else if (format === "ansible") addInventory(first.text, contents);
   else if (format === "zookeeper" && place === null) {
     const entries = readProperties(first.text);
-    if (options.isDeployed !== true) requireWholeNumbers(entries, contents);
+    if (contents.rejectsMistakes) requireWholeNumbers(entries, contents);
     addZooKeeperConfig(entries, contents);
     contents.set("mode", "zookeeper", "ZooKeeper's configuration");
   } else addProperties(first.text, place, options.isDeployed === true, contents);

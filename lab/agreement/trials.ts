@@ -64,7 +64,12 @@ export function scenarioOf({ settings, faults, rate, startMs, distant }: Generat
     kafka,
     timeouts,
     duration: `${lastEnd + timeoutsOf(settings).request}ms`,
-    cluster: { [mode === "kraft" ? "controllers" : "zookeeper"]: 1, brokers, config: broker },
+    cluster: {
+      [mode === "kraft" ? "controllers" : "zookeeper"]: 1,
+      brokers,
+      config: broker,
+      ...(distant && { racks: [] }),
+    },
     ...(distant !== undefined && {
       zones: {
         names: ["near", "far"],

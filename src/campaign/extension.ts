@@ -10,6 +10,7 @@ import type { TrialExtension } from "../trial/options.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { UsageError } from "../util/usage-error.ts";
 import type { CodeOwner, NamedCode } from "./code/named-code.ts";
+import type { GivenSettings, SettingsFilesRequest } from "./given-settings.ts";
 import type { RunCompared } from "./results/patch-difference.ts";
 import type { ScenarioSource } from "./scenario-source.ts";
 
@@ -17,6 +18,8 @@ import type { ScenarioSource } from "./scenario-source.ts";
 export interface Extension extends TrialExtension, CodeOwner {
   /** Derives a scenario if the argument names something else, such as a program. */
   findScenario?(argument: string, cwd: string): ScenarioSource | null;
+  /** Reads the files and folders of `--config`. */
+  readSettingsFiles?(request: SettingsFilesRequest): GivenSettings;
   /** Resolves the paths in a scenario file, and builds what they name. */
   prepareFile?(file: ScenarioFile): ScenarioFile;
   /** Returns notes that apply to every seed. */

@@ -43,7 +43,7 @@ export const KAFKA_HELP = "use the behavior and defaults of this Kafka release, 
 export const FAIL_ON_HELP = `also exit with 1 on: ${FAIL_ON_FORMS}`;
 export const JSON_HELP = "print JSON to stdout, and the text output to stderr";
 export const SET_HELP = "override a scenario field or Kafka setting; may be repeated";
-export const CONFIG_HELP = "apply a settings file: server.properties, Compose or Spring";
+export const CONFIG_HELP = "apply a settings file, such as server.properties, or a folder";
 export const VARIANT_HELP = "plant a known bug in the model (see trial list variants)";
 export const MODE_HELP = "use kraft or zookeeper instead of the scenario's mode";
 

@@ -3,15 +3,15 @@ import type { Extension } from "../campaign/extension.ts";
 import { parseSource, type ScenarioSource } from "../campaign/library.ts";
 import { type PreparedRequest, prepare, type TrialRequest } from "../campaign/trial-request.ts";
 import { VARIANT_FILES } from "../campaign/variants/variant-files.ts";
-import type { Override } from "../scenario/overrides.ts";
+import { ASSUMED, type Override } from "../scenario/overrides.ts";
 import type { ResolvedScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { withDescribedParts } from "../scenario/settings/described-parts.ts";
 import type { NamedProperty, PartitionProperty } from "../trial/steps/checks/snapshot.ts";
 import { findProperty } from "../trial/steps/checks/step-check.ts";
 import { isVariantPath } from "../trial/variant/names.ts";
 import type { LocatedVariant, Variant } from "../trial/variant/variant.ts";
 import { UsageError } from "../util/usage-error.ts";
-import { withDescribedParts } from "./described-parts.ts";
 import { type Demand, type Inquiry, type Job, UNAVAILABLE } from "./engine/inquiry.ts";
 import type { Host } from "./engine/subject.ts";
 import { availabilityInquiry, propertyInquiry } from "./partition/claim-inquiry.ts";
@@ -76,7 +76,7 @@ const DEFAULT_SOURCE: ScenarioSource = {
 };
 /** It is searched only if neither a scenario nor a settings file has a topic. */
 const INVENTED_TOPIC = { name: "orders" };
-/** A settings file describes the user's own cluster, whose default is Kafka's. */
+/** With settings files, their reader supplies the usual values. */
 const USUAL_MINIMUM: Override = { key: "min.insync.replicas", value: "2" };
 
 /** The first load of a file may compile it. */
@@ -191,7 +191,10 @@ export function scenarioOf(
     ({ replicationFactor }) => replicationFactor > 1,
   );
   const getsMinimum = !hasFile && isReplicated && !changesOnlyQuorums(variant);
-  const given = JSON.stringify([file.value, overrides]);
+  const given = JSON.stringify([file.value, overrides.filter(({ name }) => name !== ASSUMED)]);
+  const assumesMinimum =
+    getsMinimum ||
+    overrides.some(({ key, name }) => name === ASSUMED && key.endsWith(USUAL_MINIMUM.key));
   const defaults = [
     ...(getsMinimum ? [USUAL_MINIMUM] : []),
     ...(source === null ? fewestBrokers(plain) : []),
@@ -202,7 +205,7 @@ export function scenarioOf(
     isInvented: !hasFile && !overrides.some(({ key }) => key.endsWith("brokers")),
     assumed: [
       ...(isReplicated && !GIVES_REPLICAS.test(given) ? ["replicationFactor"] : []),
-      ...(getsMinimum && !given.includes(USUAL_MINIMUM.key) ? [USUAL_MINIMUM.key] : []),
+      ...(assumesMinimum && !given.includes(USUAL_MINIMUM.key) ? [USUAL_MINIMUM.key] : []),
     ],
   };
 }

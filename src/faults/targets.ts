@@ -55,7 +55,7 @@ export const TARGET_FORMS: string = [
   `${[...PARTITION_ROLES.map((role) => `${role}(orders-0)`), ...FUNCTIONS.map(exampleOf)].join(", ")}.`,
   "The last one is the coordinator of a consumer group. The transaction coordinator is",
   "leader(__transaction_state-0) if you set transaction.state.log.num.partitions to 1.",
-  "A rack has only brokers, and needs cluster.racks. A zone also has the quorum's servers and the clients,",
+  "A rack has only brokers, and needs cluster.racks or zones. A zone also has the quorum's servers and the clients,",
   "and needs the scenario's field zones.",
 ].join(" ");
 

@@ -33,7 +33,12 @@ export interface Override {
   readonly name?: string | undefined;
   /** A value that a file implies, such as a client library's default. It yields to explicit values. */
   readonly isDefault?: boolean | undefined;
+  /** The values of `--config` that it was read from, which may be folders. */
+  readonly config?: readonly string[] | undefined;
 }
+
+/** The `name` of an override whose value is only the usual one, because no file has any. */
+export const ASSUMED = "assumed";
 
 /** One step in a path: a field, or a list element by index, by `name`, or all of them. */
 type Step = string | number | typeof EACH | { readonly named: string };
@@ -201,6 +206,7 @@ export function missingPart(root: { readonly [key: string]: unknown }, path: rea
   const list = root[String(top)] ?? [];
   if (!Array.isArray(list)) return null;
   if (element === EACH) return list.length === 0 ? String(top) : null;
+  if (typeof element === "number" && element >= list.length) return `${String(top)}[${element}]`;
   if (top !== "topics" || typeof element !== "object") return null;
   return list.some((one) => nameOf(one) === element.named) ? null : `topic ${element.named}`;
 }

@@ -26,6 +26,7 @@ import {
 } from "./cluster/kafka-release.ts";
 import { inItsMode, type Mode, modeOf, withoutZooKeeper } from "./cluster/mode.ts";
 import { withTopicDefaults } from "./cluster/topic-defaults.ts";
+import { withRacksOfZones, withUnknownZones } from "./cluster/zones.ts";
 import { inZooKeeperForm } from "./cluster/zookeeper-form.ts";
 import { expectationsFor } from "./expectations.ts";
 import { withExpectedStatus } from "./expected-status.ts";
@@ -46,6 +47,7 @@ import type { ScenarioFile } from "./scenario-file.ts";
 import { nameFromFile } from "./scenario-name.ts";
 import { type ParsedScenario, scenarioSchema } from "./schema/scenario-schema.ts";
 import { type Complaint, complaintsOf } from "./schema/schema-message.ts";
+import { withPartsOfFiles } from "./settings/described-parts.ts";
 import { type SettledScenario, settleSettings } from "./settings/places.ts";
 import {
   fitInternalTopics,
@@ -55,6 +57,7 @@ import {
   withCommitPolicies,
   withFlushIntervals,
   yieldToFiles,
+  yieldToLayout,
   yieldToRelease,
   yieldToVoterChanges,
 } from "./settings/precedence.ts";
@@ -117,7 +120,8 @@ export function resolveScenario(
   variant: string | null = null,
 ): ResolvedScenario {
   const draw = { streams: new RandomStreams(seed), drawn: [] };
-  const focused = withFocus(withCell(file, overrides, variant, draw), overrides, variant, draw);
+  const whole = withPartsOfFiles(file, overrides);
+  const focused = withFocus(withCell(whole, overrides, variant, draw), overrides, variant, draw);
   try {
     return resolveFocused(focused, { file, seed, overrides, notes, variant, draw });
   } catch (error) {
@@ -190,7 +194,7 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   );
 
   const base = isShipped ? yieldToFiles(settled.value, changes) : settled.value;
-  const applied = yieldToVoterChanges(base, changes, left);
+  const applied = yieldToVoterChanges(base, yieldToLayout(base, changes), left);
   const concerned = withConcerned(applyOverrides(base, applied, left), seed, variant);
   const value = withNeededSettings(
     drawValues(concerned, streams, drawn),
@@ -208,7 +212,8 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   const result = scenarioSchema.safeParse(resolved, { jitless: true });
   if (!result.success) throw refuse(complaintsOf(result.error.issues, resolved));
   left.push(...hiddenSettings(result.data, changes, isShipped));
-  const parsed = withoutEmptyWorkloads(result.data);
+  const loaded = withoutEmptyWorkloads(result.data);
+  const parsed = "zones" in file.value ? withRacksOfZones(loaded) : loaded;
   const played = rounds === undefined ? parsed : withRounds(parsed, rounds, left);
   const used = withCommitPolicies(played, changes, left);
   const whole = withChangelog(fitInternalTopics(withFlushIntervals(used), changes, left));
@@ -230,7 +235,7 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   const extended = withExtras(whole, { ...origin, ...draw, notes: left });
   const leveled = isReal ? withFeatureLevels(extended, kafka, isWritten) : extended;
   const searched = withCrash(withRolloutFaults(leveled, streams, drawn), seed, drawn);
-  const scenario = withMaintenance(underLoad(searched), streams, drawn);
+  const scenario = withUnknownZones(withMaintenance(underLoad(searched), streams, drawn));
   const isElsewhere = isShipped && meant !== own;
   const expected = expectationsFor(writtenOf(resolved, scenario.expect), isElsewhere);
   const input = { isShipped, written: writtenInput(parsed, file, drawn, value as Fields) };

@@ -19,11 +19,7 @@ import type { Io } from "../../../src/cli/io.ts";
 import { jsonLine } from "../../../src/cli/json.ts";
 import { readWorkers } from "../../../src/cli/options.ts";
 import { outputOf } from "../../../src/cli/output.ts";
-import {
-  readSettingsOptions,
-  type SettingsOptions,
-} from "../../../src/cli/request/settings-option.ts";
-import { runningLibrary } from "../../../src/scenario/clients/library-overrides.ts";
+import { flagOverrides, type SettingsOptions } from "../../../src/cli/request/settings-option.ts";
 import { isWarning, settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
 import { conditionsIn } from "../../../src/trial/failure/requirements.ts";
 import { reportHtml } from "../../../src/ui/report/files/html-report.ts";
@@ -31,17 +27,16 @@ import { commandLines } from "../../../src/ui/report/terminal/commands.ts";
 import { settingLines } from "../../../src/ui/report/terminal/setting-lines.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { LIBRARY_NAMES, type LibraryName } from "../../settings-files/clients/client-libraries.ts";
-import type { Context } from "../../settings-files/contents.ts";
+import type { Readings } from "../../settings-files/system/readings.ts";
+import type { Given } from "../../settings-files/system/unknowns.ts";
 import { type Audit, requireRunnable, runAudit } from "../audit.ts";
 import { TRADE_OFFS } from "../changes.ts";
 import { decideAudit, type Question } from "../decision.ts";
 import { otherSources, type Run } from "../impact.ts";
 import { INCIDENTS } from "../incidents.ts";
-import { assemble, type Given } from "../reading/assemble.ts";
+import { assemble } from "../reading/assemble.ts";
 import { boundsOf } from "../reading/bounds.ts";
-import { readFiles } from "../reading/files.ts";
 import { withPossibleTopics } from "../reading/possible-topics.ts";
-import type { Readings } from "../reading/readings.ts";
 import { stepFor } from "../reading/settling.ts";
 import { auditLines, readingLines } from "../screens/audit-lines.ts";
 import { auditReport, withDecision } from "../screens/audit-report.ts";
@@ -58,11 +53,11 @@ import { type AuditReading, auditReading, systemReport } from "../screens/audit-
 import { toolCommands } from "../state/tool-commands.ts";
 import type { System } from "../system.ts";
 import { scenarioText } from "../trials.ts";
-import { auditDiskAt } from "./audit-disk.ts";
-import { DEFAULT_PAGE, DEFAULT_SEEDS, INCIDENT_SCENARIO, SNAPSHOT } from "./audit-outputs.ts";
-import { type LiveOptions, readLiveCluster } from "./live-cluster.ts";
+import { readInputs } from "./audit-inputs.ts";
+import { DEFAULT_PAGE, DEFAULT_SEEDS, INCIDENT_SCENARIO } from "./audit-outputs.ts";
+import type { LiveOptions } from "./live-cluster.ts";
 
-export interface AuditCommandOptions extends Omit<SettingsOptions, "config">, LiveOptions {
+export interface AuditCommandOptions extends SettingsOptions, LiveOptions {
   readonly seeds?: string;
   readonly client?: string;
   readonly workers?: string;
@@ -86,10 +81,8 @@ export async function auditCommandLine(
   checkFlags(options);
   const range = readSeeds(options);
   const workers = readWorkers(options.workers) ?? availableParallelism();
-  const { overrides } = readSettingsOptions(options, io);
-  const { files, readings } = await readInputs(paths, options, io, {
-    library: runningLibrary(overrides),
-  });
+  const overrides = flagOverrides(options);
+  const { files, readings } = await readInputs(paths, options, overrides, io);
   const given = { overrides, library: readLibrary(options.client) };
   const read = readSystem(readings, given, options, io);
   requireRunnable(read, INCIDENTS, files.join(", "), io.extensions);
@@ -222,21 +215,6 @@ function printReading(
       ...settingLines(notes.filter((note) => !isWarning(note) && note.key === null)),
     ]);
   else say(briefReading(reading, SCREEN_LINES - heightOf(opening)));
-}
-
-/** The snapshot is saved first, so that it exists even if the audit rejects it. */
-async function readInputs(
-  paths: readonly string[],
-  options: AuditCommandOptions,
-  io: Io,
-  context: Context,
-): Promise<{ files: readonly string[]; readings: Readings }> {
-  const live = await readLiveCluster(options, io.cwd);
-  const files = live === undefined ? paths : [...paths, live.file];
-  if (files.length === 0) throw new UsageError("expected files, a folder or --bootstrap-server");
-  const { snapshot } = options;
-  if (live && snapshot !== undefined) io.outputs.tryWrite(snapshot, live.text, SNAPSHOT);
-  return { files, readings: readFiles(files, { ...auditDiskAt(io.cwd, live), context }) };
 }
 
 function readLibrary(name: string | undefined): LibraryName | undefined {

@@ -1,9 +1,10 @@
-/** Registers `trial audit`, and lends its reader to `trial explore`. Both are imported on demand. */
+/** Registers `trial audit`, which is imported on demand. */
 
 import type { CliExtension } from "../../../src/cli/extension.ts";
 import { allowKnownBugsOption } from "../../../src/cli/known-bugs-option.ts";
 import { OutputOption, reportOption } from "../../../src/cli/output-flags.ts";
 import {
+  CONFIG_HELP,
   FAIL_ON_HELP,
   JSON_HELP,
   KAFKA_HELP,
@@ -19,17 +20,13 @@ import { DEFAULT_PAGE, DEFAULT_SEEDS, SNAPSHOT } from "./audit-outputs.ts";
 
 export const AUDIT_CLI: CliExtension = {
   register,
-  async readSystemFiles(request) {
-    const { readSystemFiles } = await import("./system-files.ts");
-    return readSystemFiles(request);
-  },
 };
 
 const AUDIT_LISTING: Listing = {
   details:
     "Reads your running cluster or the files that configure it, and the files of your clients. It then runs common incidents against a model of that system. It reports what each incident loses and how long it stops your clients, and recommends one configuration.",
   takes: [
-    "Settings files, such as server.properties, Compose files, Helm values or a snapshot, or folders to search for them",
+    "Settings files, such as server.properties, Compose files, Helm values or a snapshot, or folders to search for them. One file may be a scenario",
   ],
   page: "audit.md",
   group: "Your own system:",
@@ -66,6 +63,7 @@ function register({ command, end, io }: Registrar): void {
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
     .addOption(repeated("--set <key=value>", SET_HELP))
+    .addOption(repeated("--config <file>", CONFIG_HELP))
     .option(
       "--client <library>",
       "give the model's clients the defaults of librdkafka, kafkajs, kafka-python-2, aiokafka or sarama",

@@ -1,8 +1,8 @@
 /** Tests that no resource or service drops out, and that each unknown value can be settled as printed. */
 import { expect, test } from "vitest";
+import { readFiles } from "../../settings-files/system/files.ts";
 import { memoryDisk, systemIn } from "../testing/memory-disk.ts";
 import { boundsOf } from "./bounds.ts";
-import { readFiles } from "./files.ts";
 import { settlingSteps } from "./settling.ts";
 
 const CLUSTER = "services:\n  k: { image: apache/kafka:4.1.0 }\n";

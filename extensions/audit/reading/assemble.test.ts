@@ -1,8 +1,8 @@
 /** Tests how the files of an audit add up to one system. */
 import { describe, expect, test } from "vitest";
 import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { readFiles } from "../../settings-files/system/files.ts";
 import { type Files, memoryDisk, systemIn } from "../testing/memory-disk.ts";
-import { readFiles } from "./files.ts";
 
 const MIN_ISR = "min.insync.replicas";
 
@@ -83,7 +83,7 @@ describe("clients", () => {
     const { defaults, consumers } = read({
       "c.properties": "group.id=billing\ngroup.instance.id=host-1",
     });
-    expect(defaults).toContain(`--kafka 4.4 --set ${MIN_ISR}=2 --set brokers=3`);
+    expect(defaults).toContain(`--kafka 3.9 --set ${MIN_ISR}=2 --set brokers=3`);
     expect(consumers[0].fields).toMatchObject({
       group: "billing",
       static: true,

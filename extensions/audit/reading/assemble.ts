@@ -3,7 +3,7 @@
  * usual value, which is listed as an assumption.
  */
 
-import { MIN_ISR } from "../../../src/advice/settings.ts";
+import { COPIES, MIN_ISR } from "../../../src/advice/settings.ts";
 import { formatControlPlane } from "../../../src/analysis/summary/format-cluster.ts";
 import { formatClients } from "../../../src/scenario/clients/format-clients.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
@@ -14,79 +14,50 @@ import { settingOf } from "../../../src/scenario/settings/names/spelling.ts";
 import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { distinctBy, groupBy } from "../../../src/util/group-by.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
-import type { LibraryName } from "../../settings-files/clients/client-libraries.ts";
-import {
-  type Deployment,
-  RACKS_NOTE,
-  STORAGE_NOTE,
-  USUAL_ZONES,
-} from "../../settings-files/deployment.ts";
-import { DEPLOYMENT_FORMATS } from "../../settings-files/formats.ts";
+import { RACKS_NOTE, STORAGE_NOTE } from "../../settings-files/deployment.ts";
 import { MACHINES_NOTE } from "../../settings-files/hosts.ts";
-import { brokersOf, prevailing } from "../../settings-files/node-settings.ts";
-import { BROKER_SETTINGS } from "../../settings-files/unknown.ts";
-import { type Guess, hasTransactions, type System, transactionLogOf } from "../system.ts";
-import { LOAD_START } from "../timing.ts";
-import { filesOf, isCluster, isOfZooKeeper } from "./choice.ts";
+import { brokersOf } from "../../settings-files/node-settings.ts";
 import {
-  clientsIn,
   type DescribedClient,
   groupOf,
-  overridesOf,
   withOwnMembers,
-} from "./clients.ts";
+} from "../../settings-files/system/clients.ts";
+import type { Guess } from "../../settings-files/system/guess.ts";
+import { withOlderProducers } from "../../settings-files/system/older-producers.ts";
+import {
+  inForce,
+  type Parts,
+  partsOf,
+  warnOfDisagreements,
+} from "../../settings-files/system/parts.ts";
+import type { Reading, Readings } from "../../settings-files/system/readings.ts";
+import { Remarks } from "../../settings-files/system/remarks.ts";
+import { ASSUMED_TOPIC } from "../../settings-files/system/topics.ts";
+import { type Given, shortName, withReadings } from "../../settings-files/system/unknowns.ts";
+import {
+  DEFAULT_FACTOR,
+  givesFactor,
+  lacksFactor,
+  takesDefaultFactor,
+  usualValues,
+} from "../../settings-files/system/usual-values.ts";
+import { hasTransactions, type System, transactionLogOf } from "../system.ts";
+import { LOAD_START } from "../timing.ts";
 import { withMachines } from "./machines.ts";
-import { addUpNodes, impliedRelease, type Nodes, nodeFilesOf, placeNodes } from "./nodes.ts";
-import { withOlderProducers } from "./older-producers.ts";
-import type { Reading, Readings } from "./readings.ts";
-import { Remarks } from "./remarks.ts";
-import { ASSUMED_TOPIC, addUpTopics, fieldOf, type Topics, topicsOf } from "./topics.ts";
-import { type SafeLimits, shortName, withReadings } from "./unknowns.ts";
-
-/** The values that the command line adds to the files. */
-export interface Given {
-  readonly overrides: readonly Override[];
-  readonly library?: LibraryName | undefined;
-  /** Selects the safe reading of unknown settings, instead of the unsafe one. */
-  readonly safe?: SafeLimits;
-}
+import { nodeFilesOf, placeNodes } from "./placement.ts";
+import { topicsOf } from "./topics.ts";
 
 /** Records per second. */
 const RATE = 10;
-const USUAL_BROKERS = 3;
-const USUAL_PARTITIONS = 3;
 const GENERATED = "the audited system";
-const DEPLOYING_FORMATS = [...DEPLOYMENT_FORMATS, "snapshot"];
-export const DEFAULT_FACTOR = "default.replication.factor";
-const DESCRIBES_BROKERS =
-  /^(mode|cluster\.(brokers|controllers|zookeeper|config\.auto\.create\.topics\.enable))$/;
-
-export interface Parts {
-  /** The names of the files, for messages. */
-  readonly from: string;
-  /** Everything that a scenario for the system is built from, with the command line last. */
-  readonly overrides: readonly Override[];
-  readonly topics: Topics;
-  readonly producers: readonly DescribedClient[];
-  readonly consumers: readonly DescribedClient[];
-  readonly brokersNeeded: number;
-  /** The files in which a running cluster describes itself. */
-  readonly reports: readonly string[];
-  readonly deployment: Deployment;
-  /** True if the files describe the brokers, and not only a few of their settings. */
-  readonly hasBrokers: boolean;
-  /** True if they are of a kind that decides the release and the number of nodes. */
-  readonly deploysNodes: boolean;
-}
-
 /** Throws ScenarioError if the files describe an impossible cluster. */
 export function assemble(files: Omit<Readings, "skipped">, given: Given): System {
   const remarks = new Remarks();
 
   const readings = withReadings(files, given, remarks);
-  const { parts, nodes, ofCluster, stated, knowsBrokers } = partsOf(readings, given, remarks);
+  const { parts, nodes, ofCluster, stated } = partsOf(readings, given, remarks);
   const { from, topics, producers, consumers, deployment } = parts;
-  const { scenario, notes: left } = resolve(parts, knowsBrokers, remarks);
+  const { scenario, notes: left } = resolve(parts, remarks);
   const zoned = placeNodes(scenario.cluster, nodes.pools, deployment, topics.brokerIds, remarks);
   const placement = withMachines(zoned, nodes.pools, readings, remarks);
   const { ids: _, ...placed } = placement;
@@ -174,89 +145,21 @@ function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remar
     throw new UsageError(`--set ${ignored.key}: does not apply, because each incident has its own`);
 }
 
-/** Files that describe no broker say nothing about racks, so they are not blamed for having none. */
-function deploymentOf(readings: readonly Reading[], hasBrokers: boolean): Deployment {
-  const usual = hasBrokers ? {} : { zones: USUAL_ZONES };
-  return Object.assign(usual, ...readings.map(({ deployment }) => deployment));
-}
-
-/** Settles each broker setting on which the nodes' files differ, in whichever order they come. */
-function agreed(
-  overrides: readonly Override[],
-  readings: readonly Reading[],
-  remarks: Remarks,
-): Override[] {
-  const ofBrokers = readings.flatMap(({ pools, source }) =>
-    source.format === "properties" && pools[0]?.roles.includes("broker") ? pools[0].from : [],
-  );
-  const isOfBroker = ({ from = "", key, isDefault }: Override): boolean =>
-    ofBrokers.includes(from) && key.startsWith("cluster.config.") && !isDefault;
-  const winners = [...groupBy(overrides.filter(isOfBroker), ({ key }) => key)].map(([key, own]) => {
-    const setting = key.replace("cluster.config.", "");
-    const winner = prevailing(
-      setting,
-      own.toSorted((a, b) => (a.value < b.value ? -1 : 1)),
-    );
-    const lacking = ofBrokers.filter((file) => !own.some(({ from }) => from === file));
-    if (lacking.length > 0 && setting === MIN_ISR) {
-      remarks.warn(
-        `${setting}=${winner.value} is not set in ${lacking.join(", ")}, so Kafka's default of 1 applies to all nodes in this audit`,
-      );
-      return { key, value: "1", from: lacking[0], name: "Kafka's default" };
-    }
-    if (lacking.length > 0 && setting !== "log.dirs") {
-      const from = lacking.join(", ");
-      const text = `${setting}=${winner.value} is not set in ${from}, but applies to all nodes in this audit`;
-      if (BROKER_SETTINGS.keys.includes(key))
-        remarks.doubt(text, `set ${setting} in the file of every broker`, from, false);
-      else remarks.warn(text);
-    }
-    return winner;
-  });
-  const settled = [...overrides.filter((one) => !winners.includes(one)), ...winners];
-  warnOfDisagreements(settled, remarks);
-  return settled;
-}
-
-/** Warns about a setting that two files set differently. The last one wins. */
-function warnOfDisagreements(overrides: readonly Override[], remarks: Remarks): void {
-  const explicit = overrides.filter(({ isDefault }) => !isDefault);
-  const last = new Map(explicit.map((one) => [one.key, one]));
-  for (const { key, value, from, name = key } of explicit) {
-    const winner = last.get(key) as Override;
-    if (winner.value === value || winner.from === from || key.endsWith("log.dirs")) continue;
-    remarks.warn(`${name}=${value} in ${from} is overridden: ${winner.from} has ${winner.value}`);
-  }
-}
-
 /** Validates the parts as one scenario, which also fills in the defaults of its release. */
-function resolve(parts: Parts, knowsBrokers: boolean, remarks: Remarks) {
-  const { overrides, topics, producers, consumers, brokersNeeded } = parts;
+function resolve(parts: Parts, remarks: Remarks) {
+  const { overrides, topics, producers, consumers } = parts;
   const has = (pattern: RegExp): boolean => overrides.some(({ key }) => pattern.test(key));
-  const isSized = has(/^(cluster\.)?brokers$/);
-  const config: { [key: string]: number } = {};
-  if (!knowsBrokers && !has(/min\.insync\.replicas$/)) {
-    config[MIN_ISR] = 2;
-    remarks.takeDefault(`--set ${MIN_ISR}=2`);
-  }
+  const { brokers, partitions, config, isAutomatic } = usualValues(parts);
+  if (MIN_ISR in config) remarks.takeDefault(`--set ${MIN_ISR}=${config[MIN_ISR]}`);
+  if (takesDefaultFactor(parts)) remarks.assume(`Kafka's default ${DEFAULT_FACTOR}=1`);
   const models = topics.described.filter(({ name, like }) => name === like);
-  const [isOpen, hasFactor] = [lacksFactor(topics), givesFactor(overrides)];
-  if (takesDefaultFactor(parts)) {
-    config[DEFAULT_FACTOR] = 1;
-    remarks.assume(`Kafka's default ${DEFAULT_FACTOR}=1`);
-  }
-  const isAutomatic = models.length === 0 && !hasFactor && createsTopics(parts);
-  if (isAutomatic) config[DEFAULT_FACTOR] = 1;
-  const perZone = parts.deployment.isManaged ? (parts.deployment.zones ?? 1) : 1;
-  const brokers = Math.ceil(Math.max(USUAL_BROKERS, brokersNeeded) / perZone) * perZone;
+  const [isOpen, hasFactor] = [topics.described.some(lacksFactor), givesFactor(overrides)];
   const names = models.length > 0 ? models.map(({ name }) => name) : [ASSUMED_TOPIC];
   const written = {
     name: "audit",
     description: GENERATED,
-    cluster: { ...(!isSized && { brokers }), config },
-    topics: names.map((name) =>
-      has(/num\.partitions$/) ? { name } : { name, partitions: USUAL_PARTITIONS },
-    ),
+    cluster: { brokers, config },
+    topics: names.map((name) => ({ name, partitions })),
     producers: producers.map(() => ({
       rate: RATE,
       start: `${LOAD_START}s`,
@@ -266,7 +169,7 @@ function resolve(parts: Parts, knowsBrokers: boolean, remarks: Remarks) {
   };
   const { scenario, notes = [] } = resolvedAsReported(written, parts, remarks);
   const { cluster } = scenario;
-  if (!isSized) takeUsualCount("brokers", cluster.brokers, parts, remarks);
+  if (brokers !== undefined) takeUsualCount("brokers", cluster.brokers, parts, remarks);
   if (!has(/^(cluster\.)?(zookeeper|controllers)$/)) {
     const kind = cluster.zookeeper > 0 ? "zookeeper" : "controllers";
     // A provider runs the quorum, and does not say how.
@@ -276,31 +179,13 @@ function resolve(parts: Parts, knowsBrokers: boolean, remarks: Remarks) {
   const how = isAutomatic ? `, created automatically with Kafka's default ${DEFAULT_FACTOR}=1` : "";
   if (models.length === 0) remarks.assume(`a topic named ${ASSUMED_TOPIC}${how}`);
   if ((isOpen || models.length === 0) && !hasFactor && !(DEFAULT_FACTOR in config)) {
-    const factor = `replicationFactor=${Math.min(USUAL_BROKERS, cluster.brokers)}`;
+    const factor = `replicationFactor=${Math.min(COPIES, cluster.brokers)}`;
     if (parts.reports.length > 0 && models.length === 0)
       remarks.assume(`${factor} for it, because the cluster lists no topic for clients`);
     else remarks.takeDefault(`--set ${factor}`);
   }
   assumeDefaults(scenario, parts, remarks);
   return { scenario, notes };
-}
-
-function lacksFactor({ described }: Topics): boolean {
-  return described.some(
-    ({ origins }) => !origins.some((one) => fieldOf(one) === "replicationFactor"),
-  );
-}
-
-function givesFactor(overrides: readonly Override[]): boolean {
-  return overrides.some(({ key }) =>
-    /^(topics\[\*\]\.)?replicationFactor$|default\.replication\.factor$/.test(key),
-  );
-}
-
-/** If the files describe both brokers and topics, a missing replication factor is Kafka's default. */
-export function takesDefaultFactor({ topics, overrides }: Parts): boolean {
-  const hasBrokers = overrides.some(({ key, from }) => key === "cluster.brokers" && from);
-  return hasBrokers && lacksFactor(topics) && !givesFactor(overrides);
 }
 
 function takeUsualCount(
@@ -328,14 +213,6 @@ function distinctGuesses(guesses: readonly Guess[]): Guess[] {
     ({ key, from }) => !from && !located.some((guess) => guess.key === key),
   );
   return distinctBy([...located, ...others], (guess) => JSON.stringify(guess));
-}
-
-/** True if the brokers create a topic on its first use, and such a topic would accept writes. */
-function createsTopics({ overrides, deployment, hasBrokers }: Parts): boolean {
-  const given = (setting: string): string | undefined =>
-    inForce(overrides).findLast(({ key }) => shortName(key) === setting)?.value;
-  const isOn = given("auto.create.topics.enable") !== "false";
-  return hasBrokers && !deployment.isManaged && isOn && Number(given(MIN_ISR) ?? 1) <= 1;
 }
 
 /** Moves a problem with too many replicas to the line that asks for them. */
@@ -424,17 +301,6 @@ function assumeDefaults(
   if (open.length > 0) remarks.assume(`${library}'s defaults for the ${open.join(" and ")}`);
 }
 
-/** Returns the override that decides each key: the last explicit one, or else the first default. */
-export function inForce(overrides: readonly Override[]): Override[] {
-  const winners = new Map<string, Override>();
-  for (const one of overrides)
-    if (!one.isDefault || !winners.has(one.key)) winners.set(one.key, one);
-  // `--set` takes a bare name.
-  return [...winners.values()].filter(
-    ({ key }) => key === shortName(key) || !winners.has(shortName(key)),
-  );
-}
-
 /** True for a note about something that only other commands do not apply, or that is an assumption here. */
 function isAccountedFor(
   { name, warning, overriddenBy }: SettingNote,
@@ -446,79 +312,4 @@ function isAccountedFor(
     (name === "num.partitions" && overriddenBy === "topic") ||
     (isRackAware && warning === undefined && settingOf(name) === "broker.rack")
   );
-}
-
-/** The ensemble that the brokers connect to says nothing about their number or release. */
-function deploymentsAmong(readings: readonly Reading[]): Reading[] {
-  const isConnected = readings.some(({ deployment }) => deployment.zookeeperHosts);
-  return readings
-    .filter((one) => DEPLOYING_FORMATS.includes(one.source.format) && isCluster(one))
-    .filter(
-      ({ deployment, pools }) =>
-        !(isConnected && deployment.zookeeperServers && pools.length === 0),
-    );
-}
-
-export function partsOf(
-  readings: readonly Reading[],
-  given: Given,
-  remarks: Remarks,
-): {
-  parts: Parts;
-  nodes: Nodes;
-  ofCluster: Override[];
-  stated: Override[];
-  knowsBrokers: boolean;
-} {
-  const from = [...new Set(readings.map(({ source }) => source.files[0].file))].join(", ");
-  const topics = addUpTopics(readings, given.overrides);
-  const factors = [...readings.flatMap(({ overrides }) => overrides), ...given.overrides]
-    .filter(({ key }) => /replication\.?factor$/i.test(key))
-    .map(({ value }) => Number(value) || 0);
-  const widest = Math.max(0, ...new Set(factors));
-  const nodes = addUpNodes(readings, widest, remarks);
-  const ofEnsemble = readings.filter(isOfZooKeeper).flatMap(({ overrides }) => overrides);
-  const ofBrokers = nodes.overrides.filter((override) => !ofEnsemble.includes(override));
-  const deployment = deploymentOf(readings, ofBrokers.length + nodes.pools.length > 0);
-  const ofCluster = agreed(nodes.overrides, readings, remarks);
-  const producers = clientsIn(readings, "producers", given.library);
-  const consumers = clientsIn(readings, "consumers", given.library);
-  const stated = [
-    ...ofCluster,
-    ...topics.overrides,
-    ...overridesOf(producers),
-    ...overridesOf(consumers),
-  ];
-  const deployments = deploymentsAmong(readings);
-  const deploysNodes = deployments.length > 0;
-  const hasRelease = deployments.some(({ source }) => source.format !== "ansible");
-  const implied = impliedRelease(
-    [...stated, ...given.overrides],
-    deployment,
-    from,
-    hasRelease,
-    remarks,
-  );
-  // `implied` has replaced the release that a file only suggests.
-  const isKept = ({ key, isDefault }: Override): boolean => key !== "kafka" || !isDefault;
-  const overrides = [...implied, ...stated.filter(isKept), ...given.overrides];
-  const brokersNeeded = Math.max(widest, topics.brokerIds.length);
-  const knowsBrokers = ofBrokers.length + nodes.pools.length + topics.overrides.length > 0;
-  const hasBrokers =
-    nodes.pools.length > 0 || ofBrokers.some(({ key }) => DESCRIBES_BROKERS.test(key));
-  const parts = {
-    from,
-    overrides,
-    topics,
-    producers,
-    consumers,
-    brokersNeeded,
-    deployment,
-    hasBrokers,
-    deploysNodes,
-    reports: readings
-      .filter(({ source }) => ["snapshot", "topic description"].includes(source.format))
-      .flatMap(filesOf),
-  };
-  return { parts, nodes, ofCluster: ofCluster.filter(isKept), stated, knowsBrokers };
 }

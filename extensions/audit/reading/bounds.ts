@@ -1,8 +1,9 @@
 /** Assembles a system twice, under the safe and the unsafe reading of its unknown values. */
 import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
+import type { Readings } from "../../settings-files/system/readings.ts";
+import type { Given } from "../../settings-files/system/unknowns.ts";
 import type { System } from "../system.ts";
-import { assemble, type Given } from "./assemble.ts";
-import type { Readings } from "./readings.ts";
+import { assemble } from "./assemble.ts";
 
 /** Both are the same object if no value has two readings. */
 export interface Bounds {

@@ -3,9 +3,9 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
+import { readFiles } from "../../settings-files/system/files.ts";
 import { memoryDisk, systemIn } from "../testing/memory-disk.ts";
 import { assemble } from "./assemble.ts";
-import { readFiles } from "./files.ts";
 
 const FRAMEWORKS = {
   Quarkus: (name, acks, isOn) => [

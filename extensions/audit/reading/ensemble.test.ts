@@ -572,9 +572,9 @@ test.each([
 );
 
 test.each([
-  ["zookeeper", "", "zookeeper", "3.9"],
-  ["dev", "", "controllers", "4.4"],
-  ["zookeeper", "process.roles=broker", "controllers", "4.4"],
+  ["zookeeper", "", "1 zookeeper", "3.9"],
+  ["dev", "", "3 zookeeper", "3.9"],
+  ["zookeeper", "process.roles=broker", "3 controllers", "4.4"],
 ])(
   "a deployment of ZooKeeper in %s is the only evidence for brokers with '%s'",
   (folder, line, kind, kafka) => {
@@ -586,6 +586,6 @@ test.each([
       },
       ["."],
     );
-    expect([system.quorum.kind, system.kafka]).toEqual([kind, kafka]);
+    expect([`${system.quorum.size} ${system.quorum.kind}`, system.kafka]).toEqual([kind, kafka]);
   },
 );

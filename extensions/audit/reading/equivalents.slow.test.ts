@@ -1,10 +1,10 @@
 /** Varies how a system is written, and compares what is read with what the variation implies. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { readFiles } from "../../settings-files/system/files.ts";
 import { exposuresOf } from "../state/exposure.ts";
 import { memoryDisk, systemIn } from "../testing/memory-disk.ts";
 import { snapshotOf, topicOf } from "../testing/snapshots.ts";
-import { readFiles } from "./files.ts";
 
 function compose(command, changes = {}, release = "4.1.0") {
   const brokers = [1, 2, 3].map((id) => [

@@ -1,8 +1,8 @@
 /** What an audit takes from a folder that has several deployments, files that settle a default, and much else. */
 import { describe, expect, test } from "vitest";
 import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { readFiles } from "../../settings-files/system/files.ts";
 import { memoryDisk, systemIn } from "../testing/memory-disk.ts";
-import { readFiles } from "./files.ts";
 
 const resources = (...all: object[]) => all.map((one) => `---\n${yamlOf(one)}`).join("");
 const yamlOf = (fields: object) =>

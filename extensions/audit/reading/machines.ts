@@ -4,10 +4,10 @@ import { plural } from "../../../src/util/numbers.ts";
 import { type Address, isSameHost, LOCALHOST, type Server } from "../../settings-files/hosts.ts";
 import { brokersOf } from "../../settings-files/node-settings.ts";
 import type { Pool } from "../../settings-files/pools.ts";
+import type { Reading } from "../../settings-files/system/readings.ts";
+import type { Remarks } from "../../settings-files/system/remarks.ts";
 import { machinesOf } from "../machines.ts";
-import type { Placement } from "./nodes.ts";
-import type { Reading } from "./readings.ts";
-import type { Remarks } from "./remarks.ts";
+import type { Placement } from "./placement.ts";
 
 type Host = string | undefined;
 

@@ -1,9 +1,9 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the inputs have variables of Compose and Spring.
 /** Tests that an audit takes each value from the right file, and says which file that is. */
 import { expect, test } from "vitest";
+import { readFiles } from "../../settings-files/system/files.ts";
 import { auditReading } from "../screens/audit-system.ts";
 import { memoryDisk, systemIn } from "../testing/memory-disk.ts";
-import { readFiles } from "./files.ts";
 
 function read(files) {
   const system = systemIn(files, ["."]);

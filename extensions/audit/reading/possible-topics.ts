@@ -1,8 +1,9 @@
 /** Finds what is left of a system without the topics that have more replicas than it has brokers. */
 import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
-import { assemble, type Given } from "./assemble.ts";
+import type { Readings } from "../../settings-files/system/readings.ts";
+import type { Given } from "../../settings-files/system/unknowns.ts";
+import { assemble } from "./assemble.ts";
 import { type Bounds, boundsOf } from "./bounds.ts";
-import type { Readings } from "./readings.ts";
 
 /** `error` is what `assemble` threw. Returns null if it has other causes too, or if no topic is left. */
 export function withPossibleTopics(error: unknown, files: Readings, given: Given): Bounds | null {

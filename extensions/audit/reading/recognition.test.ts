@@ -1,8 +1,8 @@
 /** Tests that an audit finds the real cluster and its clients among the other files of a repository. */
 import { describe, expect, test } from "vitest";
 import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { readFiles } from "../../settings-files/system/files.ts";
 import { memoryDisk, systemIn } from "../testing/memory-disk.ts";
-import { readFiles } from "./files.ts";
 
 const compose = (count, variables = "") =>
   `services: { k: { image: apache/kafka, scale: ${count}, environment: [KAFKA_LISTENERS=x, ${variables}] } }`;

@@ -1,8 +1,8 @@
 /** Which workloads, nodes and Terraform resources an audit takes for one cluster. */
 import { describe, expect, test } from "vitest";
 import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { readFiles } from "../../settings-files/system/files.ts";
 import { memoryDisk, systemIn } from "../testing/memory-disk.ts";
-import { readFiles } from "./files.ts";
 
 const warningsOf = (system) => settingWarnings(system.notes).join("\n");
 const remediesOf = (system) => system.notes.flatMap(({ unknown }) => unknown?.remedy ?? []).join();

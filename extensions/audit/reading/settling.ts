@@ -2,11 +2,11 @@
 import { shellWord } from "../../../src/campaign/shell-word.ts";
 import { TRIAL_COMMAND } from "../../../src/util/trial-command.ts";
 import { folderOf } from "../../settings-files/contents.ts";
-import type { Guess } from "../system.ts";
-import { filesOf } from "./choice.ts";
-import { isKustomization } from "./kustomize.ts";
-import type { Readings } from "./readings.ts";
-import { shortName } from "./unknowns.ts";
+import { filesOf } from "../../settings-files/system/choice.ts";
+import type { Guess } from "../../settings-files/system/guess.ts";
+import { isKustomization } from "../../settings-files/system/kustomize.ts";
+import type { Readings } from "../../settings-files/system/readings.ts";
+import { shortName } from "../../settings-files/system/unknowns.ts";
 
 const LIVE = `${TRIAL_COMMAND} audit --bootstrap-server HOST:PORT`;
 const RENDERED = `> rendered.yaml && ${TRIAL_COMMAND} audit rendered.yaml`;

@@ -7,15 +7,19 @@ import { questionsOf } from "../../../src/explore/partition/question.ts";
 import { scenarioDoubts } from "../../../src/explore/partition/reach.ts";
 import { scenarioOf } from "../../../src/explore/plan.ts";
 import { sized } from "../../../src/util/testing/samples.ts";
+import { readFiles } from "../../settings-files/system/files.ts";
+import { statedSettings } from "../../settings-files/system/stated-settings.ts";
 import { plainSystems } from "../testing/generated.ts";
 import { memoryDisk } from "../testing/memory-disk.ts";
 import { CLUSTER_WRITERS, formsOf } from "../testing/writers.ts";
-import { readFiles } from "./files.ts";
-import { statedSettings } from "./stated-settings.ts";
 
 function resolvedOf(files, given = []) {
   const named = Object.keys(files);
-  const { overrides, notes } = statedSettings(readFiles(named, memoryDisk(files)), named, given);
+  const { overrides, notes } = statedSettings(readFiles(named, memoryDisk(files)), {
+    config: named,
+    flags: given,
+    hasScenario: false,
+  });
   const request = { source: null, overrides: [...overrides, ...given], notes, extensions: [] };
   return scenarioOf(request, null).resolved;
 }
@@ -49,7 +53,7 @@ test.each(Object.entries(CLUSTER_WRITERS))("every topic is searched with %s", (_
 
 test("each producer's file is searched, so that none hides another", () => {
   const files = { "a/producer.properties": "acks=1\n", "b/producer.properties": "acks=all\n" };
-  expect(searchedIn(files)).toEqual(["orders 3 1 1", "orders 3 1 all"]);
+  expect(searchedIn(files)).toEqual(["orders 3 2 1", "orders 3 2 all"]);
 });
 
 test("a topic is invented only if the files have none", () => {
@@ -57,11 +61,6 @@ test("a topic is invented only if the files have none", () => {
   expect(searchedIn(broker)).toEqual(["orders 3 2 all"]);
   const topics = described("2027", 2);
   expect(searchedIn({ ...broker, ...topics })).toEqual(["2027 2 2 all"]);
-});
-
-test("a named file that is not read gets a warning", () => {
-  const { notes } = resolvedOf({ ...described("a", 1), "notes.txt": "color=red\n" });
-  expect(notes.map(({ warning }) => warning)).toContain("notes.txt is not read: no Kafka settings");
 });
 
 test("a flag changes the topics of the files", () => {

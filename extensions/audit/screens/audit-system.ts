@@ -8,20 +8,21 @@ import { settingWarnings } from "../../../src/scenario/settings/names/relevance.
 import { groupBy } from "../../../src/util/group-by.ts";
 import { grouped, plural } from "../../../src/util/numbers.ts";
 import type { AccountedPart } from "../../settings-files/contents.ts";
-import { clientKindsOf } from "../kinds.ts";
-import { inForce } from "../reading/assemble.ts";
-import type { Bounds } from "../reading/bounds.ts";
+import type { Guess } from "../../settings-files/system/guess.ts";
+import { inForce } from "../../settings-files/system/parts.ts";
 import {
   NO_SETTINGS,
   type Reading,
   type Readings,
   type Skipped,
   UNRELATED_PATCH,
-} from "../reading/readings.ts";
+} from "../../settings-files/system/readings.ts";
+import { shortName, UNSAFE_READING } from "../../settings-files/system/unknowns.ts";
+import { clientKindsOf } from "../kinds.ts";
+import type { Bounds } from "../reading/bounds.ts";
 import { settlingSteps } from "../reading/settling.ts";
-import { shortName, UNSAFE_READING } from "../reading/unknowns.ts";
 import { exposuresOf } from "../state/exposure.ts";
-import { type Guess, minIsrOf, placeOf, type System } from "../system.ts";
+import { minIsrOf, placeOf, type System } from "../system.ts";
 import { type ExposureReport, exposureReport } from "./audit-exposure.ts";
 
 export interface SystemReport {

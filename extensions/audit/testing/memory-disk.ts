@@ -2,13 +2,14 @@
 
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { baseName, folderOf, pathFrom } from "../../settings-files/contents.ts";
-import { assemble, type Given } from "../reading/assemble.ts";
-import { type AuditDisk, readFiles } from "../reading/files.ts";
+import { readFiles, type SystemDisk } from "../../settings-files/system/files.ts";
+import type { Given } from "../../settings-files/system/unknowns.ts";
+import { assemble } from "../reading/assemble.ts";
 import type { System } from "../system.ts";
 
 export type Files = { readonly [path: string]: string };
 
-export function memoryDisk(files: Files): AuditDisk {
+export function memoryDisk(files: Files): SystemDisk {
   const paths = Object.keys(files).sort();
   return {
     read(file) {

@@ -1,7 +1,7 @@
 /** Generates files in which something that cannot be evaluated decides one value. */
 import fc from "fast-check";
 import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
-import type { Guess } from "../system.ts";
+import type { Guess } from "../../settings-files/system/guess.ts";
 import { type Files, systemIn } from "./memory-disk.ts";
 
 type Setting = readonly [name: string, value: string];

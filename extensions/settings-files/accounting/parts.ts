@@ -11,7 +11,7 @@ import type { Unknown } from "../unknown.ts";
 
 const ABOUT_KAFKA = /kafka|msk|zookeeper|strimzi|redpanda|topic|\brpk\b|julie|jikkou/i;
 
-/** Networks, permissions, monitoring, and Kafka's neighbors. */
+/** Networks, permissions, monitoring, chaos experiments, and Kafka's neighbors. */
 const HARMLESS = {
   terraform: anyOf(
     String.raw`(^|[_/-])(acls?|iam|user|role|policy|kms|key|secrets?)($|[_/-])
@@ -28,6 +28,7 @@ const HARMLESS = {
     ^(CustomResourceDefinition|Kustomization)$
     ^(PersistentVolume\w*|StorageClass|PodDisruptionBudget|\w+Monitor|\w+Repository)$
     ^(Subscription|OperatorGroup|ScaledObject|TriggerAuthentication)$
+    ^(\w+Chaos|Chaos\w+)$
     ^(Connect\w*|Schema\w*|KsqlDB|ControlCenter)$
     ^Kafka(User|Connect\w*|Bridge|MirrorMaker2?|Rebalance|Access|Rest\w*|Source|Sink)$`,
   ),

@@ -1,32 +1,41 @@
-/** Reads the files of `--config`. */
-import type { CliExtension } from "../../../src/cli/extension.ts";
-import type { GivenSettings, SettingsFilesRequest } from "../../../src/cli/request/extension.ts";
+/** Reads the files and folders of `--config`. */
+import type { Extension } from "../../../src/campaign/extension.ts";
+import type { GivenSettings, SettingsFilesRequest } from "../../../src/campaign/given-settings.ts";
 import { runningLibrary } from "../../../src/scenario/clients/library-overrides.ts";
 import { withheldNotes } from "../../../src/scenario/real/real-settings.ts";
 import { whyWithheldFromFile } from "../../../src/scenario/settings/names/withheld.ts";
 import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { brokersOf } from "../node-settings.ts";
-import { withoutOtherPlane } from "../other-plane.ts";
-import { readSource, sourcesOf } from "../sources.ts";
+import type { SettingsFile } from "../settings-file.ts";
+import { sourcesOf } from "../sources.ts";
+import { readFiles } from "../system/files.ts";
+import { type StatedSettings, statedSettings } from "../system/stated-settings.ts";
 import { diskAt } from "./disk.ts";
 import { readRolloutFile } from "./rollout-files.ts";
 
-export const SETTINGS_FILES_CLI: CliExtension = { readSettingsFiles };
+export const SETTINGS_FILES_CLI: Extension = { readSettingsFiles };
 
 function readSettingsFiles(request: SettingsFilesRequest): GivenSettings {
-  const { config, cwd, flags, hasMode, isReal, rollout } = request;
+  const { config, cwd, flags, rollout } = request;
   const disk = { ...diskAt(cwd), context: { library: runningLibrary(flags) } };
-  const named = sourcesOf(config, disk).map((source, i) => ({
-    ...(rollout === null
-      ? readSource(source, disk, false)
-      : readRolloutFile(source, i + 1, disk, rollout)),
-    source,
-  }));
-  // A migration has both control planes.
-  const isDecided = rollout !== null || hasMode;
-  const { kept: files, notes: leftOut } = isDecided
-    ? { kept: named, notes: [] }
-    : withoutOtherPlane(named);
+  if (!rollout) {
+    const files = readFiles(config, disk, { strict: config, flags });
+    return completed(statedSettings(files, request), files.readings, request);
+  }
+  // A rollout edits each server's file, and a migration has both control planes.
+  const files = sourcesOf(config, disk).map((source, i) =>
+    readRolloutFile(source, i + 1, disk, rollout),
+  );
+  const overrides = files.flatMap((file) => file.overrides);
+  return completed({ overrides, notes: files.flatMap(({ notes }) => notes) }, files, request);
+}
+
+/** Adds the brokers' IDs, and for real Kafka the settings that the model lacks. */
+function completed(
+  settings: StatedSettings,
+  files: readonly SettingsFile[],
+  { isReal }: SettingsFilesRequest,
+): GivenSettings {
   const properties = isReal ? files.flatMap(({ properties }) => properties) : [];
   const passed = properties
     .filter(({ setting, value }) => whyWithheldFromFile(setting, value) === null)
@@ -34,10 +43,10 @@ function readSettingsFiles(request: SettingsFilesRequest): GivenSettings {
   const isOutdated = ({ name, key }: SettingNote): boolean =>
     key === null && properties.some((one) => one.name === name);
   return {
-    overrides: [...files.flatMap(({ overrides }) => overrides), ...passed],
+    ...settings,
+    overrides: [...settings.overrides, ...passed],
     notes: [
-      ...leftOut,
-      ...files.flatMap(({ notes }) => notes).filter((note) => !isOutdated(note)),
+      ...settings.notes.filter((note) => !isOutdated(note)),
       ...withheldNotes(
         properties.map(({ setting, value }) => [setting, value]),
         whyWithheldFromFile,

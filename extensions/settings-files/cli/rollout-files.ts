@@ -1,6 +1,6 @@
 /** Reads `--config` for a rollout, which also needs each server's file as it is written. */
 
-import type { RolloutRequest } from "../../../src/cli/request/extension.ts";
+import type { RolloutRequest } from "../../../src/campaign/given-settings.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import {
   authorizerSettings,

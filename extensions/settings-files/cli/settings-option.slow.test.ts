@@ -38,7 +38,7 @@ test("Compose files are merged, and each value keeps its file and line", () => {
   expect(find("min.insync.replicas")).toMatchObject({ from: BOTH[1], line: 4 });
   expect(find("num.partitions")).toMatchObject({ from: BOTH[0], line: 2 });
   expect(warnings).not.toContain("not applied");
-  expect(() => read(setting("$NOT_SET"), BOTH)).toThrow("compose.override.yaml:4: KAFKA_MIN");
+  expect(read(setting("$NOT_SET"), BOTH).warnings).toContain("compose.override.yaml:4: KAFKA_MIN");
 });
 
 test("an unrelated project in another folder keeps its own files", () => {

@@ -155,11 +155,12 @@ function addressOf({ type, label }: Instance): string {
 /** Returns the output of each `templatefile` call in one folder's files, by path. Throws ScenarioError. */
 export function renderedTemplates(
   files: readonly [NamedText, ...NamedText[]],
+  valueFiles: readonly string[],
   neighbors: Neighbors,
 ): ReadonlyMap<string, string> {
   const contents = new FileContents(files[0].file, {}, neighbors);
   const parts = files.map((one) => ({ ...one, before: contents.append(one.file, one.text) }));
-  instancesOf(parts, [], contents);
+  instancesOf(parts, valueFiles, contents);
   return contents.rendered;
 }
 

@@ -16,12 +16,12 @@ import { parseArgs } from "node:util";
 import { requireRunnable } from "../../../extensions/audit/audit.ts";
 import { INCIDENTS } from "../../../extensions/audit/incidents.ts";
 import { assemble } from "../../../extensions/audit/reading/assemble.ts";
-import { readFiles } from "../../../extensions/audit/reading/files.ts";
 import { systemReport } from "../../../extensions/audit/screens/audit-system.ts";
 import { memoryDisk } from "../../../extensions/audit/testing/memory-disk.ts";
 import { snapshotOf, topicOf } from "../../../extensions/audit/testing/snapshots.ts";
 import { filesOf } from "../../../extensions/audit/testing/writers.ts";
 import { temporaryFolder } from "../../../extensions/runtime/temporary-folder.ts";
+import { readFiles } from "../../../extensions/settings-files/system/files.ts";
 import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import { unsoundClusters } from "../../advice/printed-advice.ts";
 

@@ -16,7 +16,6 @@ import { readLiveCluster } from "../../../extensions/audit/cli/live-cluster.ts";
 import { INCIDENTS } from "../../../extensions/audit/incidents.ts";
 import { assemble } from "../../../extensions/audit/reading/assemble.ts";
 import { boundsOf } from "../../../extensions/audit/reading/bounds.ts";
-import { readFiles } from "../../../extensions/audit/reading/files.ts";
 import {
   confirmationOf,
   exposureReport,
@@ -32,6 +31,7 @@ import {
   configure,
 } from "../../../extensions/serve/describe/testing/configured.ts";
 import { RealCluster } from "../../../extensions/serve/testing/real-cluster.ts";
+import { readFiles } from "../../../extensions/settings-files/system/files.ts";
 import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import { inlineRunner } from "../../../src/campaign/workers/runners.ts";
 import { distinctBy } from "../../../src/util/group-by.ts";

@@ -6,6 +6,7 @@ duration: 7s
 converge: 1m
 checkRecovery: true
 cluster:
+  racks: []
   zookeeper: 0
   controllers: 1
   config:

@@ -7,6 +7,7 @@ duration: 14s
 converge: 1m
 checkRecovery: true
 cluster:
+  racks: []
   config:
     min.insync.replicas: 2
     replica.lag.time.max.ms: 1000

@@ -6,6 +6,7 @@ duration: 20661ms
 converge: 1m
 checkRecovery: true
 cluster:
+  racks: []
   zookeeper: 0
   controllers: 3
   config:

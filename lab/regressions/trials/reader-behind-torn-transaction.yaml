@@ -6,6 +6,7 @@ duration: 21068ms
 converge: 1m
 checkRecovery: true
 cluster:
+  racks: []
   config:
     leader.imbalance.check.interval.seconds: 1
     auto.create.topics.enable: false

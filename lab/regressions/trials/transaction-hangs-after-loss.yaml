@@ -9,6 +9,7 @@ duration: 19719743us
 converge: 1m
 checkRecovery: true
 cluster:
+  racks: []
   config:
     leader.imbalance.check.interval.seconds: 1
     auto.create.topics.enable: false

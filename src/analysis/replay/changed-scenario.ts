@@ -43,7 +43,12 @@ export function applyOverrides(
   const value = { ...written, description: "A replay.", fit: real && "real" };
   const file = { ...source, value: JSON.parse(JSON.stringify(value)), lineOf: () => null };
   const before = resolveScenario(file, seed);
-  const after = resolveScenario(file, seed, overrides);
+  // A recording gets no further topics or clients from the files.
+  const after = resolveScenario(
+    file,
+    seed,
+    overrides.map(({ config: _, ...override }) => override),
+  );
   const scenario = merged(recorded, before.scenario, after.scenario) as Scenario;
   const isNew = (note: SettingNote): boolean => !before.notes?.some((old) => isSame(old, note));
   const notes = (after.notes ?? []).filter(isNew);

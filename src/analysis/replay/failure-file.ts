@@ -15,6 +15,7 @@ import { faultPlanSchema, planToJson } from "../../faults/schema.ts";
 import { VARIANTS } from "../../model/variants/registry.ts";
 import { mapSchemaFiles } from "../../scenario/applications/record-schemas.ts";
 import { kindOfService } from "../../scenario/applications/services-schema.ts";
+import { withUnknownZones } from "../../scenario/cluster/zones.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Drawn } from "../../scenario/random/draw.ts";
 import {
@@ -374,7 +375,7 @@ export function parseFailureFile(text: string, name: string): FailureFile {
     );
   }
   const file = result.data as FailureFile;
-  return { ...file, scenario: withReleaseFeatures(file.scenario) };
+  return { ...file, scenario: withUnknownZones(withReleaseFeatures(file.scenario)) };
 }
 
 function parseJson(text: string, name: string): { readonly [key: string]: unknown } {

@@ -1,5 +1,7 @@
 /** Resets configs to their defaults, as many as possible while the case still fails. */
+
 import { withOwnRelease } from "../../scenario/cluster/kafka-release.ts";
+import { withUnknownZones } from "../../scenario/cluster/zones.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Case, withScenario } from "./case.ts";
 import { type Best, leaveOut, type Search, tryCase } from "./search.ts";
@@ -55,8 +57,9 @@ export function describeConfig(config: Config, keeps: KeptSettings): string {
 
 export function* cutSettings(best: Best, keeps: KeptSettings): Search {
   let changed = false;
-  if (best.case.scenario.cluster.racks !== undefined) {
-    const { racks: _, ...cluster } = best.case.scenario.cluster;
+  if (best.case.scenario.cluster.racks?.length) {
+    const { racks: _, ...others } = best.case.scenario.cluster;
+    const { cluster } = withUnknownZones({ ...best.case.scenario, cluster: others });
     changed = yield* tryCase(withScenario(best.case, { cluster }));
   }
   const settings: Setting[] = [];

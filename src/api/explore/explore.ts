@@ -1,16 +1,18 @@
 /** The exhaustive search, for tests. */
+
 import * as z from "zod";
 import type { Extension } from "../../campaign/extension.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { findScenario } from "../../campaign/library.ts";
+import { readSettingsFiles } from "../../campaign/settings-files.ts";
 import { decideSearch, type SearchDecision } from "../../explore/decision.ts";
 import type { Damage } from "../../explore/engine/answer.ts";
 import { listPhrase } from "../../explore/engine/answer-text.ts";
 import { MOST_FAULTS } from "../../explore/engine/inquiry.ts";
-import { Exploration } from "../../explore/exploration.ts";
 import { ALSO_WORDS } from "../../explore/partition/read-premise.ts";
 import type { Premise } from "../../explore/partition/rules/premise.ts";
 import type { AnyAnswer } from "../../explore/plan.ts";
+import { Explorations } from "../../explore/readings.ts";
 import { parseDuration } from "../../sim/index.ts";
 import type { PartitionProperty } from "../../trial/steps/checks/snapshot.ts";
 import { type Variant, validateVariant } from "../../trial/variant/variant.ts";
@@ -23,6 +25,8 @@ import { sampleVariant } from "./variant-sample.ts";
 export interface ExploreOptions {
   /** A shipped scenario's name or the path of a scenario, whose cluster and settings are searched. */
   readonly scenario?: string;
+  /** Settings files, or folders to search for them. */
+  readonly config?: string | readonly string[];
   /** A Kafka release such as `"4.4"`. */
   readonly kafka?: string;
   /** Scenario fields and Kafka settings to override. */
@@ -63,6 +67,7 @@ export interface ExploreResult extends SearchDecision {
 /** Each description says what the option expects. A variant has its own validation. */
 const OPTIONS: { readonly [Name in keyof ExploreOptions]-?: z.ZodType } = {
   scenario: z.string().describe("a name or a path"),
+  config: z.union([z.string(), z.array(z.string())]).describe("a path or a list of paths"),
   kafka: z.union([z.string(), z.number()]).describe('a release such as "4.4"'),
   set: z.looseObject({}).nullable().describe("an object of settings"),
   variant: z.unknown(),
@@ -103,9 +108,15 @@ export function exploreWith(
     cwd = process.cwd(),
   } = options;
   const settings = Object.entries({ ...(kafka !== undefined && { kafka }), ...set });
-  const exploration = new Exploration({
+  const flags = settings.map(([key, value]) => ({ key, value: String(value) }));
+  const { overrides, notes, ambiguity } = readSettingsFiles(
+    { config: [options.config ?? []].flat(), cwd, flags, hasScenario: scenario !== undefined },
+    extensions,
+  );
+  const request = {
     source: scenario === undefined ? null : findScenario(scenario, cwd),
-    overrides: settings.map(([key, value]) => ({ key, value: String(value) })),
+    overrides,
+    notes,
     variant,
     faults,
     budgetMs: budget === undefined ? null : (parseDuration(budget) as number) / 1000,
@@ -120,7 +131,8 @@ export function exploreWith(
     hasTrials,
     extensions,
     store: new Store(cwd),
-  });
+  };
+  const exploration = new Explorations(request, ambiguity);
   for (const _ of exploration.run()) noteBlocking();
   const answers = exploration.answers();
   return { ...decideSearch(answers), answers };

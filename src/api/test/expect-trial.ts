@@ -6,6 +6,7 @@ import { formatSummary, type SummaryRow, summarize } from "../../analysis/summar
 import type { Extension } from "../../campaign/extension.ts";
 import { Store } from "../../campaign/files/store.ts";
 import type { ScenarioSource } from "../../campaign/library.ts";
+import { readSettingsFiles } from "../../campaign/settings-files.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { type PreparedRequest, prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
@@ -36,6 +37,8 @@ import { checkAnyVariant, inlineVariantLines, type TestPlan, withPlan } from "..
 export interface ExpectedTrialOptions extends OwnParts {
   /** A list of seeds, or a count n for the seeds 1 to n. Defaults to 1. */
   readonly seeds?: number | readonly (string | number)[];
+  /** Settings files, or folders to search for them, like `--config`. */
+  readonly config?: string | readonly string[];
   /** A Kafka release such as `"4.4"`, like `--kafka`. */
   readonly kafka?: string;
   /** A real client library such as `"franz-go@1.22.4"`, or the path of a driver, like `--clients`. */
@@ -57,6 +60,7 @@ export interface ExpectedTrialOptions extends OwnParts {
 
 const OPTIONS = [
   "seeds",
+  "config",
   "kafka",
   "clients",
   "set",
@@ -204,6 +208,7 @@ class TestTrials {
   readonly #argument: string | null;
   readonly #prepared: PreparedRequest;
   readonly #planned: (PreparedRequest & ReturnType<typeof withPlan>) | null;
+  readonly #config: readonly string[];
   readonly #overrides: readonly Override[];
   readonly #isInline: TestSubject["isInline"];
   readonly #own: OwnParts;
@@ -219,6 +224,7 @@ class TestTrials {
     }
     const {
       seeds = 1,
+      config = [],
       kafka,
       clients,
       set,
@@ -239,14 +245,21 @@ class TestTrials {
     const { source, file, extensions, isNamed, isInline } = subjectOf();
     this.#isInline = isInline;
     this.#argument = isNamed && plan == null && judge === undefined ? source.argument : null;
-    this.#overrides = Object.entries({
+    const flags = Object.entries({
       ...(kafka !== undefined && { kafka }),
       ...(clients !== undefined && { clients }),
       ...set,
     }).map(([key, value]) => ({ key, value: String(value) }));
+    this.#config = [config].flat();
+    const { overrides, notes } = readSettingsFiles(
+      { config: this.#config, cwd: process.cwd(), flags, hasScenario: true },
+      extensions,
+    );
+    this.#overrides = overrides;
     const request = {
       source,
-      overrides: this.#overrides,
+      overrides,
+      notes,
       variant: variantName(variant),
       extensions,
     };
@@ -361,7 +374,9 @@ class TestTrials {
         : [{ label: "Replay", lines: [`${TRIAL_COMMAND} replay ${shellWord(file)}`] }];
     if (this.#argument === null) return replay;
     const run = [`${TRIAL_COMMAND} run`, shellWord(this.#argument), "--seed", shellWord(seed)];
-    for (const { key, value } of this.#overrides) run.push("--set", shellWord(`${key}=${value}`));
+    for (const path of this.#config) run.push("--config", shellWord(path));
+    for (const { key, value, from } of this.#overrides)
+      if (from === undefined) run.push("--set", shellWord(`${key}=${value}`));
     if (variant !== null) run.push("--variant", shellWord(variant));
     for (const condition of question.failOn ?? []) run.push("--fail-on", shellWord(condition));
     if (question.allowKnownBugs) run.push("--allow-known-bugs");

@@ -1,6 +1,8 @@
 /** Reads the flags that every command with a scenario shares. */
 
+import type { Ambiguity, RolloutRequest } from "../../campaign/given-settings.ts";
 import { parseText, type ScenarioSource } from "../../campaign/library.ts";
+import { readSettingsFiles } from "../../campaign/settings-files.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import type { TrialRequest } from "../../campaign/trial-request.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
@@ -13,7 +15,6 @@ import { UsageError } from "../../util/usage-error.ts";
 import { isOlder } from "../../util/versions.ts";
 import type { Io } from "../io.ts";
 import { readVariant } from "../options.ts";
-import type { RolloutRequest } from "./extension.ts";
 import {
   forRealCode,
   needsZooKeeper,
@@ -21,12 +22,7 @@ import {
   realRelease,
   wantedKafka,
 } from "./real-option.ts";
-import {
-  flagOverrides,
-  readSettingsOptions,
-  type SettingsOptions,
-  withoutSettled,
-} from "./settings-option.ts";
+import { flagOverrides, type SettingsOptions } from "./settings-option.ts";
 
 export interface RequestOptions extends SettingsOptions, RealOptions {
   readonly variant?: string;
@@ -38,32 +34,34 @@ export interface RequestFlags extends Required<Omit<TrialRequest, "source" | "is
   readonly kafka: RealKafka | null;
   /** The overrides without those that `--real` implies. */
   readonly given: readonly Override[];
+  /** Absent on real Kafka, which runs one release. */
+  readonly ambiguity?: Ambiguity | undefined;
 }
 
 /**
  * Pass the scenarios, because they decide the release of `--real`, and a rollout reads `--config` in its own
- * way. `system` has the overrides of files that the caller has read. Throws UsageError or ScenarioError.
+ * way. Without any, only the files describe the cluster. Throws UsageError or ScenarioError.
  */
 export function readRequest(
   written: RequestOptions,
   io: Pick<Io, "cwd" | "extensions">,
   sources: readonly ScenarioSource[] = [],
-  system: readonly Override[] = [],
 ): RequestFlags {
   const options = written.zookeeper === undefined ? written : { mode: "zookeeper", ...written };
   const isReal = wantedKafka(options, io) !== null;
   const { config = [] } = options;
   const rollout = config.length === 0 ? null : rolloutRequest(sources, options);
-  const files = readSettingsOptions({ config }, io, isReal, rollout);
-  const given = [...files.overrides, ...flagOverrides(options)];
+  const flags = flagOverrides(options);
+  const request = { config, cwd: io.cwd, flags, hasScenario: sources.length > 0, isReal, rollout };
+  const { overrides: given, notes, ambiguity } = readSettingsFiles(request, io.extensions);
   const variant = readVariant(options.variant, io.cwd);
   if (isReal && variant !== null) {
     throw new UsageError(`--variant ${variant}: changes the model, so it cannot run on real Kafka`);
   }
-  const notes = withoutSettled(files.notes, flagOverrides(options));
-  if (!isReal) return { variant, overrides: given, notes, kafka: null, given };
-  const real = { ...options, kafka: realRelease(options, sources, [...system, ...given], io) };
-  const overrides = [...files.overrides, ...flagOverrides(forRealCode(real))];
+  if (!isReal) return { variant, overrides: given, notes, kafka: null, given, ambiguity };
+  const real = { ...options, kafka: realRelease(options, sources, given, io) };
+  const ofFiles = given.filter((override) => !flags.includes(override));
+  const overrides = [...ofFiles, ...flagOverrides(forRealCode(real))];
   return { variant, overrides, notes, kafka: wantedKafka(real, io), given };
 }
 

@@ -1,11 +1,10 @@
 /** Parses `--kafka`, `--mode`, `--clients`, `--config` and `--set`. */
 
-import { missingExtension } from "../../campaign/extension.ts";
+import type { GivenSettings } from "../../campaign/given-settings.ts";
+import { readSettingsFiles } from "../../campaign/settings-files.ts";
 import type { Override } from "../../scenario/overrides.ts";
-import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
-import type { GivenSettings, RolloutRequest } from "./extension.ts";
 
 export interface SettingsOptions {
   readonly set?: readonly string[];
@@ -25,26 +24,10 @@ export function readSettingsOptions(
   options: SettingsOptions,
   { cwd, extensions }: Pick<Io, "cwd" | "extensions">,
   isReal = false,
-  rollout: RolloutRequest | null = null,
 ): GivenSettings {
+  const { config = [] } = options;
   const flags = flagOverrides(options);
-  const { config = [], mode } = options;
-  if (config.length === 0) return { overrides: flags, notes: [], brokerIds: [] };
-  const request = { config, cwd, flags, hasMode: mode !== undefined, isReal, rollout };
-  const reader = extensions.find((extension) => extension.readSettingsFiles);
-  const files = reader?.readSettingsFiles?.(request) ?? missingExtension("--config");
-  const notes = withoutSettled(files.notes, flags);
-  return { ...files, notes, overrides: [...files.overrides, ...flags] };
-}
-
-/** Leaves out the notes about unknown values that these flags state, by their path or as a broker's setting. */
-export function withoutSettled(
-  notes: readonly SettingNote[],
-  flags: readonly Override[],
-): SettingNote[] {
-  const isStated = (path: string): boolean =>
-    flags.some(({ key }) => path === key || path === `cluster.config.${key}`);
-  return notes.filter(({ unknown }) => !unknown?.keys.length || !unknown.keys.every(isStated));
+  return readSettingsFiles({ config, cwd, flags, hasScenario: true, isReal }, extensions);
 }
 
 /** The overrides of all flags except `--config`. Throws UsageError. */

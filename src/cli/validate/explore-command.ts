@@ -2,12 +2,12 @@
 
 import { sampleVariant } from "../../api/explore/variant-sample.ts";
 import { Store } from "../../campaign/files/store.ts";
-import { findScenario } from "../../campaign/library.ts";
+import { findScenario, type ScenarioSource } from "../../campaign/library.ts";
 import { variantPath } from "../../campaign/variants/variant-files.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { decideSearch } from "../../explore/decision.ts";
 import { MOST_FAULTS } from "../../explore/engine/inquiry.ts";
-import { Exploration, type ExplorationProgress } from "../../explore/exploration.ts";
+import type { ExplorationProgress } from "../../explore/exploration.ts";
 import {
   headlineOf,
   mainCounterexample,
@@ -21,6 +21,7 @@ import {
   quorumHeadline,
   quorumQuestionSentence,
 } from "../../explore/quorum/quorum-text.ts";
+import { Explorations } from "../../explore/readings.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { replayCommand } from "../../ui/report/terminal/commands.ts";
 import { compact, type Paint, plural, wall } from "../../ui/report/terminal/text.ts";
@@ -32,12 +33,16 @@ import { readBudget, readCount } from "../options.ts";
 import { outputOf, warnAboutStore } from "../output.ts";
 import { ProgressLine, progressBar } from "../progress-line.ts";
 import { backendFor, searchBudgetMs } from "../request/backend.ts";
-import type { RequestOptions } from "../request/request-options.ts";
+import {
+  forScenarios,
+  type RequestFlags,
+  type RequestOptions,
+  readRequest,
+} from "../request/request-options.ts";
 import { screenOf } from "./explore-answers.ts";
 import { reportSearches, type SearchCase } from "./explore-cases.ts";
 import { nextCommands } from "./explore-next.ts";
 import { realHeadline, realLines, takeRealPaths } from "./explore-real.ts";
-import { readSearchRequest } from "./explore-request.ts";
 
 export interface ExploreCommandOptions extends RequestOptions {
   readonly json?: boolean;
@@ -67,15 +72,13 @@ export async function exploreCommandLine(
   const givenBudgetMs = readBudget(options.budget);
   const faults = readFaults(options.faults);
   const source = scenario === undefined ? null : findScenario(scenario, io.cwd, io.extensions);
-  const { variant, property, ...others } = options;
+  const { variant, property } = options;
   const fromHere = (name: string | undefined): string | null =>
     isVariantPath(name) ? variantPath(name as string, io.cwd) : (name ?? null);
-  // The exploration loads a variant's file itself, within its budget.
-  const own = isVariantPath(variant) && options.real === undefined ? others : options;
-  const { overrides, notes, kafka } = await readSearchRequest(own, source, io);
+  const { overrides, notes, kafka, ambiguity } = readSystem(options, source, io);
   const { backend } = await backendFor(kafka, io);
   const store = new Store(io.cwd);
-  const exploration = new Exploration({
+  const request = {
     source,
     overrides,
     notes,
@@ -94,10 +97,12 @@ export async function exploreCommandLine(
     threads: io.searchThreads,
     extensions: io.extensions,
     store,
-  });
+  };
+  const explorations = new Explorations(request, ambiguity);
+  const exploration = explorations.first;
   const paths = kafka && exploration.realPaths(backend, kafka.real);
-  await runWithProgress(exploration, io);
-  const answers = exploration.answers();
+  await runWithProgress(explorations, io);
+  const answers = explorations.answers();
   const worst = answers[0] as AnyAnswer;
   const real =
     paths &&
@@ -121,6 +126,15 @@ export async function exploreCommandLine(
   if (options.json === true)
     io.out(jsonLine({ tool: TOOL, ...decision, answers, ...(real && { real }) }));
   return decision.exitCode;
+}
+
+/** The exploration loads a variant's file itself, within its budget. */
+function readSystem(options: RequestOptions, source: ScenarioSource | null, io: Io): RequestFlags {
+  const { variant, ...others } = options;
+  const own = isVariantPath(variant) && options.real === undefined ? others : options;
+  const sources = source === null ? [] : [source];
+  const flags = readRequest(own, io, sources);
+  return flags.kafka === null ? flags : forScenarios(flags, sources, own, io);
 }
 
 function readFaults(text: string | undefined): number | null {
@@ -170,11 +184,11 @@ function casesOf(
   return cases.map((one) => ({ ...one, file, wallMs: wallMs / cases.length }));
 }
 
-async function runWithProgress(exploration: Exploration, io: Io): Promise<void> {
+async function runWithProgress(explorations: Explorations, io: Io): Promise<void> {
   const line = new ProgressLine(io);
-  const release = io.onInterrupt(() => exploration.stop("interrupt"));
+  const release = io.onInterrupt(() => explorations.interrupt());
   try {
-    for (const progress of exploration.run()) {
+    for (const progress of explorations.run()) {
       line.show((elapsedMs) => progressText(progress, elapsedMs));
       // This lets signals through.
       await new Promise<void>((resume) => setImmediate(resume));

@@ -7,7 +7,7 @@ import type { Doubt } from "./doubts.ts";
 export function unknownValues(notes: readonly SettingNote[], namesTopics: boolean): Doubt[] {
   const nameOf = (path: string): string => settingAt(path) + (namesTopics ? ownerOf(path) : "");
   const byFile = groupBy(
-    notes.flatMap(({ unknown }) => unknown ?? []),
+    notes.flatMap(({ unknown }) => unknown ?? []).filter(({ onlyInTrials }) => !onlyInTrials),
     ({ from = "--config" }) => from,
   );
   return [...byFile].flatMap(([file, unknowns]) => {

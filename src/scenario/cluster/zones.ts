@@ -21,7 +21,7 @@ export function zonesSchema() {
     })
     .optional()
     .describe(
-      "Places servers and clients in availability zones, which faults can target as `zone(a)`. Kafka does not know about zones, only about `cluster.racks`",
+      "Places servers and clients in availability zones, which faults can target as `zone(a)`. Without `cluster.racks`, each broker's zone is also its rack",
     );
 }
 
@@ -33,4 +33,34 @@ export function zoneOf({ names, nodes }: Zones, node: string, firstBroker = 1): 
   if (number === undefined) return null;
   const index = Number(number) - (kind === "b" ? firstBroker : 1);
   return nodes[node] ?? names[index % names.length] ?? null;
+}
+
+interface Layout {
+  readonly zones?: Zones | undefined;
+  readonly cluster: {
+    readonly brokers: number;
+    readonly firstBroker?: number | undefined;
+    readonly racks?: readonly string[] | undefined;
+  };
+}
+
+/** Makes each broker's zone its rack, unless the scenario has racks of its own. */
+export function withRacksOfZones<Scenario extends Layout>(scenario: Scenario): Scenario {
+  const { zones, cluster } = scenario;
+  if (zones === undefined || cluster.racks !== undefined) return scenario;
+  const { brokers, firstBroker = 1 } = cluster;
+  const all = Array.from(
+    { length: brokers },
+    (_, i) => zoneOf(zones, `b${firstBroker + i}`, firstBroker) as string,
+  );
+  const isRoundRobin = all.every((zone, i) => zone === zones.names[i % zones.names.length]);
+  const racks = isRoundRobin ? all.slice(0, zones.names.length) : all;
+  return { ...scenario, cluster: { ...cluster, racks } };
+}
+
+/** States that a scenario with zones has no racks, so that it means the same if it is written as a file. */
+export function withUnknownZones<Scenario extends Layout>(scenario: Scenario): Scenario {
+  const { zones, cluster } = scenario;
+  if (zones === undefined || cluster.racks !== undefined) return scenario;
+  return { ...scenario, cluster: { ...cluster, racks: [] } };
 }

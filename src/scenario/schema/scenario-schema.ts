@@ -257,7 +257,7 @@ function build(wrap: Wrap, forFile: boolean) {
             .array(z.string())
             .optional()
             .describe(
-              "The names of the racks, which are assigned to the brokers round-robin. Faults can target a rack as `rack(a)`",
+              "The names of the racks, which are assigned to the brokers round-robin. Faults can target a rack as `rack(a)`. The default is each broker's zone, and `[]` gives the brokers no racks",
             ),
           config: configSchema(BROKER_SETTINGS, wrap)
             .default({})

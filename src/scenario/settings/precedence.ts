@@ -62,6 +62,18 @@ export function yieldToRelease(
   return overrides.filter(({ key, isDefault }) => key !== "kafka" || !isDefault);
 }
 
+/** The racks and the ensemble that files only imply yield to a scenario's zones and controllers. */
+export function yieldToLayout(
+  { zones, cluster }: Fields,
+  overrides: readonly Override[],
+): readonly Override[] {
+  const hasControllers = isFields(cluster) && cluster["controllers"] !== undefined;
+  const isReplaced = (key: string): boolean =>
+    (key === "cluster.racks" && zones !== undefined) ||
+    (key === "cluster.zookeeper" && hasControllers);
+  return overrides.filter(({ key, isDefault }) => !(isDefault && isReplaced(key)));
+}
+
 /** A file's list of voters implies a static quorum, which yields to a scenario that changes its voters. */
 export function yieldToVoterChanges(
   scenario: Fields,

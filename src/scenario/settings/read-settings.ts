@@ -81,6 +81,8 @@ export interface Unknown {
   readonly onlyRefers?: true;
   /** Present if it matters only to an incident in which ZooKeeper servers fail in this way. */
   readonly onlyIf?: EnsembleFailure;
+  /** True if no search depends on them, as with sizes and the failures of ZooKeeper servers. */
+  readonly onlyInTrials?: boolean;
   /** How to settle them, if neither `--set` nor rendering the file does. */
   readonly remedy?: string;
   /** The file or the cluster that leaves them open. */

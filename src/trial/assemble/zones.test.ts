@@ -1,5 +1,7 @@
 /** Tests that zones place nodes, add latency, and can fail. */
+
 import { expect, test } from "vitest";
+import { scenarioText } from "../../analysis/shrink/regression.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial } from "../trial.ts";
@@ -22,6 +24,23 @@ consumers: [{ count: 2 }]
 zones: { names: [a, b, c], nodes: { p1: b } }
 faults: [{ pause: zone(b), at: 1s, for: 100ms }]`);
   expect(plan.faults.map(({ target }) => target)).toEqual(["ctl2", "b2", "p1", "c2"]);
+});
+
+test.each([
+  ["", ["a", "b"]],
+  ["cluster: { racks: [r] }", ["r"]],
+  ["cluster: { racks: [] }", []],
+])("the zones are the racks, unless the scenario has its own: %j", (cluster, racks) => {
+  const { scenario } = resolved(`${cluster}\nzones: { names: [a, b] }`);
+  expect(scenario.cluster.racks).toEqual(racks);
+  const saved = parseScenarioFile(scenarioText(scenario), "saved.yaml");
+  expect(resolveScenario(saved, "1").scenario.cluster.racks).toEqual(racks);
+});
+
+test("a fault on a rack hits the brokers of that zone", () => {
+  const { plan } = trial(`zones: { names: [a, b], nodes: { b1: b } }
+faults: [{ pause: rack(b), at: 1s, for: 100ms }]`);
+  expect(plan.faults.map(({ target }) => target)).toEqual(["b1", "b2"]);
 });
 
 test("only messages between zones take longer", () => {

@@ -70,7 +70,7 @@ function hasOwnFlag(override: Override): boolean {
 
 /** A settings file appears once as `--config`, however many overrides came from it. */
 export function overrideArguments(overrides: readonly Override[]): string[] {
-  const files = new Set(overrides.flatMap(({ from }) => from ?? []));
+  const files = new Set(overrides.flatMap(({ config, from }) => config ?? from ?? []));
   const isReal = overrides.some(({ key }) => key === "real");
   const given = overrides.filter((one) => one.from === undefined && !(isReal && isFitReal(one)));
   const single = given.filter(

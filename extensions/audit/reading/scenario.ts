@@ -1,0 +1,162 @@
+/** Describes the cluster, the topics and the clients of a scenario as an audit's other files do. */
+
+import { withoutReleaseDefaults } from "../../../src/analysis/shrink/settings.ts";
+import type { ScenarioSource } from "../../../src/campaign/library.ts";
+import { rackOf } from "../../../src/cluster/backend.ts";
+import { releaseOfScenario } from "../../../src/scenario/cluster/kafka-release.ts";
+import { zoneOf } from "../../../src/scenario/cluster/zones.ts";
+import { isFields } from "../../../src/scenario/fields.ts";
+import { type Override, overrideAt } from "../../../src/scenario/overrides.ts";
+import type { Scenario } from "../../../src/scenario/scenario.ts";
+import { formatPath } from "../../../src/scenario/scenario-error.ts";
+import type { ScenarioFile } from "../../../src/scenario/scenario-file.ts";
+import { isWarning } from "../../../src/scenario/settings/names/relevance.ts";
+import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
+import type { Deployment } from "../../settings-files/deployment.ts";
+import type { Pool } from "../../settings-files/pools.ts";
+import { emptied, type Reading, type Readings } from "../../settings-files/system/readings.ts";
+import type { PartitionState } from "../../settings-files/topics/partition-state.ts";
+
+export interface AuditedScenario {
+  /** With the settings files and the flags applied. */
+  readonly scenario: Scenario;
+  readonly source: ScenarioSource;
+  readonly file: ScenarioFile;
+  readonly overrides: readonly Override[];
+  /** The notes on the scenario's own values. */
+  readonly notes: readonly SettingNote[];
+}
+
+type Path = readonly (string | number)[];
+
+/** `files` are the settings files. The scenario already has their values, so they add only their other facts. */
+export function readingsOfScenario(audited: AuditedScenario, files: Readings | null): Readings {
+  const { source } = audited;
+  const scenario = withoutReleaseDefaults(audited.scenario);
+  const blank = emptied({
+    source: { format: "yaml", files: [{ file: source.file, text: source.text }] },
+  });
+  const system: Reading = {
+    ...blank,
+    overrides: overridesOfCluster(scenario, audited),
+    pools: poolsOf(scenario, source.file),
+    deployment: zonesOf(scenario),
+    assignments: new Map(
+      scenario.topics.flatMap(({ name, replicas }) =>
+        replicas ? [[name, replicas.map(stateOf)]] : [],
+      ),
+    ),
+  };
+  const clients = (["producers", "consumers"] as const).flatMap((role) =>
+    scenario[role].map((client, i): Reading => {
+      const { config: own, ...rest } = client;
+      const member = "commit" in rest && { group: rest.group, commit: rest.commit };
+      const values = { ...(member || { count: 1 }), config: own };
+      return { ...blank, overrides: overridesAt([role, i], `${role}[*]`, values, audited) };
+    }),
+  );
+  const others = (files?.readings ?? []).map((reading) => ({
+    ...reading,
+    overrides: [],
+    pools: [],
+    assignments: new Map(),
+  }));
+  return {
+    readings: [system, ...clients, ...others],
+    skipped: files?.skipped ?? [],
+    notes: [...audited.notes.filter(isWarning), ...(files?.notes ?? [])],
+  };
+}
+
+function overridesOfCluster(scenario: Scenario, audited: AuditedScenario): Override[] {
+  const { cluster, topics, kafka, timeouts } = scenario;
+  const { zookeeper, zookeeperConfig, controllers, combined } = cluster;
+  const { brokers, firstBroker, config, brokerConfig } = cluster;
+  const quorum =
+    controllers === undefined ? { zookeeper, zookeeperConfig } : { controllers, combined };
+  const racks = racksOf(scenario).filter(Boolean).join() || undefined;
+  const fields = {
+    mode: controllers === undefined ? "zookeeper" : "kraft",
+    kafka: releaseOfScenario(scenario).name,
+    timeouts,
+    clients: audited.file.value["clients"],
+    cluster: { ...quorum, brokers, firstBroker, racks, config, brokerConfig },
+  };
+  return [
+    ...overridesAt([], "", fields, audited),
+    ...overridesAt(["kafka"], "kafka", isFields(kafka) ? { from: kafka.from } : {}, audited),
+    ...topics.flatMap(({ name, partitions, replicationFactor, config: own }, i) => {
+      const values = { partitions, replicationFactor, config: own };
+      return overridesAt(["topics", i], `topics[${name}]`, values, audited);
+    }),
+  ];
+}
+
+function stateOf(replicas: readonly number[], partition: number): PartitionState {
+  return { partition, replicas, leader: replicas[0] ?? -1, isr: replicas };
+}
+
+/** Returns an override for each value below `path`, from the line of the scenario or the file that sets it. */
+function overridesAt(
+  path: Path,
+  key: string,
+  value: unknown,
+  audited: AuditedScenario,
+): Override[] {
+  if (value === undefined) return [];
+  if (isFields(value))
+    return Object.entries(value).flatMap(([field, own]) =>
+      overridesAt([...path, field], key === "" ? field : `${key}.${field}`, own, audited),
+    );
+  const { scenario, file, overrides } = audited;
+  const topic = path[0] === "topics" ? scenario.topics[Number(path[1])]?.name : undefined;
+  const given = overrideAt(path, overrides, topic);
+  const own = { from: file.file, line: file.lineOf(path) ?? undefined, name: formatPath(path) };
+  const { from, line, name } = given?.from === undefined ? own : given;
+  return [{ key, value: String(value), from, line, name }];
+}
+
+function poolsOf(scenario: Scenario, from: string): Pool[] {
+  const { brokers, firstBroker = 1, controllers = 0, combined } = scenario.cluster;
+  const racks = racksOf(scenario);
+  return Array.from({ length: brokers }, (_, i) => {
+    const id = firstBroker + i;
+    const rack = racks[i] ?? null;
+    const roles = combined && i < controllers ? ["broker", "controller"] : ["broker"];
+    return {
+      name: `b${id}`,
+      id,
+      replicas: 1,
+      roles,
+      from,
+      line: 1,
+      ...(rack !== null && { rack }),
+    };
+  });
+}
+
+/** An incident takes a zone, so racks count only if they are the zones. */
+function racksOf(scenario: Scenario): readonly (string | null)[] {
+  const racks = Array.from({ length: scenario.cluster.brokers }, (_, i) => rackOf(scenario, i));
+  const zones = zonesOf(scenario).placed?.brokers;
+  if (zones === undefined) return racks;
+  const areZones = racks.every(
+    (rack, i) => rack !== null && racks.indexOf(rack) === zones.indexOf(zones[i] as string),
+  );
+  return areZones ? zones : [];
+}
+
+function zonesOf({ zones, cluster }: Scenario): Deployment {
+  if (zones === undefined) return {};
+  const { brokers, firstBroker = 1, controllers, zookeeper, combined } = cluster;
+  const placed = (prefix: string, length: number, first = 1): string[] =>
+    Array.from({ length }, (_, i) => zoneOf(zones, `${prefix}${first + i}`, firstBroker) as string);
+  return {
+    placed: {
+      brokers: placed("b", brokers, firstBroker),
+      quorum: combined
+        ? []
+        : placed(controllers === undefined ? "zk" : "ctl", controllers ?? zookeeper),
+    },
+  };
+}
