@@ -44,7 +44,7 @@ test("finds the loss that min.insync.replicas=1 allows, and its commands reprodu
 test("recommends acks=all, with the trials in a worker of the built program", () => {
   folder.write("fast.properties", "acks=1\nrequest.timeout.ms=5000\n");
   const line =
-    "audit fast.properties --seeds 1 --workers 1 --set rate=2 --set timeouts=fast --set offsets.topic.num.partitions=1 --json";
+    "audit fast.properties --kafka 4.4 --seeds 1 --workers 1 --set rate=2 --set timeouts=fast --set offsets.topic.num.partitions=1 --json";
   const words = [join(import.meta.dirname, "../../../bin/trial.js"), ...line.split(" ")];
   const out = execFileSync(process.execPath, words, { cwd: folder.path, stdio: "pipe" });
   const { incidents } = JSON.parse(String(out));
@@ -56,7 +56,7 @@ test("recommends acks=all, with the trials in a worker of the built program", ()
 test("--fail-on is undecided if the readings of a value disagree, and one screen says how to settle it", async () => {
   folder.write("open.properties", `acks=\${LEVEL}\n`);
   const line =
-    "audit open.properties --seeds 1 --workers 0 --set rate=2 --set timeouts=fast --fail-on loss";
+    "audit open.properties --kafka 4.4 --seeds 1 --workers 0 --set rate=2 --set timeouts=fast --fail-on loss";
   const { code, out } = await folder.trial(...line.split(" "));
   expect(out).toMatch(/^INCONCLUSIVE .*To test it.*If unsafe +records are lost/ms);
   expect(out).toContain('--set "producers[*].config.acks=all"');
