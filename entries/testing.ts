@@ -46,6 +46,7 @@ export type {
   Damage,
   Sample,
   SampledHarm,
+  TriedFault,
 } from "../src/explore/engine/answer.ts";
 export type {
   Answer,

@@ -25,7 +25,6 @@ import {
   UNAVAILABLE,
 } from "./engine/inquiry.ts";
 import type { UnsavedFailure } from "./engine/report.ts";
-import type { SampleReport } from "./engine/sought.ts";
 import { readFailOn } from "./partition/fail-on.ts";
 import { questionsOf } from "./partition/question.ts";
 import { scenarioDoubts } from "./partition/reach.ts";
@@ -48,6 +47,7 @@ import { errorOf, interleave, type JobMessage } from "./running/interleave.ts";
 import { JobTracker } from "./running/job-tracker.ts";
 import { MemoryLimit } from "./running/memory-limit.ts";
 import { POLL_MS, Threads } from "./running/threads.ts";
+import { SampleParts } from "./sample/sample-parts.ts";
 
 export interface ExplorationRequest
   extends ScenarioRequest,
@@ -97,10 +97,9 @@ export class Exploration {
   readonly #watch = newWatch();
   readonly #inquiries: readonly { inquiry: Inquiry<AnyAnswer>; tracker: JobTracker }[];
   readonly #jobs: readonly Job[];
-  /** For each of those, its inquiry's tracker and its index there. The shared sample has null. */
+  /** For each of those, its inquiry's tracker and its index there. The jobs of the shared sample have null. */
   readonly #owners: readonly ({ tracker: JobTracker; index: number } | null)[];
-  /** For each inquiry. It is null until the shared sample has ended, and empty if there is none. */
-  #samples: readonly SampleReport[] | null;
+  readonly #sample: SampleParts;
   readonly #canceled: Int32Array;
   /** No command could load a variant or a property that has no file, so those get no failure files. */
   readonly #savesFailures: boolean;
@@ -140,16 +139,16 @@ export class Exploration {
     const { inquiries, sample, jobs } = workOf(this.#plan, this.#watch, request.sampler);
     this.#inquiries = inquiries.map((inquiry) => ({
       inquiry,
-      tracker: new JobTracker(inquiry.jobs, sample !== null, inquiry.isViolatedBy?.bind(inquiry)),
+      tracker: new JobTracker(inquiry.jobs, sample.length > 0, inquiry.isViolatedBy?.bind(inquiry)),
     }));
     this.#jobs = jobs;
     this.#owners = [
-      ...(sample === null ? [] : [null]),
+      ...sample.map(() => null),
       ...this.#inquiries.flatMap(({ inquiry, tracker }) =>
         inquiry.jobs.map((_, index) => ({ tracker, index })),
       ),
     ];
-    this.#samples = sample === null ? [] : null;
+    this.#sample = new SampleParts(sample.length);
     this.#canceled = sharedIntegers(this.#jobs.length);
   }
 
@@ -226,10 +225,12 @@ export class Exploration {
     const unknowns = notes.flatMap(({ unknown, warning }) => (unknown ? (warning ?? []) : []));
     const settings = untestedSettings(notes.filter(({ unknown }) => !unknown));
     const stop = this.#stop && { ...this.#stop, ...this.#finished() };
+    const samples = this.#sample.reports;
+    const sampleOf = (index: number) => (samples === null ? null : samples[index]);
     const answers = this.#inquiries.map(({ inquiry, tracker }, index) =>
       inquiry.answer({
         reports: tracker.reports(),
-        fileSample: inquiry.sought.length === 0 ? undefined : this.#sampleOf(index),
+        fileSample: inquiry.sought.length === 0 ? undefined : sampleOf(index),
         stop,
         doubts: scenarioDoubts(resolved),
         untested: bearingOn(aspectsOf(inquiry), settings).filter((one) => one.state === "untested"),
@@ -250,14 +251,10 @@ export class Exploration {
       .flatMap(({ tracker }) => tracker.reports())
       .filter(({ isSufficient }) => !isSufficient);
     // A report without rows is that of a variant's trials.
-    if (this.#samples === null || unfinished.some(({ rows }) => rows.length === 0)) return {};
+    if (this.#sample.reports === null || unfinished.some(({ rows }) => rows.length === 0)) return {};
     const bounds = unfinished.flatMap(({ rows }) => rows.map(({ exhausted }) => exhausted));
     const finishedFaults = Math.min(MOST_FAULTS, ...bounds);
     return finishedFaults < Math.max(1, this.#plan.down) ? {} : { finishedFaults };
-  }
-
-  #sampleOf(inquiry: number): SampleReport | null | undefined {
-    return this.#samples === null ? null : this.#samples[inquiry];
   }
 
   /** A user's file always gets a thread, because only then can a signal end its code if that loops. */
@@ -267,9 +264,11 @@ export class Exploration {
     const affordable = Math.min(availableParallelism(), Math.floor(usable / BYTES_PER_THREAD));
     if (given.length > 0) return Math.min(Math.max(1, affordable), this.#jobs.length);
     const sought = this.#inquiries.flatMap(({ inquiry }) => inquiry.sought);
-    const isBeside =
-      this.#samples === null && sought.some(({ limits }) => limits.faults >= DEEP_FAULTS);
-    const count = Math.min(affordable, this.#inquiries.length + Number(isBeside));
+    const parts = this.#owners.filter((owner) => owner === null).length;
+    // The first part of the trials shares a thread with a short search.
+    const isDeep = sought.some(({ limits }) => limits.faults >= DEEP_FAULTS);
+    const beside = isDeep ? parts : Math.max(0, parts - 1);
+    const count = Math.min(affordable, this.#inquiries.length + beside);
     return count > 1 ? count : 0;
   }
 
@@ -303,16 +302,17 @@ export class Exploration {
       event.kind === "report" ? event.report.rows.flatMap((row) => row.counterexamples) : [];
     for (const { failure } of found) if (failure !== null) this.#save(failure);
     for (const [other, owner] of this.#owners.entries()) {
-      if (owner !== null && !owner.tracker.isNeeded(owner.index)) this.#canceled[other] = 1;
+      const isNeeded = owner?.tracker.isNeeded(owner.index) ?? this.#sample.isNeeded(other);
+      if (!isNeeded) this.#canceled[other] = 1;
     }
   }
 
   #noteSample(job: number, event: JobMessage["event"]): void {
     if (event.kind === "failed") throw errorOf(event);
-    if (event.kind !== "report") return;
-    const samples = event.report.fileSamples ?? [];
-    this.#samples = samples;
-    this.#canceled[job] = 1;
+    if (event.kind !== "report" || event.report.samplePart === undefined) return;
+    this.#sample.note(job, event.report.samplePart);
+    const samples = this.#sample.reports;
+    if (samples === null) return;
     for (const [index, { inquiry, tracker }] of this.#inquiries.entries()) {
       const refuting = (samples[index]?.findings ?? []).filter(({ isTolerated }) => !isTolerated);
       const bound = Math.min(...inquiry.sought.map(({ limits }) => limits.requiredFaults));

@@ -27,7 +27,7 @@ import { quorumInquiries } from "./quorum/quorum-inquiry.ts";
 import { changesOnlyQuorums, needsPartition, quorumQuestionsOf } from "./quorum/quorum-question.ts";
 import type { Deadline } from "./running/deadline.ts";
 import { watched } from "./running/decision-watch.ts";
-import { fileSampleJob } from "./sample/file-sample-job.ts";
+import { fileSampleJobs } from "./sample/file-sample-job.ts";
 
 /** The answer for a partition or for a quorum. Its `subject` says which. */
 export type AnyAnswer = Answer | QuorumAnswer;
@@ -62,8 +62,8 @@ export interface ExplorationPlan extends Demand, SearchedScenario {
 export interface PlannedWork {
   readonly inquiries: readonly Inquiry<AnyAnswer>[];
   /** The ordinary trials of the whole scenario, which the inquiries share. */
-  readonly sample: Job | null;
-  /** That sample, and then the jobs of each inquiry. */
+  readonly sample: readonly Job[];
+  /** Those, and then the jobs of each inquiry. */
   readonly jobs: readonly Job[];
 }
 
@@ -125,8 +125,8 @@ export function workOf(plan: ExplorationPlan, watch: Int32Array, sampler: Sample
   const hasSample = plan.hasTrials && scenario.clients === undefined && sought.flat().length > 0;
   const request = { ...plan, ...host, scenario, property: property?.name ?? null, sought };
   const written = resolved.isShipped ? undefined : resolved.written;
-  const sample = hasSample ? fileSampleJob({ ...request, written }) : null;
-  const jobs = [...(sample === null ? [] : [sample]), ...inquiries.flatMap((own) => own.jobs)];
+  const sample = hasSample ? fileSampleJobs({ ...request, written }) : [];
+  const jobs = [...sample, ...inquiries.flatMap((own) => own.jobs)];
   return { inquiries, sample, jobs };
 }
 
@@ -210,16 +210,24 @@ export function scenarioOf(
   };
 }
 
-/** With racks, brokers that the user never asked for would allow further placements. */
-function fewestBrokers({ scenario: { cluster, topics } }: ResolvedScenario): Override[] {
-  if (cluster.racks === undefined) return [];
+/** Brokers that the user never asked for would need trials, and with racks allow other placements. */
+function fewestBrokers({ scenario }: ResolvedScenario): Override[] {
+  const { cluster, topics, faults, admin, zones } = scenario;
+  const namesBrokers = faults.length + admin.length > 0 || zones !== undefined;
+  if (cluster.racks === undefined && namesBrokers) return [];
   const needed = topics.flatMap(
-    ({ replicas, replicationFactor }) => replicas?.flat() ?? replicationFactor,
+    ({ replicas, replicationFactor }) =>
+      replicas?.flat().map((id) => id - (cluster.firstBroker ?? 1) + 1) ?? replicationFactor,
   );
   const internal = Object.entries(cluster.config).flatMap(([key, value]) =>
     key.endsWith("replication.factor") ? Number(value) : [],
   );
-  const count = Math.max(cluster.racks.length, ...needed, ...internal);
+  const count = Math.max(
+    cluster.racks?.length ?? 3,
+    cluster.combined ? (cluster.controllers ?? 0) : 0,
+    ...needed,
+    ...internal,
+  );
   return Object.keys(cluster.brokerConfig).length > 0
     ? []
     : [{ key: "cluster.brokers", value: String(count) }];

@@ -95,8 +95,7 @@ const OF_TRIALS: Labels = {
     "The values of broker.rack, which Kafka uses to spread replicas. A fault can target the brokers of one as rack(a). To hit the quorum and the clients too, see zones.",
   records: "How many records were acknowledged, and what happened to them.",
   available: "The share of the time in which clients could write and read.",
-  trials:
-    "The number of trials with each status. The counts add up to the campaign's total. In a search, the ordinary trials that attack its answer.",
+  trials: "The number of trials with each status. The counts add up to the campaign's total.",
   time: "The simulated time of all trials, and the wall-clock time that they took.",
   reran: "Seeds that failed in an earlier campaign. They run first.",
   needs: "The kinds of faults that were left after shrinking a failure.",

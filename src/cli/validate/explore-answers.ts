@@ -1,5 +1,6 @@
 /** Sums the answers of `trial explore` into one screen, if there are several. */
 
+import { sampleSentences } from "../../explore/sample/tried-text.ts";
 import { shapeOf } from "../../analysis/summary/alike.ts";
 import { type SummaryRow, warningRow } from "../../analysis/summary/row.ts";
 import { isKnownBug } from "../../explore/engine/answer.ts";
@@ -7,7 +8,6 @@ import {
   listPhrase,
   otherHarms,
   sampledClause,
-  sampleSentences,
   variantSentence,
   withUncounted,
 } from "../../explore/engine/answer-text.ts";

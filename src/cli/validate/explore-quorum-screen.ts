@@ -1,7 +1,8 @@
 /** Summarizes the answer of `trial explore` for a quorum. */
 
+import { sampleSentences } from "../../explore/sample/tried-text.ts";
 import { isKnownBug } from "../../explore/engine/answer.ts";
-import { sampleSentences, searchedSentence } from "../../explore/engine/answer-text.ts";
+import { searchedSentence } from "../../explore/engine/answer-text.ts";
 import { isAboutAvailability, outageSentences } from "../../explore/quorum/outages/outage-text.ts";
 import type { QuorumAnswer } from "../../explore/quorum/quorum-answer.ts";
 import {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { SEARCHED } from "../../explore/partition/question.ts";
+import { SEARCHED } from "../../explore/partition/configurations.ts";
 import { ALL_RELEASES } from "../../scenario/cluster/kafka-release.ts";
 import { soakOnly } from "../../util/testing/samples.ts";
 import { TestFolder } from "../testing/captured.ts";

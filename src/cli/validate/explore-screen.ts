@@ -13,7 +13,6 @@ import {
 } from "../../explore/engine/answer.ts";
 import {
   sampledClause,
-  sampleSentences,
   searchedSentence,
   variantSentence,
 } from "../../explore/engine/answer-text.ts";
@@ -31,6 +30,7 @@ import {
 } from "../../explore/partition/partition-text.ts";
 import { searchScope } from "../../explore/partition/pass-scope.ts";
 import { assumptionsOf } from "../../explore/partition/premise-text.ts";
+import { sampleSentences } from "../../explore/sample/tried-text.ts";
 import { stepTable } from "../../trial/steps/step-table.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { type Commands, commandLines, replayCommand } from "../../ui/report/terminal/commands.ts";

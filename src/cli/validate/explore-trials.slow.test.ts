@@ -99,7 +99,7 @@ describe("an outage", { timeout: 120_000 }, () => {
     expect((await explore(`${TOPIC}\n${load}\n${other}\n${cluster}`, flags)).code).toBe(1);
   });
 
-  it("of a group is found among more brokers than the sample has trials", async () => {
+  it("of a group is found among many brokers", async () => {
     const config = "offsets.topic.replication.factor: 1, group.initial.rebalance.delay.ms: 3000";
     const cluster = `cluster: { brokers: 12, config: { ${config} } }`;
     const { code, screen } = await explore(
@@ -131,6 +131,33 @@ describe("an outage", { timeout: 120_000 }, () => {
     const { code, answers } = await explore(`${group}\nfaults: [${fault}]`, flags);
     expect([code, answers[0].sample.harms]).toEqual([0, []]);
     expect(answers[0].sample.trials).toBeGreaterThan(2);
+  });
+});
+
+describe("the cover of single faults", { timeout: 120_000 }, () => {
+  const load = `${TOPIC}\nproducers: [{ count: 2, rate: 2, padding: 300 }]`;
+  const flags = "--fail-on unavailable --faults 1";
+
+  it("finds a follower that rejects the records once it leads", async () => {
+    const cluster = "cluster: { controllers: 1, brokerConfig: { 1: { message.max.bytes: 200 } } }";
+    const run = await explore(`${load}\n${cluster}`, `${flags} --only kill`);
+    expect([run.code, await replayCode(run.answers[0])]).toEqual([1, 1]);
+  });
+
+  it("says that a zone takes the quorum with it", async () => {
+    const zones = "zones: { names: [x, y, z], nodes: { ctl3: y } }\ncluster: { controllers: 3 }";
+    const { code, screen } = await explore(`${load}\n${zones}`, `${flags} --only rack`);
+    expect(code).toBe(1);
+    expect(screen).toContain("zone y holds the majority of the KRaft quorum");
+    expect(screen).not.toContain("controllers survives");
+  });
+
+  it("is inconclusive if the budget ends first", async () => {
+    const { code, untested } = await explore(
+      `${load}\ncluster: { brokers: 40 }`,
+      "--fail-on loss --faults 1 --budget 1s",
+    );
+    expect([code, untested[0].remedy]).toEqual([2, expect.stringContaining("--budget")]);
   });
 });
 

@@ -43,6 +43,11 @@ export function doubtText(doubt: Doubt): string {
       return `in an ordinary trial, ${doubt.problem}`;
     case "no-finished-trial":
       return `no ordinary trial ran to its end${doubt.why === null ? "" : `: ${doubt.why}`}`;
+    case "unfinished-cover": {
+      const { fault, why } = doubt;
+      const trial = fault === null ? "without faults" : `with ${fault.target} ${fault.effect}`;
+      return `the trial ${trial} was inconclusive: ${why}`;
+    }
     case "missed-input":
       return `in the ordinary trials, ${doubt.reason}`;
     case "idle-trials":
@@ -110,21 +115,6 @@ export function sampledClause(found: SampledHarm): string {
   const { faults, description, cause } = found;
   const trial = `in a trial with${faults === 0 ? "out faults" : ` ${plural(faults, "fault")}`}`;
   return `${trial}, ${description}${isKnownBug(found) ? ` (known bug ${cause})` : ""}`;
-}
-
-/** The row `Trials`. A harm that is in the headline is not described again. */
-export function sampleSentences({ sample }: CommonAnswer, headline: string): string[] {
-  if (sample === null) return [];
-  const { trials, harms, reductions } = sample;
-  if (trials === 0 && harms.length === 0) return [];
-  const ran =
-    trials === 0 ? "trials that did not run to their end" : plural(trials, "ordinary trial");
-  const found = harms.length === 0 ? "no counterexample" : plural(harms.length, "counterexample");
-  const how = [...new Set(reductions)];
-  return [
-    `${ran} found ${found}${how.length > 0 ? `; they ran your scenario ${listPhrase(how)}` : ""}`,
-    ...harms.map(sampledClause).filter((clause) => !headline.includes(clause)),
-  ];
 }
 
 /** `scope` says what the states are of. */

@@ -89,10 +89,20 @@ export function isOutage({ harm }: { readonly harm: string }): boolean {
   return harm === "write-outage" || harm === "read-outage";
 }
 
-/** The ordinary trials that a question gets in addition to the search. They can only refute it. */
+/** A single fault that a trial of your whole scenario has had. */
+export interface TriedFault {
+  /** A server such as `b1`, or a group of nodes such as `rack a` or `zone a`. */
+  readonly target: string;
+  /** What happened to it, such as `killed`, `stopped` or `isolated`. */
+  readonly effect: string;
+}
+
+/** The ordinary trials that a question gets in addition to the search. A pass needs them all. */
 export interface Sample<Found = SampledHarm> {
   /** The number of trials that ran to their end. */
   readonly trials: number;
+  /** The single faults of those trials, apart from the scenario's own. */
+  readonly tried: readonly TriedFault[];
   /** The first of `harms`, or null. */
   readonly found: Found | null;
   /** One for each kind of harm and each cause. Those that decide come first, and then the worst. */

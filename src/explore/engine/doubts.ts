@@ -1,4 +1,5 @@
 /** The reasons for which a search without a counterexample is still no pass. */
+import type { TriedFault } from "./answer.ts";
 
 /** Why a search has ended early. */
 export interface Stop {
@@ -36,6 +37,8 @@ export type Doubt =
   /** The user's variant or property has thrown in an ordinary trial. */
   | { readonly kind: "mistake"; readonly file: string; readonly problem: string }
   | { readonly kind: "no-finished-trial"; readonly why: string | null }
+  /** A trial that a pass needs has shown nothing. `fault` is null for a trial without one. */
+  | { readonly kind: "unfinished-cover"; readonly fault: TriedFault | null; readonly why: string }
   /** `field` sets the number of servers. */
   | {
       readonly kind: "larger-quorum";

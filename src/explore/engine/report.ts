@@ -6,7 +6,7 @@ import type { TrialResult } from "../../trial/result.ts";
 import type { DecisionCount } from "../../trial/variant/report.ts";
 import type { AnswerRow, Counterexample } from "./answer.ts";
 import type { Doubt } from "./doubts.ts";
-import type { SampleReport, UnsavedFailure } from "./sought.ts";
+import type { SamplePart, SampleReport, UnsavedFailure } from "./sought.ts";
 
 export type { UnsavedFailure };
 
@@ -34,8 +34,8 @@ export interface Report {
   readonly rows: readonly RowReport[];
   /** The ordinary trials that are aimed at a variant. */
   readonly sample?: SampleReport;
-  /** The ordinary trials of the whole scenario, for each inquiry. */
-  readonly fileSamples?: readonly SampleReport[];
+  /** Some of the ordinary trials of the whole scenario. */
+  readonly samplePart?: SamplePart;
   /** The turn of the bound at which the search refuted a variant, or null. */
   readonly refutedAt: number | null;
   /** Present just after a round of scouting, in a search that `endsLargeOthers`. */

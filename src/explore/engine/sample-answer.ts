@@ -34,6 +34,7 @@ export function joinedSample(
     );
   return {
     trials: reports.reduce((sum, { trials }) => sum + trials, 0),
+    tried: reports.flatMap(({ tried }) => tried),
     found: harms[0] ?? null,
     harms,
     reductions: reports.flatMap(({ reductions }) => reductions),

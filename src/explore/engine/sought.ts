@@ -34,8 +34,16 @@ export interface UnsavedHarm extends Omit<SampledHarm, "file" | "decides"> {
 }
 
 /** The result of some ordinary trials for one inquiry. */
-export interface SampleReport extends Pick<Sample, "trials" | "reductions"> {
+export interface SampleReport extends Pick<Sample, "trials" | "tried" | "reductions"> {
   readonly findings: readonly UnsavedHarm[];
   /** What the trials left undecided. */
   readonly doubts: readonly Doubt[];
+}
+
+/** The result of one of the jobs that run the ordinary trials of the whole scenario. */
+export interface SamplePart {
+  /** For each inquiry. */
+  readonly reports: readonly SampleReport[];
+  /** True if no further trial could make an answer worse. */
+  readonly refutesAll: boolean;
 }

@@ -22,6 +22,7 @@ const KINDS: { readonly [Kind in Doubt["kind"]]?: Needed["kind"] } = {
   "idle-trials": "condition",
   "no-lost-disks": "fault",
   "missed-input": "fault",
+  "unfinished-cover": "fault",
   "brokers-differ": "setting",
   "unknown-values": "setting",
   "larger-quorum": "setting",
@@ -70,6 +71,8 @@ function remedyOf(doubt: Doubt): string {
       return `Correct ${doubt.file}, so that it also works with longer logs`;
     case "missed-input":
       return doubt.remedy;
+    case "unfinished-cover":
+      return `Correct what trial run reports for this scenario${doubt.fault === null ? "" : " with that fault"}`;
     case "no-finished-trial":
     case "idle-trials":
       return "Correct what trial run reports for this scenario";

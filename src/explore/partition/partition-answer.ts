@@ -34,6 +34,11 @@ export interface Answer extends CommonAnswer<Counterexample> {
   readonly faultsWithRebalances: number | null;
   /** What the search assumes although your scenario allows otherwise. Its ordinary trials do not. */
   readonly provisos: readonly string[];
+  /**
+   * If a broker, rack or zone that the question can fail takes the quorum with it, a clause that says so. The
+   * ordinary trials then lose the quorum. It is null if the answer assumes that the quorum survives.
+   */
+  readonly quorumAtRisk: string | null;
   /** The keys of the `settings` that you have not given, and that do not have Kafka's default. */
   readonly assumed: readonly string[];
   /** It is empty if the answer is about harm to records. */

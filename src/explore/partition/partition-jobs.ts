@@ -4,6 +4,8 @@ import { type Demand, type Job, type Limits, limitsOf, UNAVAILABLE } from "../en
 import type { Report, RowPlan } from "../engine/report.ts";
 import type { Sought } from "../engine/sought.ts";
 import type { Host } from "../engine/subject.ts";
+import { SEARCHED } from "./configurations.ts";
+import { quorumClause, quorumHolders } from "./failure-domains.ts";
 import type { HarmRule } from "./harms/harm-rule.ts";
 import { OUTAGES, outageHarms } from "./harms/outage-harms.ts";
 import type { Answer } from "./partition-answer.ts";
@@ -183,6 +185,7 @@ type Facts =
   | "down"
   | "assumed"
   | "provisos"
+  | "quorumAtRisk"
   | "leftOut";
 
 export function factsOf(
@@ -190,7 +193,13 @@ export function factsOf(
   { demand, assumed }: InquiryContext,
   reports: readonly Report[],
 ): Pick<Answer, Facts> {
-  const { claim, inputs, reducedFrom } = question;
+  const { scenario, claim, inputs, reducedFrom } = question;
+  const holders = quorumHolders(scenario, claim.premise.added.includes("rack"));
+  const differing = SEARCHED.broker.filter((key) =>
+    [...Object.values(scenario.cluster.brokerConfig), ...scenario.admin.map(({ set }) => set)].some(
+      (own) => own?.[key] !== undefined,
+    ),
+  );
   return {
     subject: "partition",
     kafka: releaseOf(question),
@@ -200,7 +209,10 @@ export function factsOf(
     replicas: claim.replicas.length,
     ...(reducedFrom !== undefined && { reducedFrom }),
     records: RECORDS,
-    settings: searchedSettings(claim),
+    settings: {
+      ...searchedSettings(claim),
+      ...Object.fromEntries(differing.map((key) => [key, claim.broker[key]])),
+    },
     premise: claim.premise,
     racks: claim.racks,
     down: demand.down,
@@ -208,6 +220,7 @@ export function factsOf(
     provisos: [
       ...new Set([...provisosOf(question), ...reports.flatMap(({ provisos = [] }) => provisos)]),
     ],
+    quorumAtRisk: holders.length === 0 ? null : quorumClause(scenario, holders),
     leftOut: leftOut(claim.premise),
   };
 }

@@ -1,8 +1,11 @@
 /** The ways in which the replicas of a topic's partitions can be spread over racks. */
 import { rackOf, rackOfBroker } from "../../cluster/backend.ts";
 import { alternateRacks, assignReplicasToRacks } from "../../model/kafka/controller/assignment.ts";
+import { brokerName } from "../../observe/state/roles.ts";
+import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
+import { zoneOfNode } from "./failure-domains.ts";
 
 /** The rack of each replica, in their order of preference. */
 export type Placement = readonly (string | null)[];
@@ -29,6 +32,35 @@ export function placementsOf(scenario: Scenario, topic: Scenario["topics"][numbe
     lists.push(...indexes.flatMap((shift) => assignReplicasToRacks({ ...input, shift })));
   }
   return distinctBy(lists.map(racksOf), splitOf);
+}
+
+/** Like `placementsOf`, but with the zone of each replica. Kafka spreads replicas only over racks. */
+export function zonePlacementsOf(
+  scenario: Scenario,
+  { replicas: [assigned] = [], replicationFactor }: Scenario["topics"][number],
+): Placement[] {
+  const { cluster } = scenario;
+  const zoneOfBroker = (id: number): string | null => zoneOfNode(scenario, brokerName(id));
+  if (assigned !== undefined) return [assigned.map(zoneOfBroker)];
+  const ids = brokerIds(cluster);
+  const brokers = ids.map((id, index) => ({ id, rack: rackOf(scenario, index) ?? "" }));
+  const input = { brokers, replicationFactor, partitions: ids.length, start: 0, firstPartition: 0 };
+  const lists = ids.flatMap((_, shift) => assignReplicasToRacks({ ...input, shift }));
+  const splitOverRacks = (list: readonly number[]): string =>
+    splitOf(list.map((id) => rackOf(scenario, ids.indexOf(id))));
+  const even = splitOverRacks(alternateRacks(brokers).slice(0, replicationFactor));
+  // KRaft chooses any of a rack's brokers, so it can also take as many as possible from one zone.
+  const crowded = [...groupBy(ids, zoneOfBroker).values()]
+    .sort((a, b) => b.length - a.length)
+    .flat()
+    .slice(0, replicationFactor);
+  const possible = cluster.controllers
+    ? [...lists, crowded].filter((list) => splitOverRacks(list) === even)
+    : lists;
+  return distinctBy(
+    possible.map((list) => list.map(zoneOfBroker)),
+    splitOf,
+  );
 }
 
 export function splitOf(placement: Placement): string {

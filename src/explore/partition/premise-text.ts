@@ -47,11 +47,12 @@ export function healingPhrase(answer: Answer, faults: number): string {
 }
 
 /** Both settings that a search may assume have the default 1. */
-export function assumptionsOutsideSearch({ assumed, settings, mode }: Answer): string[] {
+export function assumptionsOutsideSearch(answer: Answer): string[] {
+  const { assumed, settings, mode, quorumAtRisk } = answer;
   const values = listPhrase(assumed.map((key) => `${key}=${settings[key]}`));
   return [
     ...(assumed.length > 0 ? [`${values}, where Kafka's default is 1`] : []),
-    `a majority of the ${mode === "kraft" ? "controllers" : "ZooKeeper servers"} survives`,
+    quorumAtRisk === null ? `a majority of the ${mode === "kraft" ? "controllers" : "ZooKeeper servers"} survives` : `${quorumAtRisk}, whose loss only the trials include`,
   ];
 }
 

@@ -2,16 +2,22 @@
 import { brokerConfigOf } from "../../cluster/backend.ts";
 import type { ProducerConfig } from "../../model/clients/config.ts";
 import { acksOf, resolveProducerConfig } from "../../model/clients/producer/producer-config.ts";
-import { type BrokerConfig, TOPIC_KEYS, topicConfig } from "../../model/kafka/config.ts";
+import { type BrokerConfig, topicConfig } from "../../model/kafka/config.ts";
 import { clientDefaults, releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { producerNames, stringify } from "../../scenario/facts.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import type { LocatedVariant } from "../../trial/variant/variant.ts";
-import { groupBy } from "../../util/group-by.ts";
+import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { UsageError } from "../../util/usage-error.ts";
+import {
+  type Configuration,
+  configurationsOf,
+  SEARCHED,
+  SEARCHED_ON_BROKERS,
+} from "./configurations.ts";
 import type { AnsweredInput } from "./partition-answer.ts";
-import { type Placement, placementsOf } from "./placements.ts";
+import { type Placement, placementsOf, splitOf, zonePlacementsOf } from "./placements.ts";
 import { reducedTopic, replicaCountOf } from "./reduced-topic.ts";
 import type { Claim } from "./rules/claim.ts";
 import { type Premise, USUAL_PREMISE } from "./rules/premise.ts";
@@ -27,6 +33,8 @@ export interface Question {
   readonly claim: Claim;
   /** The user's number of replicas, if `topic` has been reduced to fewer. */
   readonly reducedFrom?: number;
+  /** Where or when the topic has these settings and replicas, unless that is everywhere from the start. */
+  readonly origins?: Configuration["origins"];
 }
 
 /** A question whose search also answers for the topics and producers that it cannot tell from its own. */
@@ -36,27 +44,13 @@ export interface SharedQuestion extends Question {
   readonly inputs: readonly AnsweredInput[];
 }
 
-/** The settings that the small partition reads. It also reads every `feature.*` setting. */
-export const SEARCHED = {
-  topic: ["min.insync.replicas", "unclean.leader.election.enable", "flush.messages"],
-  broker: [
-    "eligible.leader.replicas.enable",
-    "controlled.shutdown.enable",
-    "auto.leader.rebalance.enable",
-    "replica.fetch.wait.max.ms",
-    "replica.fetch.min.bytes",
-    "replica.fetch.max.bytes",
-  ],
-  producer: ["acks", "enable.idempotence", "retries", "max.in.flight.requests.per.connection"],
-} as const;
-
 /** The faults that end a broker's process, and may leave its last append on the disk. */
 const ENDS_PROCESS: readonly string[] = ["kill", "fast-restart", "stop", "power-off", "rack"];
 
 const SEARCHED_KEYS: readonly string[] = [
   "default.replication.factor",
   ...Object.values(SEARCHED).flat(),
-  ...SEARCHED.topic.map((key) => TOPIC_KEYS[key]),
+  ...SEARCHED_ON_BROKERS,
 ];
 
 export function isSearchedSetting(key: string): boolean {
@@ -72,66 +66,79 @@ export function questionsOf(
 ): SharedQuestion[] {
   const { scenario } = resolved;
   rejectUnsupported(resolved);
-  const uses = scenario.topics.flatMap((topic) => usesOf(scenario, topic, variant));
+  const configurations = configurationsOf(scenario, premise);
+  const uses = configurations.flatMap((one) => usesOf(one, variant, premise));
   // A variant can read the topic's name and the racks, and a property the racks.
   const groups = groupBy(uses, ({ question: { claim, reducedFrom } }) =>
     JSON.stringify([
       reducedFrom,
       searchedSettings(claim),
+      SEARCHED.broker.map((key) => claim.broker[key]),
       variant && [claim.topic, claim.racks],
       (hasProperty || premise.added.includes("rack")) && claim.racks,
     ]),
   );
   return [...groups.values()].map((group) => {
     const alike = group.map(({ question }) => withPremise(question, premise));
-    return { ...(alike[0] as Question), alike, inputs: inputsOf(group) };
+    return { ...(alike[0] as Question), alike, inputs: inputsOf(group, configurations) };
   });
 }
 
 /** The producers of one entry in a scenario, and a partition to which they write. */
-interface Use {
-  readonly topic: Question["topic"];
-  /** Without an assignment of replicas, the first partition stands for all. */
-  readonly partition: number;
+interface Use extends Pick<Configuration, "partition"> {
   readonly producers: readonly string[];
   readonly question: Question;
 }
 
 function usesOf(
-  scenario: Scenario,
-  topic: Question["topic"],
+  { scenario, topic, partition, origins }: Configuration,
   variant: LocatedVariant | null,
+  premise: Premise,
 ): Use[] {
+  const isDeclared = scenario.topics.some(({ name }) => name === topic.name);
   const writers = scenario.producers.flatMap(({ topics, config }, index) =>
-    (topics?.includes(topic.name) ?? true)
+    (topics?.includes(topic.name) ?? isDeclared)
       ? { config, producers: producerNames(scenario, index) }
       : [],
   );
   const unwritten = { config: clientDefaults(scenario, false).producer, producers: [] };
-  const partitions = topic.replicas?.map((replicas) => ({ ...topic, replicas: [replicas] }));
-  return (partitions ?? [topic]).flatMap((single, partition) =>
-    (writers.length === 0 ? [unwritten] : writers).flatMap(({ config, producers }) => {
-      const reduced = reducedTopic(scenario, single);
-      const question = {
-        ...questionOf(scenario, reduced ?? single, config, variant),
-        ...(reduced && { reducedFrom: replicaCountOf(single) }),
-      };
-      return placementsOf(scenario, question.topic).map((racks) => ({
-        topic,
-        partition,
-        producers,
-        question: withPlacement(question, racks),
-      }));
-    }),
-  );
+  const reduced = reducedTopic(scenario, topic);
+  return (writers.length === 0 ? [unwritten] : writers).flatMap(({ config, producers }) => {
+    const question = {
+      ...questionOf(scenario, reduced ?? topic, config, variant),
+      ...(reduced && { reducedFrom: replicaCountOf(topic) }),
+      ...(origins.length > 0 && { origins }),
+    };
+    return placed(question, premise).map((one) => ({ partition, producers, question: one }));
+  });
 }
 
-function inputsOf(uses: readonly Use[]): AnsweredInput[] {
-  return [...groupBy(uses, ({ topic }) => topic)].map(([{ name, replicas = [] }, own]) => {
-    const partitions = [...new Set(own.map(({ partition }) => partition))];
+/** Returns a question for each placement. If racks can fail, the search takes the zones for racks too. */
+function placed(question: Question, premise: Premise): Question[] {
+  const { scenario, topic } = question;
+  const { cluster, zones } = scenario;
+  const byRack = placementsOf(scenario, topic).map((racks) => withPlacement(question, racks));
+  if (zones === undefined || !premise.added.includes("rack")) return byRack;
+  const zoned = {
+    ...question,
+    scenario: { ...scenario, cluster: { ...cluster, racks: zones.names } },
+  };
+  const byZone = zonePlacementsOf(scenario, topic).map((racks) => withPlacement(zoned, racks));
+  if (cluster.racks === undefined) return byZone;
+  const shapeOf = ({ claim: { racks } }: Question): string =>
+    topic.replicas === undefined ? splitOf(racks) : racks.map((rack) => racks.indexOf(rack)).join();
+  return distinctBy([...byRack, ...byZone], shapeOf);
+}
+
+function inputsOf(uses: readonly Use[], all: readonly Configuration[]): AnsweredInput[] {
+  return [...groupBy(uses, ({ question }) => question.topic.name)].map(([name, own]) => {
+    const partitions = new Set(own.map(({ partition }) => partition));
+    const isWhole =
+      partitions.has(null) ||
+      all.every(({ topic, partition }) => topic.name !== name || partitions.has(partition));
     return {
       topic: name,
-      partitions: partitions.length < replicas.length ? partitions : null,
+      partitions: isWhole ? null : ([...partitions] as number[]),
       producers: [...new Set(own.flatMap(({ producers }) => producers))],
     };
   });
@@ -169,7 +176,7 @@ export function questionOf(
 function withPremise<Own extends Question>(question: Own, premise: Premise): Own {
   if (premise.added.includes("rack") && question.claim.racks.includes(null))
     throw new UsageError(
-      'the failure of a rack needs brokers with racks. Add --set "cluster.racks=[a, b, c]"',
+      'the failure of a rack needs brokers with racks or zones. Add --set "cluster.racks=[a, b, c]"',
     );
   return {
     ...question,
@@ -206,7 +213,7 @@ function withPlacement(question: Question, racks: Placement): Question {
   return { ...question, claim: { ...question.claim, racks } };
 }
 
-/** The values that decide the answer, apart from the brokers' settings that all questions share. */
+/** The values that decide the answer, apart from the brokers' settings. */
 export function searchedSettings({ replicas, topicConfig, producer }: Claim): Settings {
   return {
     replicationFactor: replicas.length,

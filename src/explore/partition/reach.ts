@@ -9,6 +9,7 @@ import type { Doubt } from "../engine/doubts.ts";
 import { unknownValues } from "../engine/unknown-values.ts";
 import { changedKeys, replacedFieldsNote } from "../engine/unused-input.ts";
 import { ownReplicasOf } from "./broker-names.ts";
+import { SEARCHED_ON_BROKERS } from "./configurations.ts";
 import { isSearchedSetting, type Question, releaseOf } from "./question.ts";
 import type { Claim } from "./rules/claim.ts";
 import type { Premise } from "./rules/premise.ts";
@@ -204,19 +205,24 @@ export function needsCoordinators(question: Question): boolean {
 }
 
 export function scenarioNotes(question: Question): string[] {
-  const { scenario, claim } = question;
+  const { scenario, topic, claim, origins } = question;
   const { cluster } = scenario;
   const unused = unsearchedSettings(question);
-  const perBroker = new Set(Object.values(cluster.brokerConfig).flatMap((own) => Object.keys(own)));
+  const perBroker = new Set(
+    Object.values(cluster.brokerConfig)
+      .flatMap((own) => Object.keys(own))
+      .filter((key) => !SEARCHED_ON_BROKERS.includes(key)),
+  );
   const isRenumbered = ownReplicasOf(question).join() !== claim.replicas.join();
   return [
+    origins !== undefined && `the search takes ${topic.name} ${origins.join(", and ")}`,
     isRenumbered &&
       claim.variant !== null &&
       "in the search, your variant sees the brokers of a partition with the IDs from 1 on",
     unused.length > 0 &&
       `not varied by the search, and used only in trials: ${[...new Set(unused)].join(", ")}`,
     perBroker.size > 0 &&
-      `the settings of single brokers are not used: ${[...perBroker].join(", ")}`,
+      `the settings of single brokers are used only in trials: ${[...perBroker].join(", ")}`,
     replacedFieldsNote(scenario),
     cluster.combined === true && "the controllers run apart from the brokers",
   ].filter((note) => note !== false);
@@ -243,7 +249,7 @@ export function provisosOf({ scenario, claim: { broker, producer } }: Question):
 /** The ways in which the searched system may not be the user's. */
 export function scenarioDoubts({ scenario, notes = [] }: ResolvedScenario): Doubt[] {
   const perBroker = Object.values(scenario.cluster.brokerConfig).flatMap((own) => Object.keys(own));
-  const differing = [...new Set(perBroker.filter(isSearchedSetting))];
+  const differing = [...new Set(perBroker.filter((key) => key.startsWith("feature.")))];
   const doubts: Doubt[] = [];
   if (differing.length > 0) doubts.push({ kind: "brokers-differ", settings: differing });
   doubts.push(...unknownValues(notes, scenario.topics.length > 1));

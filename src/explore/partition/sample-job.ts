@@ -48,7 +48,7 @@ export function sampleJob(sampler: Sampler, request: SampleRequest, suffix: stri
         isTolerated: false,
         failure: unsavedFailure(result, failOn, `sampled-${harm.harm}${suffix}`),
       }));
-      const sample = { trials, findings, reductions: [], doubts: [] };
+      const sample = { trials, tried: [], findings, reductions: [], doubts: [] };
       const refutedAt =
         found !== null && !isOutage(found) && found.faults <= request.faults
           ? Math.max(faults, found.faults)

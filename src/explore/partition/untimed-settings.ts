@@ -3,7 +3,8 @@
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
-import { isSearchedSetting, type Question, SEARCHED } from "./question.ts";
+import { SEARCHED } from "./configurations.ts";
+import { isSearchedSetting, type Question } from "./question.ts";
 import type { Claim } from "./rules/claim.ts";
 import type { OtherSettings } from "./step-trial.ts";
 

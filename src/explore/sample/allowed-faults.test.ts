@@ -4,9 +4,9 @@ import { readPremise } from "../partition/read-premise.ts";
 import { faultsWithin } from "./allowed-faults.ts";
 
 /** `faults` are as a file has them, with names as their targets. */
-function count(faults, { cluster = "controllers: 3", harm = "loss", down = 1, ...flags } = {}) {
+function count(faults, { cluster = "controllers: 3", harm = "loss", down = 1, more = "", ...flags } = {}) {
   const list = faults.map((fault) => `{ ${fault}${fault.includes("at:") ? "" : ", at: 1s"} }`);
-  const text = `cluster: { ${cluster} }\ntopics: [{ name: a }]\nfaults: [${list.join(", ")}]`;
+  const text = `cluster: { ${cluster} }\ntopics: [{ name: a }]\nproducers: [{}]\n${more}\nfaults: [${list.join(", ")}]`;
   const { scenario } = prepareText(text, "a.yaml", { overrides: [] }).scenarioFor("1");
   const { premise, also } = readPremise({ also: [], ...flags });
   const limits = { faults: 2, requiredFaults: 2 };
@@ -24,6 +24,7 @@ function count(faults, { cluster = "controllers: 3", harm = "loss", down = 1, ..
 
 const OUTAGE = { harm: "write-outage" };
 const RACKS = { cluster: "brokers: 4, racks: [x, y]", only: ["rack"] };
+const ZONES = { cluster: "brokers: 4", more: "zones: { names: [x, y] }", only: ["rack"] };
 
 test.each([
   [["kill: b1", "clock-jump: b2, by: 1s"], {}, 2],
@@ -47,7 +48,13 @@ test.each([
   [["kill: b1"], RACKS, null],
   [["kill: ctl1", "kill: ctl2"], {}, null],
   [["kill: ctl1, for: 1s", "kill: ctl2, at: 9s"], {}, 2],
-  [["kill: b1"], { cluster: "controllers: 1, combined: true" }, null],
+  [["kill: b1"], { cluster: "controllers: 1, combined: true" }, 1],
+  [["kill: b1", "kill: b2"], { cluster: "controllers: 3, combined: true" }, null],
+  [["kill: b1", "kill: b3", "kill: zk1", "kill: zk3", "kill: p1"], ZONES, 1],
+  [["kill: b1", "kill: b3", "kill: zk1"], ZONES, null],
+  [["stop: b1", "stop: b3"], RACKS, null],
+  [["stop: b1", "stop: b3"], { cluster: RACKS.cluster, also: ["rack"] }, 1],
+  [['partition: "b1, b3", for: 1s'], { cluster: RACKS.cluster, also: ["rack"] }, 1],
   [["kill: b1", "kill: b2, for: 1s"], OUTAGE, 2],
   [["kill: b1", "kill: b2"], OUTAGE, null],
   [["kill: b1", "kill: b2"], { ...OUTAGE, down: 2 }, 2],

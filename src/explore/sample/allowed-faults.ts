@@ -1,16 +1,22 @@
 /** Decides whether the faults of an ordinary trial are within a question. Their targets are node names. */
 
-import { rackOf } from "../../cluster/backend.ts";
 import { effectsOf, type Fault, KINDS } from "../../faults/plan.ts";
 import { pauses } from "../../observe/declared-effects.ts";
-import { brokerName } from "../../observe/state/roles.ts";
-import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { quorumOf } from "../../scenario/steps/quorum-step-complaints.ts";
 import { STEP_KINDS, type StepKind } from "../../scenario/steps/steps.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { type Damage, isOutage } from "../engine/answer.ts";
 import type { Sought } from "../engine/sought.ts";
+import {
+  brokersOf,
+  domainsOf,
+  type FailureDomain,
+  labelOf,
+  quorumServersOf,
+  takesQuorum,
+  votersOf,
+  zoneOfNode,
+} from "../partition/failure-domains.ts";
 import {
   allowsKind,
   hasLastingFaults,
@@ -26,13 +32,15 @@ export interface FaultQuestion extends Sought {
   readonly down: number;
 }
 
-/** One fault as the search counts it. The failure of a rack has a part for each broker. */
+/** One fault as the search counts it. The failure of a rack or a zone may have a part for each node. */
 interface Counted {
   readonly parts: readonly [Fault, ...Fault[]];
   /** The steps of the search that it can amount to. */
   readonly steps: readonly StepKind[];
   /** True if the search has no word for it, so that `--only` cannot name it. */
   readonly isUnnamed?: boolean;
+  /** Set if it is the failure of a rack or a zone. */
+  readonly domain?: FailureDomain;
 }
 
 const SILENCES = STEP_KINDS.filter((kind) => standsFor("partition", kind));
@@ -40,6 +48,7 @@ const SILENCES = STEP_KINDS.filter((kind) => standsFor("partition", kind));
 /** By the type of message that a fault delays or drops, the step that does the same. */
 const STEP_OF_MESSAGE: { readonly [type: string]: StepKind } = {
   "Fetch.request": "stall",
+  "Fetch.response": "delay-response",
   "Produce.request": "delay-requests",
   "Produce.response": "lose-response",
 };
@@ -54,13 +63,27 @@ export function faultsWithin(question: FaultQuestion, faults: readonly Fault[]):
   if (isOutage(question) && downIn(question, counted) > question.down) return null;
   if (inputs === null) return total;
   const exceedsLimit = Object.entries(premise.atMost).some(
-    ([word, most]) =>
-      sizeOf(counted.filter(({ steps }) => steps.some((step) => standsFor(word, step)))) > most,
+    ([word, most]) => sizeOf(counted.filter((one) => countsAs(word, one))) > most,
   );
+  // The quorum is assumed to survive, unless the scenario puts it on a broker, rack or zone that fails.
+  const keepsPremise =
+    quorumSurvives(question.scenario, faults) || quorumHolderIn(question, faults) !== null;
   // No row of the search has both a power loss and a lost disk.
-  return exceedsLimit || damages.size > 1 || !quorumSurvives(question.scenario, faults)
-    ? null
-    : total;
+  return exceedsLimit || damages.size > 1 || !keepsPremise ? null : total;
+}
+
+/** Names the broker, rack or zone whose failure alone ends the quorum, or returns null. */
+export function quorumHolderIn(question: FaultQuestion, faults: readonly Fault[]): string | null {
+  const { scenario } = question;
+  const holders = countedFaults(question, faults).flatMap(({ parts: [{ target }], domain }) => {
+    if (domain !== undefined) return takesQuorum(scenario, domain.servers) ? labelOf(domain) : [];
+    return brokersOf(scenario).includes(target) && takesQuorum(scenario, [target]) ? target : [];
+  });
+  return holders[0] ?? null;
+}
+
+function countsAs(word: string, { steps, domain }: Counted): boolean {
+  return (word === "rack" && domain !== undefined) || steps.some((step) => standsFor(word, step));
 }
 
 /** Keeps the faults whose kinds and targets the question allows, however many those are. */
@@ -113,25 +136,46 @@ function countedFaults({ scenario, premise }: FaultQuestion, faults: readonly Fa
     return { parts: [fault], steps: [...SILENCES, ...restartsOf(fault)], isUnnamed: true };
   };
   if (!premise.added.includes("rack")) return faults.map(single);
-  const racks = racksOf(scenario);
-  const together = groupBy(faults, (fault) =>
-    isCrash(fault) && racks.has(fault.target)
-      ? `${fault.kind} ${fault.at} ${racks.get(fault.target)}`
-      : fault,
-  );
-  return [...together.values()].flatMap((parts): Counted[] => {
-    const rack = racks.get(parts[0].target);
-    const size = [...racks.values()].filter((other) => other === rack).length;
-    const [step] = stepsOf(parts[0]) ?? [];
-    if (parts.length !== size || (step !== "kill" && step !== "power-off"))
-      return parts.map(single);
-    return [{ parts, steps: [`${step}-rack`] }];
+  const domains = domainsOf(scenario).sort((a, b) => b.servers.length - a.servers.length);
+  const together = groupBy(faults, ({ kind, at }) => `${kind} ${at}`);
+  return [...together.values()].flatMap((group): Counted[] => {
+    const steps = domainStepsOf(group[0]);
+    const counted: Counted[] = [];
+    let rest: Fault[] = group;
+    for (const domain of domains) {
+      const [first, ...others] = rest.filter((fault) => isWithin(scenario, domain, fault));
+      if (steps === null || first === undefined) continue;
+      const parts = [first, ...others] as const;
+      const hit = parts.flatMap(({ target }) => nodesOf(target));
+      if (!domain.servers.every((server) => hit.includes(server))) continue;
+      counted.push({ parts, steps, domain });
+      rest = rest.filter((fault) => !parts.includes(fault));
+    }
+    return [...counted, ...rest.map(single)];
   });
+}
+
+/** Returns null for a kind of fault that counts once for each node, even if it hits a whole rack. */
+function domainStepsOf(fault: Fault): readonly StepKind[] | null {
+  const steps = stepsOf(fault);
+  const [step] = steps ?? [];
+  if (step === "kill" || step === "power-off") return [`${step}-rack`];
+  return step === "stop" || (steps === SILENCES && !neverHeals(fault)) ? steps : null;
+}
+
+function isWithin(
+  scenario: Scenario,
+  { kind, name, servers }: FailureDomain,
+  fault: Fault,
+): boolean {
+  return nodesOf(fault.target).every((node) =>
+    kind === "zone" ? zoneOfNode(scenario, node) === name : servers.includes(node),
+  );
 }
 
 /** Returns null unless a broker keeps its session, and stays cut off from its peers or has a hung disk. */
 function lastingStepOf(scenario: Scenario, fault: Fault): StepKind | null {
-  const brokers = racksOf(scenario);
+  const brokers = new Set(brokersOf(scenario));
   if (!neverHeals(fault) || !brokers.has(fault.target)) return null;
   const { disk, link } = effectsOf(fault);
   if (disk?.hangs) return "hang-disk";
@@ -145,25 +189,21 @@ function restartsOf(fault: Fault): StepKind[] {
   return shutdown === undefined ? [] : [shutdown === "crash" ? "kill" : "stop"];
 }
 
-/** By the name of a broker. */
-function racksOf(scenario: Scenario): Map<string, string | null> {
-  return new Map(
-    brokerIds(scenario.cluster).map((id, index) => [brokerName(id), rackOf(scenario, index)]),
-  );
-}
-
 function sizeOf(counted: readonly Counted[]): number {
-  return countFaults(counted.map(({ parts }) => parts[0]));
+  return counted.reduce((sum, { parts, domain }) => sum + (domain ? 1 : countFaults(parts)), 0);
 }
 
-function allows(question: FaultQuestion, { parts: [fault], steps, isUnnamed }: Counted): boolean {
+function allows(question: FaultQuestion, { parts, steps, isUnnamed, domain }: Counted): boolean {
+  const [fault] = parts;
   const { premise, damages, inputs, scenario } = question;
   const damage = damageOfFault(fault);
   if (damage === null || !damages.includes(damage) || KINDS[fault.kind].needsReal) return false;
-  const nodes = nodesOf(fault.target);
-  const isOnBrokers = nodes.every((name) => racksOf(scenario).has(name));
+  const nodes = parts.flatMap(({ target }) => nodesOf(target));
+  const areAmong = (names: readonly string[]): boolean =>
+    nodes.every((node) => names.includes(node));
+  const isOnBrokers = areAmong(brokersOf(scenario));
   if (isOutage(question) && neverHeals(fault)) {
-    const isOnServers = isOnBrokers || nodes.every((name) => isVoter(scenario, name));
+    const isOnServers = areAmong([...brokersOf(scenario), ...quorumServersOf(scenario)]);
     const mayLast = isCrash(fault) || steps.some((step) => standsFor("lasting-cut", step));
     if (!mayLast || !isOnServers) return false;
   }
@@ -172,41 +212,37 @@ function allows(question: FaultQuestion, { parts: [fault], steps, isUnnamed }: C
   const effects = effectsOf(fault);
   if (steps === SILENCES && !premise.only.includes(pauses(effects) ? "pause" : "partition"))
     return false;
+  if (domain !== undefined) return true;
   // A word of `--only` is about a broker, or about the network between it and the others.
-  return isOnBrokers || (effects.link !== undefined && !nodes.some((n) => isVoter(scenario, n)));
-}
-
-/** Counts racks if the premise lets those fail. */
-function downIn({ scenario, premise }: FaultQuestion, counted: readonly Counted[]): number {
-  const racks = premise.added.includes("rack") ? racksOf(scenario) : null;
-  const lasting = counted.flatMap(({ parts }) => parts).filter(neverHeals);
-  return new Set(lasting.map(({ target }) => racks?.get(target) ?? target)).size;
-}
-
-function votersOf(scenario: Scenario): string[] {
-  const { cluster } = scenario;
-  const { quorum, size } = quorumOf(scenario);
-  const hosts = cluster.combined === true ? brokerIds(cluster).map(brokerName) : [];
-  return Array.from(
-    { length: cluster.voters ?? size },
-    (_, index) => hosts[index] ?? `${quorum === "kraft" ? "ctl" : "zk"}${index + 1}`,
+  return (
+    isOnBrokers ||
+    (effects.link !== undefined && !nodes.some((n) => votersOf(scenario).includes(n)))
   );
 }
 
-function isVoter(scenario: Scenario, node: string): boolean {
-  return votersOf(scenario).includes(node);
+/** Counts racks and zones if the premise lets those fail. */
+function downIn({ scenario, premise }: FaultQuestion, counted: readonly Counted[]): number {
+  const domains = premise.added.includes("rack") ? domainsOf(scenario) : [];
+  const down = counted
+    .flatMap(({ parts }) => parts.filter(neverHeals))
+    .flatMap(({ target }) => nodesOf(target));
+  const countBy = (kind: FailureDomain["kind"]): number => {
+    const units = down.map(
+      (node) => domains.find((one) => one.kind === kind && one.servers.includes(node)) ?? node,
+    );
+    return new Set(units).size;
+  };
+  return Math.min(countBy("rack"), countBy("zone"));
 }
 
 /** A majority of the voters must be free of faults at all times. Lost data never comes back. */
 function quorumSurvives(scenario: Scenario, faults: readonly Fault[]): boolean {
-  const voters = votersOf(scenario);
   const endOf = (fault: Fault): number =>
     damageOfFault(fault) === "none" ? fault.at + (fault.duration ?? Infinity) : Infinity;
   return faults.every(({ at }) => {
     const hit = faults
       .filter((other) => other.at <= at && at <= endOf(other))
-      .flatMap(({ target }) => nodesOf(target))
-      .filter((node) => voters.includes(node));
-    return 2 * new Set(hit).size < voters.length;
+      .flatMap(({ target }) => nodesOf(target));
+    return !takesQuorum(scenario, hit);
   });
 }

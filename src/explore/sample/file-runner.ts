@@ -30,8 +30,9 @@ const TRIAL_COST = 2_000;
 const PARTITION_COST = 100;
 /** Groups and transactions each bring an internal topic with many partitions. */
 const COORDINATOR_COST = 2_000;
-/** A trial that loops ends here. */
+/** A trial that loops ends after this many events, and a multiple of those that its load needs. */
 const MAX_EVENTS = 1_000_000;
+const LOAD_MARGIN = 10;
 
 /** The trial with other faults, and without those that a nemesis would add. */
 export function withFaults({ scenario, seed }: TrialInput, faults: readonly Fault[]): TrialInput {
@@ -63,12 +64,12 @@ export class FileRunner {
 
   /** Returns null if the variant has thrown. It leaves out the trial's own comparison with Kafka. */
   *run(input: TrialInput, maxEvents: number = MAX_EVENTS): Running<TrialResult | null> {
+    const limits = {
+      maxEvents: maxEvents + LOAD_MARGIN * Math.ceil(sizeOf(input.scenario).events),
+    };
     const key = JSON.stringify([input.scenario, input.seed]);
     if (!this.#results.has(key))
-      this.#results.set(
-        key,
-        yield* this.#run(input, { needsReview: () => false, limits: { maxEvents } }),
-      );
+      this.#results.set(key, yield* this.#run(input, { needsReview: () => false, limits }));
     return this.#results.get(key) ?? null;
   }
 

@@ -6,7 +6,7 @@ import { producerNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { sizeOf } from "../../trial/assemble/size.ts";
-import { timeoutsOf } from "./timeouts.ts";
+import { longestTimeoutsOf } from "./timeouts.ts";
 import { durationOf, endOf, thinned, timeOf, withDuration } from "./trial-size.ts";
 
 /** The timers after which a broker or a client gives up on what it was waiting for, or tries again. */
@@ -34,7 +34,7 @@ const EVENTS_OF_A_PARTITION = 0.5;
 
 /** The time after which a cluster has usually worked around a fault. */
 export function recoveryTime(scenario: Scenario): Micros {
-  const { session, lag, request } = timeoutsOf(scenario, scenario.producers[0]?.config ?? {});
+  const { session, lag, request } = longestTimeoutsOf(scenario);
   return session + lag + request;
 }
 

@@ -3,6 +3,7 @@ import { KINDS } from "../../faults/plan.ts";
 import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { ANY_NUMBER_OPEN } from "../../workloads/produce.ts";
+import { actionsWithin } from "../partition/configurations.ts";
 import type { Premise } from "../partition/rules/premise.ts";
 import type { Reduced } from "./trial-size.ts";
 
@@ -10,8 +11,7 @@ import type { Reduced } from "./trial-size.ts";
 const ADDED_RATE = 10;
 
 /**
- * Leaves out what does not run on the model, because a budget in events cannot cover it, and what would add
- * faults or steps of its own.
+ * Leaves out what does not run on the model, and what would add faults or steps of its own.
  */
 export function runnableScenario(whole: Scenario, premise: Premise): Reduced {
   const { steps, stepCheck, stepStates, quorumSteps, checkReplicas, rollout, ...rest } = whole;
@@ -23,8 +23,6 @@ export function runnableScenario(whole: Scenario, premise: Premise): Reduced {
     hasSchemas && "without the schemas",
     rollout !== undefined && "without the rollout",
   ];
-  const isExcluded = ({ reassign }: Scenario["admin"][number]): boolean =>
-    reassign !== undefined && premise.atMost["reassign"] === 0;
   return {
     scenario: {
       ...scenario,
@@ -35,7 +33,7 @@ export function runnableScenario(whole: Scenario, premise: Premise): Reduced {
       faults: whole.faults.filter(
         ({ kind }) => !KINDS[kind].needsReal && !KINDS[kind].needsService,
       ),
-      admin: whole.admin.filter((action) => !isExcluded(action)),
+      admin: actionsWithin(whole, premise),
     } as Scenario,
     reductions: reductions.filter((text) => text !== false),
   };

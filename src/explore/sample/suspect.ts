@@ -7,7 +7,13 @@ import { CLUSTER_DOWN } from "../../trial/settle/stuck.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
 import { isOutage } from "../engine/answer.ts";
 import type { Doubt } from "../engine/doubts.ts";
-import { allowedFaults, type FaultQuestion, faultsWithin } from "./allowed-faults.ts";
+import { quorumClause } from "../partition/failure-domains.ts";
+import {
+  allowedFaults,
+  type FaultQuestion,
+  faultsWithin,
+  quorumHolderIn,
+} from "./allowed-faults.ts";
 import { type FileRunner, type Running, withFaults } from "./file-runner.ts";
 import { injectedFaults, narrowerForms } from "./injected-faults.ts";
 import { patienceOf, prolonged, recoveryTime } from "./lasting-outage.ts";
@@ -62,7 +68,10 @@ export class Suspect {
     else if (!(yield* this.#lasts())) return null;
     const faults = faultsWithin(this.#question, this.#faults);
     if (faults === null || !(yield* this.#isOwnHarm(KAFKA_TIMINGS))) return null;
-    return { ...this.#harm, faults, result: yield* this.#runner.inFull(this.#best) };
+    const holder = quorumHolderIn(this.#question, this.#faults);
+    const cause = holder === null ? "" : `; ${quorumClause(this.#question.scenario, [holder])}`;
+    const description = this.#harm.description + cause;
+    return { ...this.#harm, description, faults, result: yield* this.#runner.inFull(this.#best) };
   }
 
   get #faults(): Fault[] {
@@ -131,8 +140,11 @@ export class Suspect {
     const start = this.#runner.cost;
     const attempt = (faults: readonly Fault[]): Running<boolean> => {
       // Until the faults are within the question, the answer depends on removing some.
-      const factor = faultsWithin(this.#question, this.#faults) === null ? 4 : 1;
-      return this.#attempt(withFaults(this.#best, faults).scenario, start + factor * ALLOWANCE);
+      const count = faultsWithin(this.#question, this.#faults);
+      // A part of a rack or a zone counts as more faults than all of it.
+      const isMore = (faultsWithin(this.#question, faults) ?? Infinity) > (count ?? Infinity);
+      const limit = isMore ? 0 : start + (count === null ? 4 : 1) * ALLOWANCE;
+      return this.#attempt(withFaults(this.#best, faults).scenario, limit);
     };
     const allowed = allowedFaults(this.#question, this.#faults);
     if (allowed.length < this.#faults.length && !(yield* attempt(allowed))) return;

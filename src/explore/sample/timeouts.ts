@@ -23,6 +23,17 @@ export interface SampleTimeouts {
 /** A longer timeout is usually meant never to expire, and would take too long to simulate. */
 const LONGEST: Micros = 360 * SECOND;
 
+/** Like `timeoutsOf` for the first producer, but with the longest timeouts that any broker has. */
+export function longestTimeoutsOf(scenario: Scenario): SampleTimeouts {
+  const { cluster, producers } = scenario;
+  const all = [{}, ...Object.values(cluster.brokerConfig)].map((own) => {
+    const config = { ...cluster.config, ...own };
+    return timeoutsOf({ ...scenario, cluster: { ...cluster, config } }, producers[0]?.config ?? {});
+  });
+  const slowest = all.reduce((a, b) => (b.session > a.session ? b : a));
+  return { ...slowest, lag: Math.max(...all.map(({ lag }) => lag)) };
+}
+
 export function timeoutsOf(scenario: Scenario, producerSettings: object): SampleTimeouts {
   const broker = brokerConfigOf(scenario);
   const producer = {

@@ -31,7 +31,7 @@ faults: [{ pause: p1, at: 1m, for: 15m }]`);
   expect(reduced(whole, 70_000)).toEqual({ scenario: whole, reductions: [] });
 });
 
-test("a large scenario keeps its topics and what its faults name, and says what it loses", () => {
+test("a large scenario keeps its brokers and its topics, and says what it loses", () => {
   const whole = scenarioOf(`duration: 2h
 cluster: { brokers: 40 }
 topics: [{ name: a, partitions: 900 }, { name: b }]
@@ -40,10 +40,9 @@ faults: [{ kill: b17, at: 1h, for: 10m }, { pause: leader(a-70), at: 90m, for: 1
   const { scenario, reductions } = reduced(whole, 70_000);
   expect(contradictions(scenario)).toEqual([]);
   expect(sizeOf(scenario).events).toBeLessThan(500_000);
+  expect(scenario).toMatchObject({ cluster: whole.cluster, topics: whole.topics });
   expect(scenario.faults.map(({ at }) => at / durationOf(scenario))).toEqual([0.5, 0.75]);
   expect(reductions).toEqual([
-    "on 17 brokers",
-    "with 72 partitions",
     expect.stringMatching(/^in .* instead of 2h$/),
     "at 1% of the load",
   ]);

@@ -1,4 +1,4 @@
-/** Fits a user's scenario into the events that one trial of the sample may take, and says how. */
+/** Lowers the rates and the duration of a scenario that sets no capacity, and says by how much. */
 import type { Fault } from "../../faults/plan.ts";
 import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -10,7 +10,6 @@ import {
   SECOND,
 } from "../../sim/index.ts";
 import { EVENTS_OF_A_RECORD, sizeOf } from "../../trial/assemble/size.ts";
-import { plural } from "../../util/numbers.ts";
 
 type Producer = Scenario["producers"][number];
 
@@ -20,8 +19,6 @@ export interface Reduced {
   readonly reductions: readonly string[];
 }
 
-const MOST_BROKERS = 12;
-const MOST_PARTITIONS = 100;
 /** An idle node of the cluster takes about this many events per second, with Kafka's timeouts. */
 const IDLE_EVENTS = 15;
 const EVENTS_OF_A_TRANSFER = 60;
@@ -43,21 +40,43 @@ export function endOf(faults: readonly Fault[]): Micros {
 
 /** Half of `events` are for the idle cluster, and half for its load. Listed faults get more time. */
 export function reduced(whole: Scenario, events: number): Reduced {
-  const narrow = withFewerPartitions(withFewerBrokers(whole, MOST_BROKERS));
-  const usual = Math.ceil(events / 2 / idleEventsOf(narrow)) * SECOND;
-  const longest = hasTimeline(narrow) ? usual * TIMELINE_FACTOR : usual;
-  const short = durationOf(narrow) > longest ? compressed(narrow, longest) : narrow;
+  const short = shortened(whole, Math.ceil(events / 2 / idleEventsOf(whole)) * SECOND);
   const scenario = thinned(short, events / 2);
-  const { brokers } = scenario.cluster;
-  const { partitions } = sizeOf(scenario);
-  const share = Math.ceil((100 * loadEventsOf(scenario)) / loadEventsOf(short));
-  const reductions = [
-    brokers < whole.cluster.brokers && `on ${plural(brokers, "broker")}`,
-    partitions < sizeOf(whole).partitions && `with ${plural(partitions, "partition")}`,
-    short !== narrow && `in ${roughly(durationOf(short))} instead of ${whole.duration}`,
-    share < 100 && `at ${share}% of the load`,
-  ];
-  return { scenario, reductions: reductions.filter((text) => text !== false) };
+  return { scenario, reductions: reductionsOf(whole, [scenario]) };
+}
+
+/** Compresses a scenario that takes longer than `usual`, or far longer if it has faults or actions. */
+export function shortened(scenario: Scenario, usual: Micros): Scenario {
+  const longest = hasTimeline(scenario) ? usual * TIMELINE_FACTOR : usual;
+  const fits = durationOf(scenario) <= longest || scenario.capacity !== undefined;
+  return fits ? scenario : compressed(scenario, longest);
+}
+
+/** Describes the shortest and the lightest of the scenarios that stand for `whole`. */
+export function reductionsOf(whole: Scenario, scenarios: readonly Scenario[]): string[] {
+  const duration = Math.min(...scenarios.map(durationOf));
+  const share = Math.min(...scenarios.map((scenario) => shareOfLoad(whole, scenario)));
+  return [
+    duration < durationOf(whole) && `in ${roughly(duration)} instead of ${whole.duration}`,
+    share < 1 && `at ${Math.min(99, Math.ceil(100 * share))}% of the load`,
+  ].filter((text) => text !== false);
+}
+
+/** Compares the rates of the clients that both have. A list of records counts by its length. */
+function shareOfLoad(whole: Scenario, lighter: Scenario): number {
+  const rateOf = ({ producers, transfers, zookeeperClients }: Scenario): number => {
+    const listed = (index: number): number => whole.producers[index]?.sends?.length ?? 0;
+    const rates = producers
+      .slice(0, whole.producers.length)
+      .map(({ count, rate, sends }, index) =>
+        sends ? (Math.min(sends.length, listed(index)) * SECOND) / durationOf(whole) : count * rate,
+      );
+    const others = [transfers, whole.zookeeperClients && zookeeperClients];
+    return [...rates, ...others.map((own) => (own ? own.count * own.rate : 0))].reduce(
+      (sum, rate) => sum + rate,
+    );
+  };
+  return rateOf(whole) === 0 ? 1 : rateOf(lighter) / rateOf(whole);
 }
 
 function roughly(duration: Micros): string {
@@ -82,52 +101,6 @@ function loadEventsOf(scenario: Scenario): number {
   const factor = scenario.streams === undefined ? 1 : 3;
   const ofRecords = factor * sizeOf(scenario).records * EVENTS_OF_A_RECORD;
   return ofRecords + (perSecond * durationOf(scenario)) / SECOND;
-}
-
-/** The highest number that follows `prefix` in the parts of a scenario that name brokers and partitions. */
-function highestNamed({ faults, admin, producers, zones }: Scenario, prefix: string): number {
-  const text = JSON.stringify([faults, admin, zones, producers.map(({ sends }) => sends)]);
-  const numbers = text.split(prefix).map((rest) => Number(/^\d+/.exec(rest)?.[0] ?? 0));
-  return numbers.reduce((highest, number) => Math.max(highest, number), 0);
-}
-
-/** It keeps the brokers that the scenario names or needs. */
-export function withFewerBrokers(scenario: Scenario, most: number): Scenario {
-  const { cluster, topics, admin } = scenario;
-  const ids = [
-    highestNamed(scenario, "b"),
-    ...topics.flatMap(({ replicas = [] }) => replicas.flat()),
-    ...admin.flatMap(({ to = [] }) => to),
-    ...Object.keys(cluster.brokerConfig).map(Number),
-  ];
-  const factors = Object.entries(cluster.config).flatMap(([key, value]) =>
-    key.endsWith("replication.factor") ? Number(value) : [],
-  );
-  const needed = Math.max(
-    most,
-    Math.max(...ids) - (cluster.firstBroker ?? 1) + 1,
-    cluster.racks?.length ?? 0,
-    ...factors,
-    ...topics.map(({ replicationFactor }) => replicationFactor),
-  );
-  return needed >= cluster.brokers
-    ? scenario
-    : { ...scenario, cluster: { ...cluster, brokers: needed } };
-}
-
-/** It keeps every topic. All get the same limit, because some need equal numbers of partitions. */
-function withFewerPartitions(scenario: Scenario): Scenario {
-  if (sizeOf(scenario).partitions <= MOST_PARTITIONS) return scenario;
-  const most = Math.max(
-    Math.floor(MOST_PARTITIONS / scenario.topics.length),
-    ...scenario.topics.map(({ name }) => highestNamed(scenario, `${name}-`) + 1),
-  );
-  const topics = scenario.topics.map((topic) => ({
-    ...topic,
-    partitions: Math.min(topic.partitions, most),
-    ...(topic.replicas && { replicas: topic.replicas.slice(0, most) }),
-  }));
-  return { ...scenario, topics };
 }
 
 /** Everything happens in the same order, but sooner. A fault that fits keeps its length. */
@@ -158,7 +131,7 @@ function compressed(scenario: Scenario, duration: Micros): Scenario {
 /** Lowers all rates by the same factor, until the load takes about this many events. */
 export function thinned(scenario: Scenario, events: number): Scenario {
   const factor = events / loadEventsOf(scenario);
-  if (factor >= 1) return scenario;
+  if (factor >= 1 || scenario.capacity !== undefined) return scenario;
   const { transfers, zookeeperClients } = scenario;
   const slower = <Client extends { readonly rate: number }>(client: Client): Client => ({
     ...client,
