@@ -251,7 +251,8 @@ export class Exploration {
       .flatMap(({ tracker }) => tracker.reports())
       .filter(({ isSufficient }) => !isSufficient);
     // A report without rows is that of a variant's trials.
-    if (this.#sample.reports === null || unfinished.some(({ rows }) => rows.length === 0)) return {};
+    if (this.#sample.reports === null || unfinished.some(({ rows }) => rows.length === 0))
+      return {};
     const bounds = unfinished.flatMap(({ rows }) => rows.map(({ exhausted }) => exhausted));
     const finishedFaults = Math.min(MOST_FAULTS, ...bounds);
     return finishedFaults < Math.max(1, this.#plan.down) ? {} : { finishedFaults };

@@ -1,6 +1,5 @@
 /** Sums the answers of `trial explore` into one screen, if there are several. */
 
-import { sampleSentences } from "../../explore/sample/tried-text.ts";
 import { shapeOf } from "../../analysis/summary/alike.ts";
 import { type SummaryRow, warningRow } from "../../analysis/summary/row.ts";
 import { isKnownBug } from "../../explore/engine/answer.ts";
@@ -18,6 +17,7 @@ import { faultKinds, searchScope } from "../../explore/partition/pass-scope.ts";
 import { passOf } from "../../explore/partition/pass-text.ts";
 import { assumptionsOutsideSearch, healingPhrase } from "../../explore/partition/premise-text.ts";
 import type { AnyAnswer } from "../../explore/plan.ts";
+import { sampleSentences } from "../../explore/sample/tried-text.ts";
 import type { Commands } from "../../ui/report/terminal/commands.ts";
 import type { Paint } from "../../ui/report/terminal/text.ts";
 import { groupBy } from "../../util/group-by.ts";

@@ -1,6 +1,5 @@
 /** Summarizes the answer of `trial explore` for a quorum. */
 
-import { sampleSentences } from "../../explore/sample/tried-text.ts";
 import { isKnownBug } from "../../explore/engine/answer.ts";
 import { searchedSentence } from "../../explore/engine/answer-text.ts";
 import { isAboutAvailability, outageSentences } from "../../explore/quorum/outages/outage-text.ts";
@@ -13,6 +12,7 @@ import {
   quorumQuestionSentence,
   quorumSentences,
 } from "../../explore/quorum/quorum-text.ts";
+import { sampleSentences } from "../../explore/sample/tried-text.ts";
 import { quorumStepTable } from "../../trial/steps/quorum/quorum-step-table.ts";
 import { plural } from "../../util/numbers.ts";
 import {

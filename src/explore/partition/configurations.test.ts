@@ -59,7 +59,9 @@ test("a value that every broker overrides is not searched", () => {
 
 test("brokers that differ in a setting of their own get separate searches", () => {
   const cluster = "brokerConfig: { 2: { controlled.shutdown.enable: false } }";
-  const values = questionsFor({ cluster }).map(({ claim }) => claim.broker["controlled.shutdown.enable"]);
+  const values = questionsFor({ cluster }).map(
+    ({ claim }) => claim.broker["controlled.shutdown.enable"],
+  );
   expect(values).toEqual([true, false]);
 });
 

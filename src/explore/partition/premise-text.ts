@@ -52,7 +52,9 @@ export function assumptionsOutsideSearch(answer: Answer): string[] {
   const values = listPhrase(assumed.map((key) => `${key}=${settings[key]}`));
   return [
     ...(assumed.length > 0 ? [`${values}, where Kafka's default is 1`] : []),
-    quorumAtRisk === null ? `a majority of the ${mode === "kraft" ? "controllers" : "ZooKeeper servers"} survives` : `${quorumAtRisk}, whose loss only the trials include`,
+    quorumAtRisk === null
+      ? `a majority of the ${mode === "kraft" ? "controllers" : "ZooKeeper servers"} survives`
+      : `${quorumAtRisk}, whose loss only the trials include`,
   ];
 }
 

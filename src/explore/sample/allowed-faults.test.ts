@@ -4,7 +4,10 @@ import { readPremise } from "../partition/read-premise.ts";
 import { faultsWithin } from "./allowed-faults.ts";
 
 /** `faults` are as a file has them, with names as their targets. */
-function count(faults, { cluster = "controllers: 3", harm = "loss", down = 1, more = "", ...flags } = {}) {
+function count(
+  faults,
+  { cluster = "controllers: 3", harm = "loss", down = 1, more = "", ...flags } = {},
+) {
   const list = faults.map((fault) => `{ ${fault}${fault.includes("at:") ? "" : ", at: 1s"} }`);
   const text = `cluster: { ${cluster} }\ntopics: [{ name: a }]\nproducers: [{}]\n${more}\nfaults: [${list.join(", ")}]`;
   const { scenario } = prepareText(text, "a.yaml", { overrides: [] }).scenarioFor("1");

@@ -15,13 +15,13 @@ test("there is no report until every part of the cover has run", () => {
   expect(parts.reports).toMatchObject([{ trials: 21 }]);
 });
 
-test.each([
-  [[0, 1, 2]],
-  [[2, 1, 0]],
-])("the parts after one that refutes every answer do not count, in the order %j", (order) => {
-  const results = [part(16), part(3, [loss]), part(7, [{ ...loss, cause: "other" }])];
-  const parts = new SampleParts(4);
-  for (const index of order) parts.note(index, results[index]);
-  expect(parts.isNeeded(3)).toBe(false);
-  expect(parts.reports).toMatchObject([{ trials: 19, findings: [loss] }]);
-});
+test.each([[[0, 1, 2]], [[2, 1, 0]]])(
+  "the parts after one that refutes every answer do not count, in the order %j",
+  (order) => {
+    const results = [part(16), part(3, [loss]), part(7, [{ ...loss, cause: "other" }])];
+    const parts = new SampleParts(4);
+    for (const index of order) parts.note(index, results[index]);
+    expect(parts.isNeeded(3)).toBe(false);
+    expect(parts.reports).toMatchObject([{ trials: 19, findings: [loss] }]);
+  },
+);

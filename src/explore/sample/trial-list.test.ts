@@ -30,7 +30,11 @@ test.each([
   [RACKS, { only: ["pause", "wipe-disk"] }, "each of b1 to b6 wiped and paused"],
   [RACKS, { only: ["isolate"] }, "each of b1 to b6 cut off from the quorum"],
   [RACKS, { atMost: ["stop=0"] }, "each of b1 to b6 killed and isolated"],
-  [ZONES, { only: ["rack", "power-off"] }, "each of zone x and zone y killed and powered off, and each of b1 to b4 powered off"],
+  [
+    ZONES,
+    { only: ["rack", "power-off"] },
+    "each of zone x and zone y killed and powered off, and each of b1 to b4 powered off",
+  ],
 ])("the cover has what the question allows: %#", (text, question, expected) => {
   const tried = listFor(text, question).trials.flatMap((trial) => trial.tried);
   const sample = { trials: 2, tried, harms: [], reductions: [] };

@@ -42,8 +42,5 @@ faults: [{ kill: b17, at: 1h, for: 10m }, { pause: leader(a-70), at: 90m, for: 1
   expect(sizeOf(scenario).events).toBeLessThan(500_000);
   expect(scenario).toMatchObject({ cluster: whole.cluster, topics: whole.topics });
   expect(scenario.faults.map(({ at }) => at / durationOf(scenario))).toEqual([0.5, 0.75]);
-  expect(reductions).toEqual([
-    expect.stringMatching(/^in .* instead of 2h$/),
-    "at 1% of the load",
-  ]);
+  expect(reductions).toEqual([expect.stringMatching(/^in .* instead of 2h$/), "at 1% of the load"]);
 });
