@@ -36,6 +36,16 @@ const ACTIONS = fc.constantFrom<readonly object[]>(
     { at: "1s", configure: "a", set: { "unclean.leader.election.enable": true } },
     { at: "2s", configure: "a", unset: ["unclean.leader.election.enable"] },
   ],
+  // Only a fault between the two reassignments does harm.
+  [
+    {
+      at: "500ms",
+      configure: "a",
+      set: { "unclean.leader.election.enable": true, "min.insync.replicas": 1 },
+    },
+    { at: "1s", reassign: "a-0", to: [3] },
+    { at: "3500ms", reassign: "a-0", to: [3, 1] },
+  ],
   [
     { at: "1s", "delete-topic": "a" },
     { at: "2s", "create-topic": "a", replicationFactor: 2 },

@@ -56,7 +56,7 @@ export function applyOverrides(
 ): unknown {
   if (overrides.length === 0) return value;
   const root = copied(value) as { [key: string]: unknown };
-  for (const override of overrides) {
+  for (const override of overrides.filter((one) => !isOfOneBroker(one))) {
     const { path, value: meant } = settled(override);
     const missing = override.from === undefined ? null : missingPart(root, path);
     if (missing === null) setAt(root, path, meant, override);
@@ -67,7 +67,23 @@ export function applyOverrides(
   }
   addBrokersForControllers(root, overrides);
   fitAssignments(root, overrides);
+  for (const override of overrides.filter(isOfOneBroker)) setOnBroker(root, override);
   return root;
+}
+
+/** True for a value in one broker's own settings file. Those brokers count from 1. */
+function isOfOneBroker({ key, from }: Override): boolean {
+  return from !== undefined && key.startsWith("cluster.brokerConfig.");
+}
+
+function setOnBroker(root: { [key: string]: unknown }, override: Override): void {
+  const { path, value } = settled(override);
+  const { brokers = DEFAULT_BROKERS, firstBroker = 1 } = (root["cluster"] ?? {}) as {
+    brokers?: number;
+    firstBroker?: number;
+  };
+  const number = Number(path[2]);
+  if (number <= brokers) setAt(root, path.with(2, `${firstBroker + number - 1}`), value, override);
 }
 
 /**

@@ -194,7 +194,7 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   );
 
   const base = isShipped ? yieldToFiles(settled.value, changes) : settled.value;
-  const applied = yieldToVoterChanges(base, yieldToLayout(base, changes), left);
+  const applied = yieldToVoterChanges(base, yieldToLayout(base, changes, isShipped), left);
   const concerned = withConcerned(applyOverrides(base, applied, left), seed, variant);
   const value = withNeededSettings(
     drawValues(concerned, streams, drawn),

@@ -1,4 +1,5 @@
 /** Tests that every command makes the same cluster of the same scenario and the same files. */
+
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import fc from "fast-check";
@@ -8,9 +9,10 @@ import { findScenario, parseSource } from "../../../src/campaign/library.ts";
 import { prepare } from "../../../src/campaign/trial-request.ts";
 import { readRequest } from "../../../src/cli/request/request-options.ts";
 import { TestFolder } from "../../../src/cli/testing/captured.ts";
-import { rackOf } from "../../../src/cluster/backend.ts";
+import { rackOf, rackOfBroker } from "../../../src/cluster/backend.ts";
 import { scenarioOf } from "../../../src/explore/plan.ts";
 import { releaseOfScenario } from "../../../src/scenario/cluster/kafka-release.ts";
+import { brokerConfigs } from "../../../src/scenario/facts.ts";
 import { overrideArguments } from "../../../src/ui/report/terminal/commands.ts";
 import { sized } from "../../../src/util/testing/samples.ts";
 import { SETTINGS_FILES_CLI } from "../../settings-files/cli/extension.ts";
@@ -175,4 +177,43 @@ test("a test's trial has the cluster of the commands", async () => {
   };
   const [{ scenario }] = expectSubject(() => subject, { config }).toHold();
   expect(ofScenario(scenario)).toEqual(await agreed("shop.yaml", config));
+});
+
+test("each broker keeps its ID, its rack and its own settings", () => {
+  const brokers = fc.array(
+    fc.record({ rack: fc.constantFrom("east", "west"), minimum: fc.integer({ min: 1, max: 3 }) }),
+    { minLength: 3, maxLength: 5 },
+  );
+  const keeps = fc.property(fc.constantFrom(0, 1, 9, 101), brokers, (first, own) => {
+    const files = own.map(({ rack, minimum }, index) => [
+      `server-${first + index}.properties`,
+      `broker.id=${first + index}\nbroker.rack=${rack}\nzookeeper.connect=zk:2181\nmin.insync.replicas=${minimum}\n`,
+    ]);
+    deploy(Object.fromEntries(files));
+    const source = findScenario("shop.yaml", io.cwd);
+    const scenarioWith = (set) => {
+      const { overrides } = readRequest({ config: ["deploy"], set }, io, [source]);
+      return prepare({ source, overrides }).scenarioFor("1").scenario;
+    };
+    const minimumsIn = (scenario) =>
+      brokerConfigs(scenario).map((config) => config["min.insync.replicas"]);
+    const scenario = scenarioWith([]);
+    expect(own.map((_, index) => rackOfBroker(scenario, first + index))).toEqual(
+      own.map(({ rack }) => rack),
+    );
+    expect(minimumsIn(scenario)).toEqual(own.map(({ minimum }) => minimum));
+    expect(minimumsIn(scenarioWith(["cluster.config.min.insync.replicas=2"]))).toEqual(
+      own.map(() => 2),
+    );
+  });
+  fc.assert(keeps, { numRuns: sized(8, 200) });
+});
+
+test("a scenario's rack takes no member of the quorum with it in an audit", async () => {
+  folder.write(
+    "racks.yaml",
+    "cluster: { brokers: 4, racks: [east, west] }\ntopics: [{ name: own }]\nproducers: [{}]\n",
+  );
+  const zones = quorumZonesOf(await auditOf("racks.yaml", []));
+  expect(zones.filter((zone) => ["east", "west"].includes(zone))).toEqual([]);
 });

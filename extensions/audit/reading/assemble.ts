@@ -57,6 +57,7 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
   const readings = withReadings(files, given, remarks);
   const { parts, nodes, ofCluster, stated } = partsOf(readings, given, remarks);
   const { from, topics, producers, consumers, deployment } = parts;
+  doubtHigherMinimums(parts, remarks);
   const { scenario, notes: left } = resolve(parts, remarks);
   const zoned = placeNodes(scenario.cluster, nodes.pools, deployment, topics.brokerIds, remarks);
   const placement = withMachines(zoned, nodes.pools, readings, remarks);
@@ -143,6 +144,17 @@ function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remar
   const ignored = parts.overrides.find(({ from, key }) => !from && OF_INCIDENTS.test(key));
   if (ignored !== undefined)
     throw new UsageError(`--set ${ignored.key}: does not apply, because each incident has its own`);
+}
+
+/** The audit gives all brokers the lowest minimum, but a higher one stops writes sooner. */
+function doubtHigherMinimums({ differing }: Parts, remarks: Remarks): void {
+  const higher = differing.find(({ key }) => shortName(key) === MIN_ISR);
+  if (higher === undefined) return;
+  remarks.doubt(
+    `${MIN_ISR}=${higher.value} in ${higher.from} may stop writes that this audit lets through`,
+    "give every broker the same value, or audit these files together with a scenario",
+    higher.from ?? "",
+  );
 }
 
 /** Validates the parts as one scenario, which also fills in the defaults of its release. */

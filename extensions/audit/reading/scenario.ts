@@ -3,6 +3,7 @@
 import { withoutReleaseDefaults } from "../../../src/analysis/shrink/settings.ts";
 import type { ScenarioSource } from "../../../src/campaign/library.ts";
 import { rackOf } from "../../../src/cluster/backend.ts";
+import { quorumServersOf } from "../../../src/explore/partition/failure-domains.ts";
 import { releaseOfScenario } from "../../../src/scenario/cluster/kafka-release.ts";
 import { zoneOf } from "../../../src/scenario/cluster/zones.ts";
 import { isFields } from "../../../src/scenario/fields.ts";
@@ -40,7 +41,7 @@ export function readingsOfScenario(audited: AuditedScenario, files: Readings | n
     ...blank,
     overrides: overridesOfCluster(scenario, audited),
     pools: poolsOf(scenario, source.file),
-    deployment: zonesOf(scenario),
+    deployment: deploymentOf(scenario),
     assignments: new Map(
       scenario.topics.flatMap(({ name, replicas }) =>
         replicas ? [[name, replicas.map(stateOf)]] : [],
@@ -144,6 +145,14 @@ function racksOf(scenario: Scenario): readonly (string | null)[] {
     (rack, i) => rack !== null && racks.indexOf(rack) === zones.indexOf(zones[i] as string),
   );
   return areZones ? zones : [];
+}
+
+/** A rack has only brokers, so without zones each member of the quorum fails by itself. */
+function deploymentOf(scenario: Scenario): Deployment {
+  const { zones, cluster } = scenario;
+  const brokers = racksOf(scenario).filter((rack) => rack !== null);
+  if (zones !== undefined || brokers.length === 0) return zonesOf(scenario);
+  return { placed: { brokers, quorum: cluster.combined ? [] : quorumServersOf(scenario) } };
 }
 
 function zonesOf({ zones, cluster }: Scenario): Deployment {

@@ -24,6 +24,8 @@ export interface Parts {
   readonly from: string;
   /** Everything that a scenario for the system is built from, with the command line last. */
   readonly overrides: readonly Override[];
+  /** The values of single brokers' files that are not the ones in `overrides`. */
+  readonly differing: readonly Override[];
   readonly topics: Topics;
   readonly producers: readonly DescribedClient[];
   readonly consumers: readonly DescribedClient[];
@@ -45,12 +47,16 @@ function deploymentOf(readings: readonly Reading[], hasBrokers: boolean): Deploy
   return Object.assign(usual, ...readings.map(({ deployment }) => deployment));
 }
 
-/** Settles each broker setting on which the nodes' files differ, in whichever order they come. */
+/**
+ * Settles each broker setting on which the nodes' files differ, in whichever order they come. With
+ * `keepsDiffering`, the caller gives each broker its own value, so nothing is overridden.
+ */
 function agreed(
   overrides: readonly Override[],
   readings: readonly Reading[],
+  keepsDiffering: boolean,
   remarks: Remarks,
-): Override[] {
+): { settled: Override[]; differing: Override[] } {
   const ofBrokers = readings.flatMap(({ pools, source }) =>
     source.format === "properties" && pools[0]?.roles.includes("broker") ? pools[0].from : [],
   );
@@ -64,8 +70,9 @@ function agreed(
     );
     const lacking = ofBrokers.filter((file) => !own.some(({ from }) => from === file));
     if (lacking.length > 0 && setting === MIN_ISR) {
+      const reach = keepsDiffering ? "there" : "to all nodes in this audit";
       remarks.warn(
-        `${setting}=${winner.value} is not set in ${lacking.join(", ")}, so Kafka's default of 1 applies to all nodes in this audit`,
+        `${setting}=${winner.value} is not set in ${lacking.join(", ")}, so Kafka's default of 1 applies ${reach}`,
       );
       return { key, value: "1", from: lacking[0], name: "Kafka's default" };
     }
@@ -78,9 +85,13 @@ function agreed(
     }
     return winner;
   });
-  const settled = [...overrides.filter((one) => !winners.includes(one)), ...winners];
+  const isOutvoted = ({ key, value }: Override): boolean =>
+    !key.endsWith("log.dirs") && winners.some((one) => one.key === key && one.value !== value);
+  const differing = overrides.filter(isOfBroker).filter(isOutvoted);
+  const moved = [...winners, ...(keepsDiffering ? differing : [])];
+  const settled = [...overrides.filter((one) => !moved.includes(one)), ...winners];
   warnOfDisagreements(settled, remarks);
-  return settled;
+  return { settled, differing };
 }
 
 /** Warns about a setting that two files set differently. The last one wins. */
@@ -136,7 +147,12 @@ export function partsOf(
   const ofEnsemble = readings.filter(isOfZooKeeper).flatMap(({ overrides }) => overrides);
   const ofBrokers = nodes.overrides.filter((override) => !ofEnsemble.includes(override));
   const deployment = deploymentOf(readings, ofBrokers.length + nodes.pools.length > 0);
-  const ofCluster = agreed(nodes.overrides, readings, remarks);
+  const { settled: ofCluster, differing } = agreed(
+    nodes.overrides,
+    readings,
+    given.keepsDiffering === true,
+    remarks,
+  );
   const producers = clientsIn(readings, "producers", given.library);
   const consumers = clientsIn(readings, "consumers", given.library);
   const stated = [
@@ -165,6 +181,7 @@ export function partsOf(
   const parts = {
     from,
     overrides,
+    differing,
     topics,
     producers,
     consumers,

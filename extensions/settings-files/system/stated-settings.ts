@@ -10,6 +10,7 @@ import { clientOverrides } from "./client-overrides.ts";
 import type { Guess } from "./guess.ts";
 import type { Nodes } from "./nodes.ts";
 import { withOlderProducers } from "./older-producers.ts";
+import { firstBrokerOf, ownSettingsOf } from "./own-brokers.ts";
 import { type Parts, partsOf } from "./parts.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { Remarks } from "./remarks.ts";
@@ -73,7 +74,7 @@ function settingsUnder(
   const { flags, hasScenario } = request;
   const [unknowns, remarks] = [new Remarks(), new Remarks()];
   const safe = { brokers: brokerCountIn(files.readings, flags), allowsIdempotence: true };
-  const given = { overrides: flags, hasScenario };
+  const given = { overrides: flags, hasScenario, keepsDiffering: true };
   const readings = withReadings(files, side === "safe" ? { ...given, safe } : given, unknowns);
   const { parts, nodes, stated } = partsOf(readings, given, remarks);
   const ofCluster = parts.overrides.filter(
@@ -83,6 +84,8 @@ function settingsUnder(
     ...(hasScenario
       ? beneathScenario(ofCluster, stated, nodes, parts)
       : [...usualOf(parts), ...ofCluster]),
+    ...firstBrokerOf(nodes.pools),
+    ...ownSettingsOf(parts.differing, nodes.pools, flags),
     ...racksOf(parts, nodes),
     ...parts.topics.described.flatMap((topic) => topicOverrides(topic, parts)),
     ...withOlderProducers(clientOverrides(parts, readings, request)),

@@ -37,6 +37,8 @@ export interface Given {
   readonly library?: LibraryName | undefined;
   /** True if the files change a scenario, whose topics they may not describe. */
   readonly hasScenario?: boolean;
+  /** True if each broker keeps the values in which its own file differs from the others. */
+  readonly keepsDiffering?: boolean;
   /** Selects the safe reading of unknown settings, instead of the unsafe one. */
   readonly safe?: SafeLimits;
 }

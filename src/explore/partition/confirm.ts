@@ -1,6 +1,9 @@
 /** Runs a harmful path on the full model, with the user's brokers and settings, to see whether it has the same harm. */
+
 import { isCustomCheck } from "../../checks/catalogue.ts";
 import { causeName } from "../../checks/waivers/outside.ts";
+import { rackOfBroker } from "../../cluster/backend.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import {
   describeStep,
   faultsIn,
@@ -75,7 +78,7 @@ export function confirm(
       faults: faultsIn(steps),
       steps: named.map((step, index) => ({
         step: formatStep(step),
-        description: describeStep(step),
+        description: withRackName(describeStep(step), scenario.scenario),
         isFault: isFault(step),
         after: pictures[index + 1] as Picture,
       })),
@@ -87,6 +90,13 @@ export function confirm(
     };
   }
   return null;
+}
+
+function withRackName(description: string, scenario: Scenario): string {
+  return description.replace(/the rack of b(\d+)/, (words, id) => {
+    const rack = rackOfBroker(scenario, Number(id));
+    return rack === null ? words : `rack ${rack}`;
+  });
 }
 
 function logsIn(picture: Picture | undefined): string {

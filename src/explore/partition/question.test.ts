@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { prepareText } from "../../campaign/trial-request.ts";
 import { ALL_RELEASES } from "../../scenario/cluster/kafka-release.ts";
 import { questionsOf } from "./question.ts";
+import { USUAL_PREMISE } from "./rules/premise.ts";
 
 test.each(ALL_RELEASES.map(({ name }) => name))(
   "on Kafka %s, a topic that nobody writes to gets the default producer",
@@ -16,3 +17,15 @@ test.each(ALL_RELEASES.map(({ name }) => name))(
     expect(producerWith("producers: [{ topics: [other], config: { acks: 0 } }]")).toEqual(usual);
   },
 );
+
+test("a reduced topic keeps what the failure of a rack takes, or is rejected", () => {
+  const racksOf = (racks, minimum) => {
+    const topic = `{ name: orders, replicas: [[1, 2, 3, 4, 5, 6]], config: { min.insync.replicas: ${minimum} } }`;
+    const text = `cluster: { brokers: 6, racks: [${racks}] }\ntopics: [${topic}]`;
+    const resolved = prepareText(text, "generated", { extensions: [] }).scenarioFor("1");
+    return questionsOf(resolved, null, { ...USUAL_PREMISE, added: ["rack"] })[0].claim.racks.join();
+  };
+  expect(racksOf("a,a,a,a,a,b", 1)).toBe("a,a,a,a,b");
+  expect(racksOf("a,a,b,b,b,c", 2)).toBe("a,a,b,b,c");
+  expect(() => racksOf("a,b", 3)).toThrow(/Use a property/);
+});

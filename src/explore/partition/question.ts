@@ -1,4 +1,5 @@
 /** Turns a user's scenario into questions about one partition, and says what of it they leave out. */
+
 import { brokerConfigOf } from "../../cluster/backend.ts";
 import type { ProducerConfig } from "../../model/clients/config.ts";
 import { acksOf, resolveProducerConfig } from "../../model/clients/producer/producer-config.ts";
@@ -7,6 +8,7 @@ import { clientDefaults, releaseOfScenario } from "../../scenario/cluster/kafka-
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { producerNames, stringify } from "../../scenario/facts.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
+import { MAX_REPLICAS } from "../../scenario/steps/steps.ts";
 import type { LocatedVariant } from "../../trial/variant/variant.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -18,7 +20,7 @@ import {
 } from "./configurations.ts";
 import type { AnsweredInput } from "./partition-answer.ts";
 import { type Placement, placementsOf, splitOf, zonePlacementsOf } from "./placements.ts";
-import { reducedTopic, replicaCountOf } from "./reduced-topic.ts";
+import { reducedTopic, replicaCountOf, stakesOfRacks } from "./reduced-topic.ts";
 import type { Claim } from "./rules/claim.ts";
 import { type Premise, USUAL_PREMISE } from "./rules/premise.ts";
 
@@ -109,8 +111,23 @@ function usesOf(
       ...(reduced && { reducedFrom: replicaCountOf(topic) }),
       ...(origins.length > 0 && { origins }),
     };
-    return placed(question, premise).map((one) => ({ partition, producers, question: one }));
+    const questions = placed(question, premise);
+    if (reduced !== null && premise.added.includes("rack"))
+      requireSameStakes(placed(questionOf(scenario, topic, config, variant), premise), questions);
+    return questions.map((one) => ({ partition, producers, question: one }));
   });
+}
+
+/** Throws UsageError. */
+function requireSameStakes(whole: readonly Question[], reduced: readonly Question[]): void {
+  const [before, after] = [whole, reduced].map((some) =>
+    stakesOfRacks(some.map(({ claim }) => claim)),
+  );
+  if (before === after) return;
+  const { topic } = whole[0] as Question;
+  throw new UsageError(
+    `the topic ${topic.name} has ${replicaCountOf(topic)} replicas, and with the ${MAX_REPLICAS} that the search takes, a rack's failure would do other harm. Use a property with maxDown: { racks: 1 }`,
+  );
 }
 
 /** Returns a question for each placement. If racks can fail, the search takes the zones for racks too. */

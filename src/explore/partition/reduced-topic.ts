@@ -1,10 +1,13 @@
 /** Reduces a topic that has more replicas than the search takes. */
-import { brokerConfigOf } from "../../cluster/backend.ts";
+
+import { brokerConfigOf, rackOfBroker } from "../../cluster/backend.ts";
 import { topicConfig } from "../../model/kafka/config.ts";
 import { stringify } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MAX_REPLICAS } from "../../scenario/steps/steps.ts";
+import { groupBy } from "../../util/group-by.ts";
 import { UsageError } from "../../util/usage-error.ts";
+import type { Claim } from "./rules/claim.ts";
 
 type Topic = Scenario["topics"][number];
 
@@ -22,9 +25,34 @@ export function reducedTopic(scenario: Scenario, topic: Topic): Topic | null {
   return {
     ...topic,
     replicationFactor: MAX_REPLICAS,
-    ...(topic.replicas && { replicas: topic.replicas.map((ids) => ids.slice(0, MAX_REPLICAS)) }),
+    ...(topic.replicas && { replicas: topic.replicas.map((ids) => fewer(scenario, ids)) }),
     config: { ...topic.config, [MIN_ISR]: reducedMinimum(minIsr, count) },
   };
+}
+
+/** The rack with the most replicas gives up its last one first. */
+function fewer(scenario: Scenario, ids: readonly number[]): number[] {
+  if (ids.length <= MAX_REPLICAS) return [...ids];
+  const racks = [...groupBy(ids, (id) => rackOfBroker(scenario, id)).values()];
+  const last = racks.reduce((a, b) => (b.length >= a.length ? b : a)).at(-1);
+  return fewer(
+    scenario,
+    ids.filter((id) => id !== last),
+  );
+}
+
+/**
+ * Says whether the failure of a rack can stop writes, and whether it can take every copy of an acknowledged
+ * record. A reduction must keep both.
+ */
+export function stakesOfRacks(claims: readonly Claim[]): string {
+  const stakes = claims.flatMap(({ racks, topicConfig: { [MIN_ISR]: minIsr } }) =>
+    [...groupBy(racks, (rack) => rack).values()].map(({ length }) => ({
+      stopsWrites: racks.length - length < minIsr,
+      takesAllCopies: length >= minIsr,
+    })),
+  );
+  return [stakes.some((one) => one.stopsWrites), stakes.some((one) => one.takesAllCopies)].join();
 }
 
 /**

@@ -2,13 +2,21 @@
  * Lists the single faults that a pass needs: each broker, rack and zone with each kind of fault that a
  * question allows. The list depends only on the scenario and the questions.
  */
+
 import type { Fault } from "../../faults/plan.ts";
 import { planFromJson } from "../../faults/schema.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { isOutage, type TriedFault } from "../engine/answer.ts";
-import { brokersOf, domainsOf, labelOf, quorumServersOf } from "../partition/failure-domains.ts";
+import {
+  brokersOf,
+  domainsOf,
+  type FailureDomain,
+  labelOf,
+  quorumServersOf,
+  takesQuorum,
+} from "../partition/failure-domains.ts";
 import { type FaultQuestion, faultsWithin } from "./allowed-faults.ts";
 import { longestTimeoutsOf, type SampleTimeouts } from "./timeouts.ts";
 import { timeOf } from "./trial-size.ts";
@@ -155,7 +163,17 @@ function usesForm({ premise, inputs }: FaultQuestion, { words, stays }: Form): b
 
 function unitsOf({ scenario, inputs }: FaultQuestion, { isWide }: Form): Unit[] {
   const servers = inputs === null ? quorumServersOf(scenario) : brokersOf(scenario);
-  const domains = isWide && inputs !== null ? domainsOf(scenario) : [];
+  const all = isWide && inputs !== null ? domainsOf(scenario) : [];
+  // A rack that is a zone needs no trials of its own, unless only the zone's failure ends the quorum.
+  const isZone = ({ name, servers: own }: FailureDomain): boolean =>
+    all.some(
+      (zone) =>
+        zone.kind === "zone" &&
+        zone.name === name &&
+        own.every((server) => zone.servers.includes(server)) &&
+        !takesQuorum(scenario, zone.servers),
+    );
+  const domains = all.filter((domain) => domain.kind === "zone" || !isZone(domain));
   return [
     ...servers.map((label) => ({ label, servers: [label] })),
     ...domains.map((domain) => ({
@@ -167,18 +185,21 @@ function unitsOf({ scenario, inputs }: FaultQuestion, { isWide }: Form): Unit[] 
 }
 
 /**
- * A scenario with operator actions gets each fault twice. The first lasts through all actions, and the
- * second meets what they have left behind.
+ * A fault starts before each of the operator's actions, and lasts through the rest of them. The last one meets
+ * what they have left behind.
  */
 function windowsOf({ admin, producers }: Scenario, { session }: SampleTimeouts): Window[] {
   const lead = inMilliseconds(session / 2);
-  const actions = admin.map(timeOf);
+  const actions = [...new Set(admin.map(timeOf))].sort((a, b) => a - b);
   const starts = producers.flatMap(({ start }) => (start ? timeOf({ at: start }) : []));
   const last = Math.max(0, ...actions, ...starts);
   const after = { at: last + lead, until: 0, isFirst: last === 0 };
-  if (actions.length === 0) return [after];
-  const at = Math.min(lead, inMilliseconds(Math.min(...actions) / 2));
-  return [{ at, until: last + lead, isFirst: true }, after];
+  const before = actions.map((time, index) => {
+    const gap = time - (actions[index - 1] ?? 0);
+    const notice = Math.min(lead, inMilliseconds(gap / 2));
+    return { at: index === 0 ? notice : time - notice, until: last + lead, isFirst: index === 0 };
+  });
+  return [...before, after];
 }
 
 /** Returns none if the question does not allow the fault. */

@@ -33,7 +33,7 @@ test.each([
   [
     ZONES,
     { only: ["rack", "power-off"] },
-    "each of zone x and zone y killed and powered off, and each of b1 to b4 powered off",
+    "each of rack x, zone x and zone y killed and powered off, and each of b1 to b4 powered off",
   ],
 ])("the cover has what the question allows: %#", (text, question, expected) => {
   const tried = listFor(text, question).trials.flatMap((trial) => trial.tried);
@@ -69,9 +69,12 @@ test("a fault outlasts the longest session of any broker, and meets the operator
   const cluster = "cluster: { brokerConfig: { 2: { zookeeper.session.timeout.ms: 30000 } } }";
   const admin = "admin: [{ at: 5s, elect: preferred }, { at: 70s, elect: preferred }]";
   const { faults } = listFor(`${cluster}\n${LOAD}\n${admin}`, { only: ["kill"] });
-  const [during, after] = faults.filter(({ target }) => target === "b1");
+  const [during, between, after] = faults.filter(({ target }) => target === "b1");
   expect(during.at).toBeLessThan(5 * SECOND);
   expect(during.at + during.duration).toBeGreaterThan(70 * SECOND);
+  expect(between.at).toBeGreaterThan(5 * SECOND);
+  expect(between.at).toBeLessThan(70 * SECOND);
+  expect(between.at + between.duration).toBeGreaterThan(70 * SECOND);
   expect(after.at).toBeGreaterThan(70 * SECOND);
   expect(after.duration).toBeGreaterThan(30 * SECOND);
 });
@@ -79,6 +82,7 @@ test("a fault outlasts the longest session of any broker, and meets the operator
 test("a zone stays down with its share of the quorum, and also fails with its clients", () => {
   const { faults } = listFor(ZONES, { harm: "write-outage", only: ["rack"] });
   expect(faults.map(({ target, duration }) => [target, duration === null])).toEqual([
+    ["b1, b3", true],
     ["b1, b3, zk1, zk3", true],
     ["zone(x)", false],
     ["b2, b4, zk2", true],

@@ -25,7 +25,12 @@ function faultsPhrase(tried: readonly TriedFault[]): string {
     effects: listPhrase([...new Set(own.map(({ effect }) => effect))]),
   }));
   const phrases = [...groupBy(targets, ({ effects }) => effects)].map(([effects, own]) => {
-    const names = listPhrase(inRanges(own.map(({ target }) => target)));
+    // A rack with one broker shares that broker's trials, so the two come mixed.
+    const byKind = groupBy(
+      own.map(({ target }) => target),
+      (target) => /^(rack|zone) /.exec(target)?.[0],
+    );
+    const names = listPhrase([...byKind.values()].flatMap(inRanges));
     return `${own.length > 1 ? "each of " : ""}${names} ${effects}`;
   });
   return phrases.join(", and ");
