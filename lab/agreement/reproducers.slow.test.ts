@@ -7,7 +7,6 @@ import { explore } from "../../entries/testing.ts";
 import { BUG_HARMS } from "../../src/checks/bugs/bug-harms.ts";
 import { KNOWN_BUGS } from "../../src/checks/bugs/catalog.ts";
 import { TestFolder } from "../../src/cli/testing/captured.ts";
-import { bugsOfCluster } from "../../src/explore/engine/bugs-beyond.ts";
 import { subset } from "../../src/util/testing/samples.ts";
 
 const FINDS = join(import.meta.dirname, "../../docs/finds");
@@ -40,16 +39,6 @@ function questionsAbout({ harm }, { topics }) {
     kind.endsWith("outage") ? "unavailable" : kind.replace("quorum", "loss"),
   );
 }
-
-test("the cluster of each reproducer may have its bug", () => {
-  const unnamed = REPRODUCERS.flatMap(({ resolved, own }) =>
-    own.filter(({ name, harm }) => {
-      const kinds = BUG_HARMS[harm];
-      return kinds.length > 0 && !bugsOfCluster(resolved.scenario, kinds).includes(name);
-    }),
-  );
-  expect(unnamed.map(({ name }) => name)).toEqual([]);
-});
 
 test("a bug that loses, reorders or duplicates anything bears on that question", () => {
   const unasked = Object.entries(BUG_HARMS).filter(

@@ -1,33 +1,20 @@
 /** The scenario that shows a bug on real Kafka must give it the same name on the model. */
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
-import { KNOWN_BUGS } from "../../src/checks/bugs/catalog.ts";
+import { bugEntry, KNOWN_BUGS } from "../../src/checks/bugs/catalog.ts";
 import { waiversOf } from "../../src/checks/waivers/table.ts";
-
-/** The model lacks ZooKeeper's other bugs, or needs other faults for them. lab/real-kafka runs those. */
-const IN_ZOOKEEPER_MODEL = [
-  "empty-zookeeper-log",
-  "zookeeper-snapshot-overwritten",
-  "zookeeper-truncation-interrupted",
-];
 
 /** Without a command that runs its scenario, a bug is tried with seed 1. */
 const RUNS = KNOWN_BUGS.flatMap(({ name, command = "", scenario, versions, evidence }) => {
   // The model throws no exceptions, so it cannot show a bug that has no other effect.
   if (waiversOf(name)[0]?.waives.every((check) => check === "KafkaStaysUp")) return [];
-  // The model cannot migrate a cluster.
-  if (scenario && /^rollout:/m.test(readFileSync(scenario, "utf8"))) return [];
-  // The model has no batch lengths and no directory IDs, and its transaction coordinator reads no znode.
-  if (["corrupt-length-commits", "new-disk-not-elected", "load-never-ends"].includes(name))
-    return [];
+  if (bugEntry(name).isOnlyReal) return [];
   // No check fails. `src/trial/settle/lost-quorum.slow.test.ts` runs it.
   if (name === "vote-loop") return [];
   const [, own] = /trial (run .*)$/.exec(command) ?? [];
   if (own === undefined && scenario === undefined) return [];
   const words = (own ?? `run ${name} --seed 1`).replace(/ --real| --clients java/g, "");
-  if (versions.startsWith("ZooKeeper"))
-    return IN_ZOOKEEPER_MODEL.includes(name) ? { name, words, product: "ZOOKEEPER" } : [];
+  if (versions.startsWith("ZooKeeper")) return { name, words, product: "ZOOKEEPER" };
   if (evidence !== "real") return { name, words, isSuspected: evidence === "model" };
   const stated = versions.match(/\b(3\.9|4\.\d)\b/g);
   return stated.map((one) => ({

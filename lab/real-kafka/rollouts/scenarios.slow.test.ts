@@ -390,12 +390,15 @@ describe("after an upgrade", () => {
   });
 
   test("the waiver of a fixed bug covers only the records that it had damaged", () => {
-    const facts = { isOld: true };
-    const cause = { waives: ["Convergence", "lost-write"], bug: { affects: ({ isOld }) => isOld } };
+    const facts = { features: { kraft: false } };
+    const cause = {
+      waives: ["Convergence", "lost-write"],
+      bug: { needs: { features: { kraft: false } } },
+    };
     const registry = new WaiverRegistry(new Stream().invariants.shadow, facts, [cause]);
     registry.open(cause, { at: 0 });
     registry.open(cause, { at: 0, records: new Set(["a"]) });
-    facts.isOld = false;
+    facts.features = { kraft: true };
     registry.featuresChanged(1);
     const subjects = [
       { check: "Convergence" },

@@ -77,9 +77,14 @@ function formatReleases(releases: Releases | ZooKeeperReleases): string {
   return releases.with === undefined ? list : `${list} with ${releases.with}`;
 }
 
-export function knownBug(name: string): KnownBug {
+export function bugEntry(name: string): BugEntry {
   const entry = BUGS[name];
   if (entry === undefined) throw new Error(`unknown bug ${name}`);
+  return entry;
+}
+
+export function knownBug(name: string): KnownBug {
+  const entry = bugEntry(name);
   const { summary, evidence } = entry;
   const versions = entry.evidence === "real" ? formatReleases(entry.versions) : entry.versions;
   const report =

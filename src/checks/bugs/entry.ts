@@ -1,6 +1,7 @@
 /** The shape of one entry in the catalog of known bugs. */
 import type { ClusterFacts } from "../invariants/facts.ts";
 import type { BugHarm } from "./bug-harms.ts";
+import { hasFeatures, isInRange, type Preconditions } from "./preconditions.ts";
 
 /** A Kafka release, such as `3.9`. */
 type Release = `${number}.${number}`;
@@ -34,8 +35,9 @@ interface Description {
     /** The patch release from which an earlier minor release has the fix too. */
     readonly backportedTo?: string;
   };
-  /** True if a cluster has the bug. If absent, every cluster does. */
-  readonly affects?: (facts: ClusterFacts) => boolean;
+  readonly needs: Preconditions;
+  /** True if `scenario` shows the bug only on real Kafka or ZooKeeper, and not on the model. */
+  readonly isOnlyReal?: true;
 }
 
 /** Others have reported the bug. */
@@ -76,17 +78,11 @@ export type BugEntries = { readonly [name: string]: BugEntry };
 
 /** False if a cluster's release and settings rule out the bug. */
 export function hasBug(facts: ClusterFacts, bug: BugEntry | undefined): boolean {
-  return bug?.affects?.(facts) ?? true;
+  if (bug === undefined) return true;
+  const { zooKeeperRelease = "0" } = facts;
+  return hasFeatures(facts, bug.needs) && isInRange(zooKeeperRelease, bug.needs.zooKeeper);
 }
 
 export function usesZooKeeper(facts: ClusterFacts): boolean {
   return facts.features.kraft !== true;
-}
-
-export function usesKRaft(facts: ClusterFacts): boolean {
-  return !usesZooKeeper(facts);
-}
-
-export function hasEligibleReplicas(facts: ClusterFacts): boolean {
-  return usesKRaft(facts) && facts.features.eligibleLeaderReplicas === true;
 }

@@ -14,6 +14,7 @@ export const FIXED_BUGS = {
     evidence: "upstream",
     ticket: "KAFKA-12948",
     violates: { checks: ["Convergence"], to: "2.8.0" },
+    needs: { replicas: 2 },
   },
   "rebalance-never-completes": {
     summary:
@@ -23,6 +24,7 @@ export const FIXED_BUGS = {
     evidence: "upstream",
     ticket: "KAFKA-12890",
     violates: { checks: ["RequestsValidated"], to: "2.8.0" },
+    needs: { has: ["groups"] },
   },
   "diverging-fetch-counted": {
     summary:
@@ -32,6 +34,7 @@ export const FIXED_BUGS = {
     evidence: "upstream",
     ticket: "KAFKA-13141",
     violates: { checks: ["HighWatermarkBelowIsr", "EnoughCopies"], to: "2.8.0" },
+    needs: { replicas: 2 },
   },
   "isr-proposal-never-sent": {
     summary:
@@ -41,6 +44,7 @@ export const FIXED_BUGS = {
     evidence: "upstream",
     ticket: "KAFKA-12686",
     violates: { checks: ["Convergence"], to: "2.8.2" },
+    needs: { features: { kraft: false }, replicas: 2 },
   },
   "high-watermark-stuck-after-shrink": {
     summary:
@@ -50,6 +54,7 @@ export const FIXED_BUGS = {
     evidence: "upstream",
     ticket: "KAFKA-13091",
     violates: { checks: ["HighWatermarkFollowsIsr"], to: "3.0.2" },
+    needs: { replicas: 2 },
   },
   "uncommitted-records-compacted": {
     summary:
@@ -59,6 +64,7 @@ export const FIXED_BUGS = {
     evidence: "upstream",
     ticket: "KAFKA-13194",
     violates: { checks: ["CompactionKeepsLatest"], to: "3.0.2" },
+    needs: { replicas: 2, has: ["compaction"] },
   },
   "static-leader-misses-partitions": {
     summary: "A static group leader that has restarted does not notice new partitions.",
@@ -67,6 +73,7 @@ export const FIXED_BUGS = {
     evidence: "upstream",
     ticket: "KAFKA-13435",
     violates: { checks: ["Convergence"], to: "3.1.2" },
+    needs: { has: ["static-members"], actions: ["add-partitions"] },
   },
   "isr-change-not-retried": {
     summary: "A leader cannot retry an ISR change that has failed with a retriable error.",
@@ -75,6 +82,7 @@ export const FIXED_BUGS = {
     evidence: "upstream",
     ticket: "KAFKA-14010",
     violates: { checks: ["Convergence"], to: "3.2.0" },
+    needs: { replicas: 2 },
   },
   "offline-replica-joins-isr": {
     summary:
@@ -84,6 +92,7 @@ export const FIXED_BUGS = {
     evidence: "upstream",
     ticket: "KAFKA-14140",
     violates: { checks: ["ControllerTracksLiveBrokers"], to: "3.2.3" },
+    needs: { features: { kraft: false }, replicas: 2 },
   },
   "stop-replica-rejected": {
     summary:
@@ -93,6 +102,7 @@ export const FIXED_BUGS = {
     evidence: "upstream",
     ticket: "KAFKA-13972",
     violates: { checks: ["ControlRequestsFenced"], to: "3.4.0" },
+    needs: { features: { kraft: false }, actions: ["reassign", "cancel-reassignment"] },
   },
   "high-watermark-before-truncation": {
     summary: "A follower raises its high watermark before it truncates its diverging records.",
@@ -101,6 +111,7 @@ export const FIXED_BUGS = {
     evidence: "upstream",
     ticket: "KAFKA-14704",
     violates: { checks: ["FollowerHighWatermark", "HighWatermarkInLog"], to: "3.4.0" },
+    needs: { replicas: 2 },
   },
   "max-timestamp-wrong-offset": {
     summary: "A lookup of the highest timestamp returns the last offset of the batch that has it.",
@@ -113,5 +124,6 @@ export const FIXED_BUGS = {
       from: "3.0.0",
       to: "3.7.2",
     },
+    needs: {},
   },
 } as const satisfies BugEntries;

@@ -13,6 +13,12 @@ export const STANDALONE_BUGS = {
     harm: "leaves a partition offline",
     evidence: "real",
     command: program("UnregisteredBroker"),
+    needs: {
+      features: { kraft: true, eligibleLeaderReplicas: true },
+      replicas: 2,
+      has: ["min-isr-above-one"],
+      actions: ["unregister"],
+    },
   },
   "failed-disk": {
     summary:
@@ -21,6 +27,7 @@ export const STANDALONE_BUGS = {
     harm: "makes the controller resign repeatedly",
     evidence: "real",
     command: program("FailedDisk"),
+    needs: { features: { kraft: true }, has: ["log-directories"], actions: ["delete-topic"] },
   },
   "former-topic": {
     summary:
@@ -29,6 +36,7 @@ export const STANDALONE_BUGS = {
     harm: "loses acknowledged records",
     evidence: "real",
     command: program("FormerTopic"),
+    needs: { actions: ["delete-topic", "create-topic"] },
   },
   "busy-broker": {
     summary: "A broker busy-loops on one core for as long as it cannot reach a controller.",
@@ -36,6 +44,7 @@ export const STANDALONE_BUGS = {
     harm: "wastes a core",
     evidence: "real",
     command: program("BusyBroker"),
+    needs: { features: { kraft: true } },
   },
   "vote-loop": {
     summary:
@@ -45,6 +54,7 @@ export const STANDALONE_BUGS = {
     evidence: "real",
     scenario: "docs/finds/vote-loop.yaml",
     command: "trial run vote-loop --seed 1 --real",
+    needs: { features: { kraft: true }, has: ["dynamic-voters"] },
   },
   "zookeeper-diff-gap": {
     summary:
@@ -56,6 +66,8 @@ export const STANDALONE_BUGS = {
     violates: { checks: ["ZabTotalOrder"], from: "3.9.3", to: "3.9.3" },
     scenario: "docs/finds/zookeeper-diff-gap.yaml",
     command: "trial run zookeeper-diff-gap --seed 1 --real --zookeeper 3.9.3",
+    needs: { features: { kraft: false }, has: ["several-voters"] },
+    isOnlyReal: true,
   },
   "zookeeper-epoch-before-log": {
     summary:
@@ -70,6 +82,8 @@ export const STANDALONE_BUGS = {
     },
     scenario: "docs/finds/zookeeper-epoch-before-log.yaml",
     command: "trial run zookeeper-epoch-before-log --seed 1 --real",
+    needs: { features: { kraft: false }, has: ["several-voters"] },
+    isOnlyReal: true,
   },
   "zookeeper-diff-not-applied": {
     summary:
@@ -80,5 +94,7 @@ export const STANDALONE_BUGS = {
     violates: { checks: ["ZabCommittedLogDurability"], to: "3.9.2" },
     scenario: "docs/finds/zookeeper-diff-not-applied.yaml",
     command: "trial run zookeeper-diff-not-applied --seed 1 --real",
+    needs: { features: { kraft: false }, has: ["several-voters"] },
+    isOnlyReal: true,
   },
 } as const satisfies BugEntries;

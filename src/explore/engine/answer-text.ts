@@ -1,5 +1,6 @@
 /** Words the parts that all answers have. */
 
+import { bugEntry } from "../../checks/bugs/catalog.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { type CommonAnswer, isKnownBug, isOutage, type SampledHarm } from "./answer.ts";
 import type { Doubt, Stop } from "./doubts.ts";
@@ -41,6 +42,11 @@ export function doubtText(doubt: Doubt): string {
     }
     case "mistake":
       return `in an ordinary trial, ${doubt.problem}`;
+    case "real-bug": {
+      const faults =
+        doubt.faults === 0 ? "without faults" : `with ${plural(doubt.faults, "fault")}`;
+      return `${faults}, the known bug ${doubt.name} ${bugEntry(doubt.name).harm} on real Kafka, and the model cannot show it`;
+    }
     case "no-finished-trial":
       return `no ordinary trial ran to its end${doubt.why === null ? "" : `: ${doubt.why}`}`;
     case "unfinished-cover": {

@@ -36,6 +36,8 @@ export type Doubt =
   | { readonly kind: "undecided-outage"; readonly outage: string; readonly timer: string | null }
   /** The user's variant or property has thrown in an ordinary trial. */
   | { readonly kind: "mistake"; readonly file: string; readonly problem: string }
+  /** The reproducer of a bug that the model lacks fits the cluster, and has this many faults. */
+  | { readonly kind: "real-bug"; readonly name: string; readonly faults: number }
   | { readonly kind: "no-finished-trial"; readonly why: string | null }
   /** A trial that a pass needs has shown nothing. `fault` is null for a trial without one. */
   | { readonly kind: "unfinished-cover"; readonly fault: TriedFault | null; readonly why: string }

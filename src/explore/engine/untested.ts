@@ -19,6 +19,7 @@ const KINDS: { readonly [Kind in Doubt["kind"]]?: Needed["kind"] } = {
   "uncalled-decisions": "check",
   mistake: "check",
   "undecided-outage": "condition",
+  "real-bug": "condition",
   "idle-trials": "condition",
   "no-lost-disks": "fault",
   "missed-input": "fault",
@@ -69,6 +70,8 @@ function remedyOf(doubt: Doubt): string {
         : `Lower ${doubt.timer} to 30 minutes or less`;
     case "mistake":
       return `Correct ${doubt.file}, so that it also works with longer logs`;
+    case "real-bug":
+      return `See trial explain ${doubt.name}. To accept it, pass --allow-known-bugs`;
     case "missed-input":
       return doubt.remedy;
     case "unfinished-cover":

@@ -116,8 +116,12 @@ export function hasViolation({ decides, counterexamples }: RowReport): boolean {
 }
 
 /** With a budget, the search may have gone deeper than a pass needs. */
+function deepestBound({ rows, limits }: Pick<Evidence, "rows" | "limits">): number {
+  return Math.max(limits.requiredFaults, ...rows.map(({ exhausted }) => exhausted));
+}
+
 function sampleIn({ reports, fileSample, rows, outages, limits, save }: Evidence): Sample | null {
-  const bound = Math.max(limits.requiredFaults, ...rows.map(({ exhausted }) => exhausted));
+  const bound = deepestBound({ rows, limits });
   // The scenario's own faults may be more than the answer speaks of.
   const ofFile = fileSample && {
     ...fileSample,
@@ -137,8 +141,11 @@ function doubtsIn({ reports, fileSample, rows, stop, limits, doubts: given }: Ev
     );
     doubts.push({ kind: "stopped", stop, requiredFaults: lacksBound ? requiredFaults : null });
   }
+  const ofFile = (fileSample?.doubts ?? []).filter(
+    (doubt) => doubt.kind !== "real-bug" || doubt.faults <= deepestBound({ rows, limits }),
+  );
   // The first doubt is the headline. Rejected writes, for example, also keep harm from being confirmed.
-  doubts.push(...reports.flatMap((report) => report.doubts), ...(fileSample?.doubts ?? []));
+  doubts.push(...reports.flatMap((report) => report.doubts), ...ofFile);
   return [...doubts, ...rows.flatMap((row) => row.unconfirmed).map(doubtOf)];
 }
 

@@ -3,7 +3,7 @@
 import type { NamedProperty } from "../../trial/steps/checks/snapshot.ts";
 import type { Picture } from "../../trial/steps/pictures.ts";
 import type { AnswerRow, BrokenClaim } from "../engine/answer.ts";
-import { bugsOfCluster, outagesOf } from "../engine/bugs-beyond.ts";
+import { bugsOfCluster, CLIENT_OUTAGES } from "../engine/bugs-beyond.ts";
 import { USUAL_TRIALS } from "../engine/explorer.ts";
 import type { Inquiry, Results } from "../engine/inquiry.ts";
 import { emptyReport, type Report } from "../engine/report.ts";
@@ -24,7 +24,7 @@ import {
   timeoutJob,
 } from "./partition-jobs.ts";
 import type { SharedQuestion } from "./question.ts";
-import { scenarioNotes } from "./reach.ts";
+import { addedActionsOf, scenarioNotes } from "./reach.ts";
 
 const NO_TIMEOUTS = emptyReport([{ damage: "none", decides: false }]);
 
@@ -50,8 +50,9 @@ export function availabilityInquiry(
         reports: results.reports.slice(index, index + 1),
       }));
       const answer = answerOf(question, context, { ...results, claims, timeouts: NO_TIMEOUTS });
-      const shown = answer.sample?.harms.map(({ cause }) => cause) ?? [];
-      const bugs = bugsOfCluster(question.scenario, outagesOf(question.scenario));
+      const found = answer.rows.flatMap(({ counterexamples }) => counterexamples);
+      const shown = [...found, ...(answer.sample?.harms ?? [])].map(({ cause }) => cause);
+      const bugs = bugsOfCluster(question.scenario, CLIENT_OUTAGES, addedActionsOf(question.claim));
       return { ...answer, knownBugs: bugs.filter((name) => !shown.includes(name)) };
     },
   };

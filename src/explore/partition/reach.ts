@@ -2,15 +2,16 @@
 import { brokerDefaultsOf, releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import { hasThrottles } from "../../scenario/cluster/traffic-limits.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
-import { isOlder } from "../../util/versions.ts";
 import type { Harm } from "../engine/answer.ts";
 import { bugsOfCluster } from "../engine/bugs-beyond.ts";
 import type { Doubt } from "../engine/doubts.ts";
 import { unknownValues } from "../engine/unknown-values.ts";
 import { changedKeys, replacedFieldsNote } from "../engine/unused-input.ts";
 import { ownReplicasOf } from "./broker-names.ts";
+
 import { SEARCHED_ON_BROKERS } from "./configurations.ts";
-import { isSearchedSetting, type Question, releaseOf } from "./question.ts";
+import { isSearchedSetting, type Question } from "./question.ts";
+
 import type { Claim } from "./rules/claim.ts";
 import type { Premise } from "./rules/premise.ts";
 import { hasReassignments, mostReassignments } from "./rules/reassignments.ts";
@@ -49,7 +50,6 @@ interface ReplicationBug {
   needs(claim: Claim): string;
   /** The setting that turns on its fix, if the model has one. */
   readonly fix?: Fix;
-  applies(claim: Claim, release: string): boolean;
 }
 
 /** The known bugs that need only one partition, its producer and these kinds of fault. */
@@ -59,71 +59,48 @@ const BUGS: readonly ReplicationBug[] = [
     // With ZooKeeper, a broker misses an election only if the controller changes too.
     needs: ({ isKRaft }) => `${isKRaft ? "five" : "six"} faults or more`,
     fix: "feature.missedElectionsCount",
-    applies: ({ replicas }) => replicas.length > 2,
   },
   {
     name: "proposal-forgotten",
     needs: () => "four faults or more",
     fix: "feature.knownStateIsNoNews",
-    applies: ({ isKRaft, replicas }) => isKRaft && replicas.length > 2,
   },
   {
     name: "follower-without-broker-epoch",
     needs: () => "a loss of data just after a restart",
-    applies: ({ isKRaft, replicas }, release) =>
-      isKRaft && replicas.length > 1 && !isOlder(release, "3.5"),
   },
   {
     name: "producer-state-lost",
     needs: () => "a timeout, and a leader that changes or restarts",
-    applies: hasSequencesInFlight,
   },
   {
     name: "renumbered-after-timeout",
     needs: () => "delayed requests, and a batch that expires",
-    applies: hasSequencesInFlight,
   },
   {
     name: "restart-unnoticed",
     needs: () => "a loss of data while the controller fails over",
-    applies: ({ isKRaft, broker, replicas }) =>
-      replicas.length > 1 &&
-      !(
-        isKRaft &&
-        (broker["feature.registrationLeavesIsr"] || broker["eligible.leader.replicas.enable"])
-      ),
   },
   {
     name: "former-replica-eligible",
     needs: () => "two reassignments, and a leader that fails while the ISR is too small",
     fix: "feature.onlyReplicasAreEligible",
-    applies: (claim) =>
-      hasReassignments(claim) &&
-      claim.isKRaft &&
-      claim.broker["eligible.leader.replicas.enable"] &&
-      claim.topicConfig["min.insync.replicas"] > 1,
   },
   {
     name: "deleted-replica-in-isr",
     needs: () => "two reassignments, and three faults or more",
-    applies: reassignsWithZooKeeper,
   },
   {
     name: "nobody-left-to-elect",
     needs: () => "two faults or more, and --fail-on unavailable",
-    applies: reassignsWithZooKeeper,
   },
 ];
 
 export const SEARCHED_BUGS: readonly string[] = BUGS.map(({ name }) => name);
 
-/** With one replica, a reassignment completes as soon as its new replica is in sync. */
-function reassignsWithZooKeeper(claim: Claim): boolean {
-  return hasReassignments(claim) && !claim.isKRaft && claim.replicas.length > 1;
-}
-
-function hasSequencesInFlight({ producer }: Claim): boolean {
-  return producer["enable.idempotence"] && producer["max.in.flight.requests.per.connection"] > 1;
+/** The operator's actions that the search takes, whether or not the scenario has them. */
+export function addedActionsOf(claim: Claim): string[] {
+  return hasReassignments(claim) ? ["reassign", "cancel-reassignment"] : [];
 }
 
 /** The fixes of known bugs that the claim's brokers lack. */
@@ -140,16 +117,11 @@ export function knownBugsBeyond(
   harms: readonly Harm[],
   found: readonly (string | null)[],
 ): string[] {
-  const release = releaseOf(question);
   const { claim, scenario } = question;
-  const ofCatalog = bugsOfCluster(scenario, harms);
-  const near = BUGS.filter(
-    ({ name, fix, applies }) =>
-      applies(claim, release) && !(fix && claim.broker[fix]) && ofCatalog.includes(name),
-  );
-  // An operator can add the replicas and the reassignments that the searched partition lacks.
-  const listed = (scenario.admin.length > 0 ? near : BUGS).map(({ name }) => name);
-  const others = claim.variant === null ? ofCatalog.filter((name) => !listed.includes(name)) : [];
+  const ofCatalog = bugsOfCluster(scenario, harms, addedActionsOf(claim));
+  const near = BUGS.filter(({ name }) => ofCatalog.includes(name));
+  const others =
+    claim.variant === null ? ofCatalog.filter((name) => !SEARCHED_BUGS.includes(name)) : [];
   return [
     ...near.flatMap(({ name, needs }) => (found.includes(name) ? [] : `${name} (${needs(claim)})`)),
     ...others.filter((name) => !found.includes(name)),

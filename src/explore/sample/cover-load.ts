@@ -43,22 +43,37 @@ export function withCoveredFaults(scenario: Scenario, faults: readonly Fault[]):
 export function withOtherLeaders(scenario: Scenario): Scenario[] {
   const { cluster, topics } = scenario;
   if (topics.every(({ replicas }) => replicas !== undefined)) return [];
-  const brokers = brokerIds(cluster).map((id, index) => ({
-    id,
-    rack: rackOf(scenario, index) ?? "",
-  }));
-  const leaders = distinctBy(brokers, ({ id }) => JSON.stringify(cluster.brokerConfig[id] ?? {}));
+  const ids = brokerIds(cluster);
+  const leaders = distinctBy(ids, (id) => JSON.stringify(cluster.brokerConfig[id] ?? {}));
   if (leaders.length < 2) return [];
-  return leaders.map(({ id }) => {
-    const start = alternateRacks(brokers).indexOf(id);
+  return leaders.map((id) => {
+    const start = alternateRacks(brokersInRacks(scenario)).indexOf(id);
     const assigned = topics.map((topic) => ({
       ...topic,
-      replicas:
-        topic.replicas ??
-        assignReplicasToRacks({ ...topic, brokers, start, shift: 0, firstPartition: 0 }),
+      replicas: replicasOf(scenario, topic, start),
     }));
     return { ...scenario, topics: assigned };
   });
+}
+
+/** The topic's own replicas, or those that Kafka assigns if it starts at this place among the brokers. */
+export function replicasOf(
+  scenario: Scenario,
+  topic: Scenario["topics"][number],
+  start: number,
+): number[][] {
+  const brokers = brokersInRacks(scenario);
+  return (
+    topic.replicas ??
+    assignReplicasToRacks({ ...topic, brokers, start, shift: 0, firstPartition: 0 })
+  );
+}
+
+function brokersInRacks(scenario: Scenario): { id: number; rack: string }[] {
+  return brokerIds(scenario.cluster).map((id, index) => ({
+    id,
+    rack: rackOf(scenario, index) ?? "",
+  }));
 }
 
 function lastEventOf({ admin, producers }: Scenario): Micros {

@@ -80,15 +80,22 @@ class FileSample {
       ),
       reductions,
       findings: questions.flatMap((question) => this.#findings.get(question) ?? []),
-      doubts: this.#doubtsAbout(questions),
+      doubts: [
+        ...this.#list.doubts.flatMap(({ question, doubt }) =>
+          questions.includes(question) ? doubt : [],
+        ),
+        ...this.#doubtsAbout(questions),
+      ],
     }));
     return { reports, refutesAll: this.#open.length === 0 };
   }
 
   *#runListed(trial: ListedTrial): Running<void> {
-    const result = yield* this.#attack({ scenario: trial.scenario, seed: SEED });
+    const result = yield* this.#attack({ scenario: trial.scenario, seed: trial.seed ?? SEED });
     if (result === null) return;
-    const isMissed = injectedFaults(result).length < trial.scenario.faults.length;
+    // A reproducer may aim at a role that nobody has on this cluster.
+    const isMissed =
+      trial.seed === undefined && injectedFaults(result).length < trial.scenario.faults.length;
     this.#ran.push({ ...trial, why: result.why ?? (isMissed ? "the fault hit no node" : null) });
   }
 

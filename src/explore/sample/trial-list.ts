@@ -1,6 +1,7 @@
 /** Lists the ordinary trials that a pass needs, and divides them into parts that any thread can run. */
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { WrittenInput } from "../../scenario/written-input.ts";
+import { groupBy } from "../../util/group-by.ts";
 import { isOutage } from "../engine/answer.ts";
 import type { Demand } from "../engine/inquiry.ts";
 import type { Sought } from "../engine/sought.ts";
@@ -10,6 +11,7 @@ import type { FaultQuestion } from "./allowed-faults.ts";
 import { type CoveredFault, coverOf } from "./cover.ts";
 import { coverScenario, withCoveredFaults, withOtherLeaders } from "./cover-load.ts";
 import { prolonged, recoveryTime } from "./lasting-outage.ts";
+import { type Reproducers, reproducersFor } from "./reproducers.ts";
 import { runnableScenario, withWriters } from "./sampled-scenario.ts";
 import { reduced, reductionsOf } from "./trial-size.ts";
 
@@ -30,6 +32,8 @@ export interface FileSampleRequest
 
 export interface ListedTrial extends Omit<CoveredFault, "fault"> {
   readonly scenario: Scenario;
+  /** Set for the reproducer of a known bug. */
+  readonly seed?: string;
 }
 
 /** The trials of one job. */
@@ -39,6 +43,8 @@ export interface TrialList {
   /** The scenario with its own faults and actions. Only the first list has it, and only if there are any. */
   readonly own: { readonly scenario: Scenario; readonly isWhole: boolean } | null;
   readonly trials: readonly ListedTrial[];
+  /** The known bugs that no trial can show. Only the first list has them. */
+  readonly doubts: Reproducers["doubts"];
   /** Each completes "the trials run". */
   readonly reductions: readonly string[];
 }
@@ -74,11 +80,22 @@ export function trialLists(request: FileSampleRequest): TrialList[] {
     ...runnable.reductions,
     ...(isInvented ? [] : reductionsOf(whole, scenarios)),
   ];
+  const reproducers = reproducersFor(request, light, asked);
+  const alike = groupBy(reproducers.trials, ({ scenario, seed }) =>
+    JSON.stringify([scenario, seed]),
+  );
+  for (const same of alike.values()) {
+    const [{ scenario, seed }] = same;
+    trials.push(
+      listed(scenario, { seed, questions: same.map(({ question }) => question), tried: [] }),
+    );
+  }
   const isWhole = runnable.reductions.length + fitted.reductions.length === 0;
   return Array.from({ length: Math.ceil(trials.length / TRIALS_PER_JOB) }, (_, index) => ({
     questions,
     own: index === 0 && hasOwn ? { scenario: fitted.scenario, isWhole } : null,
     trials: trials.slice(index * TRIALS_PER_JOB, (index + 1) * TRIALS_PER_JOB),
+    doubts: index === 0 ? reproducers.doubts : [],
     reductions,
   }));
 }

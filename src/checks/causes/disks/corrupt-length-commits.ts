@@ -23,6 +23,8 @@ export const CORRUPT_LENGTH_COMMITS = defineCause({
     scenario: "docs/finds/corrupt-length-commits.yaml",
     evidence: "real",
     command: "trial run corrupt-length-commits --seed 2 --real",
+    needs: { replicas: 2 },
+    isOnlyReal: true,
   },
   watch({ observers, shadow, waive }) {
     const corrupt = new Map<ReplicaShadow, Micros>();

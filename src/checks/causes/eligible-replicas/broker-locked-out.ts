@@ -1,5 +1,5 @@
 /** The controller's index of eligible replicas outlives a topic. */
-import { defineCause, hasEligibleReplicas } from "../cause.ts";
+import { defineCause } from "../cause.ts";
 import { LOCKOUT, Lockouts } from "../shared/lockouts.ts";
 
 export const BROKER_LOCKED_OUT = defineCause({
@@ -14,7 +14,12 @@ export const BROKER_LOCKED_OUT = defineCause({
     scenario: "scenarios/claims/K-31-locked-out.yaml",
     evidence: "real",
     command: "trial compare broker-locked-out --kafka 4.4",
-    affects: hasEligibleReplicas,
+    needs: {
+      features: { kraft: true, eligibleLeaderReplicas: true },
+      replicas: 2,
+      has: ["min-isr-above-one", "changed-min-isr"],
+      actions: ["delete-topic"],
+    },
   },
   watch: ({ use, waive }) => void use(Lockouts).causes.set("eligible-in-deleted-topic", waive),
 });

@@ -1,5 +1,5 @@
 /** The controller remembers a last known leader that a reassignment has removed. */
-import { defineCause, hasEligibleReplicas } from "../cause.ts";
+import { defineCause } from "../cause.ts";
 import { LOCKOUT, Lockouts } from "../shared/lockouts.ts";
 
 export const FORMER_LEADER_NOT_A_REPLICA = defineCause({
@@ -13,7 +13,11 @@ export const FORMER_LEADER_NOT_A_REPLICA = defineCause({
     harm: "keeps a broker from registering",
     evidence: "real",
     command: "trial compare former-leader-not-a-replica --kafka 4.4",
-    affects: hasEligibleReplicas,
+    needs: {
+      features: { kraft: true, eligibleLeaderReplicas: true },
+      has: ["unclean-elections"],
+      actions: ["reassign", "cancel-reassignment"],
+    },
   },
   watch: ({ use, waive }) => void use(Lockouts).causes.set("not-a-replica", waive),
 });

@@ -2,15 +2,8 @@
  * A replica that is removed while the ISR is too small stays eligible, although it deletes its log
  * [ELR-3]. If it is added back, it can be elected while it is still empty.
  */
-import type {
-  CheckName,
-  ClusterFacts,
-  Micros,
-  PartitionShadow,
-  StateWrite,
-  Waiver,
-} from "../cause.ts";
-import { defineCause, hasEligibleReplicas, LACKS, time } from "../cause.ts";
+import type { CheckName, Micros, PartitionShadow, StateWrite, Waiver } from "../cause.ts";
+import { defineCause, LACKS, time } from "../cause.ts";
 import { LAST_REPLICA_LOST_RECORDS } from "../disks/last-replica-lost-records.ts";
 import { Disks } from "../shared/disks.ts";
 
@@ -35,7 +28,12 @@ export const FORMER_REPLICA_ELIGIBLE = defineCause({
     scenario: "scenarios/claims/K-31-rebuilt.yaml",
     evidence: "real",
     command: "trial compare former-replica-eligible --kafka 4.4",
-    affects: keepsFormerReplicasEligible,
+    needs: {
+      features: { kraft: true, eligibleLeaderReplicas: true, onlyReplicasAreEligible: false },
+      replicas: 2,
+      has: ["min-isr-above-one"],
+      actions: ["reassign"],
+    },
   },
   watch({ shadow, registry, use, waive }) {
     const disks = use(Disks);
@@ -70,10 +68,6 @@ export const FORMER_REPLICA_ELIGIBLE = defineCause({
     });
   },
 });
-
-export function keepsFormerReplicasEligible(facts: ClusterFacts): boolean {
-  return hasEligibleReplicas(facts) && facts.features.onlyReplicasAreEligible !== true;
-}
 
 /**
  * Describes the wipe that destroyed the last leader's log, if no other replica was a candidate. The election

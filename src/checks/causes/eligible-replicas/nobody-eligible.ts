@@ -4,8 +4,7 @@
  */
 import { NO_LEADER } from "../../../protocol/constants.ts";
 import type { BugEntry, KafkaShadow, PartitionShadow, Waiver } from "../cause.ts";
-import { defineCause, hasEligibleReplicas, STALLED, time } from "../cause.ts";
-import { keepsFormerReplicasEligible } from "./former-replica-eligible.ts";
+import { defineCause, STALLED, time } from "../cause.ts";
 
 const ELIGIBLE_REPLICAS_CLEARED: BugEntry = {
   name: "eligible-replicas-cleared",
@@ -16,7 +15,11 @@ const ELIGIBLE_REPLICAS_CLEARED: BugEntry = {
   scenario: "docs/finds/eligible-replicas-cleared.yaml",
   evidence: "real",
   command: "trial run eligible-replicas-cleared --seed 1 --real",
-  affects: hasEligibleReplicas,
+  needs: {
+    features: { kraft: true, eligibleLeaderReplicas: true },
+    replicas: 2,
+    has: ["min-isr-above-one", "changed-min-isr"],
+  },
 };
 
 export const NOBODY_ELIGIBLE = defineCause({
@@ -35,7 +38,12 @@ export const NOBODY_ELIGIBLE = defineCause({
     scenario: "scenarios/claims/K-31-last-replica.yaml",
     evidence: "real",
     command: "trial run only-former-replicas-eligible --seed 1 --real",
-    affects: keepsFormerReplicasEligible,
+    needs: {
+      features: { kraft: true, eligibleLeaderReplicas: true, onlyReplicasAreEligible: false },
+      replicas: 2,
+      has: ["min-isr-above-one"],
+      actions: ["reassign"],
+    },
   },
   otherBugs: [ELIGIBLE_REPLICAS_CLEARED],
   watch({ shadow, waive }) {

@@ -1,5 +1,5 @@
 /** The list of eligible replicas names brokers, not their log directories. */
-import { defineCause, hasEligibleReplicas, LACKS } from "../cause.ts";
+import { defineCause, LACKS } from "../cause.ts";
 import { Disks } from "../shared/disks.ts";
 
 export const REMOVED_DISK_ELIGIBLE = defineCause({
@@ -18,7 +18,11 @@ export const REMOVED_DISK_ELIGIBLE = defineCause({
     scenario: "scenarios/claims/K-31-removed-disk.yaml",
     evidence: "real",
     command: "trial compare removed-disk-eligible --kafka 4.4",
-    affects: hasEligibleReplicas,
+    needs: {
+      features: { kraft: true, eligibleLeaderReplicas: true },
+      replicas: 2,
+      has: ["min-isr-above-one", "log-directories"],
+    },
   },
   watch({ observers, shadow, use, waive }) {
     const disks = use(Disks);

@@ -32,6 +32,7 @@ export const ADDED_AFTER_DOWNGRADE = defineCause({
     scenario: "docs/finds/added-after-downgrade.yaml",
     evidence: "real",
     command: "trial run added-after-downgrade --seed 1 --real",
+    needs: { has: ["static-members", "mixed-protocols"], actions: ["add-partitions"] },
   },
   watch({ observers, shadow, waive }) {
     /** By group, until its next generation. */

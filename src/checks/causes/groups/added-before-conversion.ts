@@ -20,6 +20,7 @@ export const ADDED_BEFORE_CONVERSION = defineCause({
     scenario: "docs/finds/added-before-conversion.yaml",
     evidence: "real",
     command: "trial run added-before-conversion --seed 1 --real",
+    needs: { has: ["static-members", "mixed-protocols"], actions: ["add-partitions"] },
   },
   watch({ observers, shadow, waive }) {
     /** By group. */

@@ -21,6 +21,7 @@ export const ADDED_UNNOTICED = defineCause({
     evidence: "real",
     command:
       "trial compare added-unnoticed --kafka 4.4 && trial run added-unnoticed --seed 1 --real",
+    needs: { has: ["static-members", "classic-members"] },
   },
   watch({ observers, shadow, waive }) {
     const { generations } = shadow.view.groups.coordinators;

@@ -17,6 +17,7 @@ export const ADDED_WITHOUT_DOWNGRADE = defineCause({
     scenario: "docs/finds/added-without-downgrade.yaml",
     evidence: "real",
     command: "trial run added-without-downgrade --seed 1 --real",
+    needs: { has: ["mixed-protocols", "no-downgrades"], actions: ["add-partitions"] },
   },
   watch(context) {
     const { shadow } = context;

@@ -23,6 +23,7 @@ export const ASSIGNMENT_UNHEARD = defineCause({
     scenario: "docs/finds/assignment-unheard.yaml",
     evidence: "real",
     command: "trial run assignment-unheard --seed 2 --real",
+    needs: { has: ["consumer-protocol"] },
   },
   watch(context) {
     const open = unsentAssignments(context);

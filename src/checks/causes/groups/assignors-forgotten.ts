@@ -22,6 +22,7 @@ export const ASSIGNORS_FORGOTTEN = defineCause({
     scenario: "docs/finds/assignors-forgotten.yaml",
     evidence: "model",
     command: "trial run assignors-forgotten --seed 1",
+    needs: { has: ["mixed-assignors"] },
   },
   watch({ observers, shadow, waive }) {
     /** The classic groups that have members. */

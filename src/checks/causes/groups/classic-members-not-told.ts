@@ -20,7 +20,7 @@ export const CLASSIC_MEMBERS_NOT_TOLD = defineCause({
     scenario: "docs/finds/classic-members-not-told.yaml",
     evidence: "real",
     command: "trial run classic-members-not-told --seed 1 --real",
-    affects: (facts) => facts.features.rejoinAwaitsTarget === true,
+    needs: { features: { rejoinAwaitsTarget: true }, has: ["mixed-protocols", "no-downgrades"] },
   },
   watch(context) {
     const { shadow } = context;

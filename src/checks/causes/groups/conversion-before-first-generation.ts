@@ -16,6 +16,8 @@ export const CONVERSION_BEFORE_FIRST_GENERATION = defineCause({
     scenario: "docs/finds/conversion-before-first-generation.yaml",
     evidence: "real",
     command: "trial run conversion-before-first-generation --seed 1 --real",
+    needs: { has: ["mixed-protocols"] },
+    isOnlyReal: true,
   },
   watch({ observers, waive }) {
     observers.onStep("GroupConversionFailed", ({ broker }, _node, at) => {

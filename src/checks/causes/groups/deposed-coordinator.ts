@@ -16,6 +16,7 @@ export const DEPOSED_COORDINATOR = defineCause({
     scenario: "docs/finds/deposed-coordinator.yaml",
     evidence: "real",
     command: "trial run deposed-coordinator --seed 1 --real",
+    needs: { has: ["static-members"] },
   },
   watch({ observers, shadow, waive }) {
     const homes = new Map<string, number>();

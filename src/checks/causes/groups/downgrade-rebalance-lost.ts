@@ -31,6 +31,7 @@ export const DOWNGRADE_REBALANCE_LOST = defineCause({
     scenario: "docs/finds/downgrade-rebalance-lost.yaml",
     evidence: "real",
     command: "trial run downgrade-rebalance-lost --seed 1 --real",
+    needs: { has: ["mixed-protocols"] },
   },
   watch(context) {
     const { observers, shadow, waive } = context;

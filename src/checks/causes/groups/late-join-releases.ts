@@ -18,6 +18,7 @@ export const LATE_JOIN_RELEASES = defineCause({
     scenario: "docs/finds/late-join-releases.yaml",
     evidence: "model",
     command: "trial run late-join-releases --seed 1",
+    needs: { has: ["mixed-protocols"] },
   },
   watch(context) {
     const { observers, waive } = context;

@@ -33,6 +33,7 @@ export const LATE_JOIN_UNSYNCED = defineCause({
     scenario: "docs/finds/late-join-unsynced.yaml",
     evidence: "real",
     command: "trial run late-join-unsynced --seed 1 --real",
+    needs: { has: ["mixed-protocols"] },
   },
   watch(context) {
     const { observers, waive } = context;

@@ -20,6 +20,7 @@ export const MEMBER_ID_NOT_STORED = defineCause({
     scenario: "docs/finds/member-id-not-stored.yaml",
     evidence: "real",
     command: "trial run member-id-not-stored --seed 1 --real",
+    needs: { has: ["static-members"] },
   },
   watch({ observers, waive }) {
     /** By static member ID: the first generation that included it, or null once one is stored. */

@@ -27,6 +27,7 @@ export const MEMBER_WITHOUT_SESSION = defineCause({
     scenario: "docs/finds/member-without-session.yaml",
     evidence: "real",
     command: "trial run member-without-session --seed 1 --real",
+    needs: { has: ["mixed-protocols"] },
   },
   watch({ observers, shadow, waive }) {
     /** By member ID. */

@@ -23,6 +23,7 @@ export const EPOCH_START_COMPACTED = defineCause({
     scenario: "docs/finds/epoch-start-compacted.yaml",
     evidence: "real",
     command: "trial run epoch-start-compacted --seed 1 --real",
+    needs: { replicas: 3, has: ["compaction"] },
   },
   watch({ observers, shadow, waive }) {
     /** By offset: the leader epoch of a removed record. Its empty batch may go in a later pass. */

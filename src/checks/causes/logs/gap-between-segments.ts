@@ -18,6 +18,7 @@ export const GAP_BETWEEN_SEGMENTS = defineCause({
     scenario: "docs/finds/gap-between-segments.yaml",
     evidence: "real",
     command: "trial run gap-between-segments --seed 1 --real",
+    needs: { replicas: 2 },
   },
   watch: (context) => watchHoles(context, "sound"),
 });

@@ -17,6 +17,7 @@ export const HIGH_WATERMARK_OF_LONGER_LOG = defineCause({
     harm: "exposes uncommitted records; that it loses them is only suspected",
     evidence: "real",
     command: "trial compare stale-high-watermark-checkpoint --kafka 4.4",
+    needs: { replicas: 2 },
   },
   watch({ observers, shadow, waive }) {
     observers.on("LogLoaded", ({ topic, partition: index, broker }, _node, at) => {

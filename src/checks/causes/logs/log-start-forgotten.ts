@@ -30,6 +30,7 @@ export const LOG_START_FORGOTTEN = defineCause({
     harm: "makes replicas diverge",
     evidence: "real",
     command: "trial compare log-start-forgotten --kafka 4.4",
+    needs: { replicas: 2, actions: ["delete-records"] },
   },
   watch(context) {
     const { observers, shadow, use, waive } = context;

@@ -2,7 +2,7 @@
  * A KRaft broker sets aside each log that the first metadata after its restart does not assign to it
  * [MET-11].
  */
-import { defineCause, LACKS, usesKRaft } from "../cause.ts";
+import { defineCause, LACKS } from "../cause.ts";
 import { Replicas } from "../shared/replicas.ts";
 
 export const LOG_TAKEN_FOR_STRAY = defineCause({
@@ -21,7 +21,7 @@ export const LOG_TAKEN_FOR_STRAY = defineCause({
     harm: "loses acknowledged records",
     evidence: "real",
     command: "trial compare log-taken-for-stray",
-    affects: usesKRaft,
+    needs: { features: { kraft: true } },
   },
   watch({ use, waive }) {
     use(Replicas).discarded.listen((partition, lost, isUnconfirmedForm) => {

@@ -24,6 +24,7 @@ export const RESTARTED_LOG = defineCause({
     scenario: "docs/finds/restarted-log.yaml",
     evidence: "real",
     command: "trial run restarted-log --seed 1 --real",
+    needs: { replicas: 2, has: ["deleted-records", "unclean-elections"] },
   },
   watch(context) {
     const { observers, shadow, waive } = context;

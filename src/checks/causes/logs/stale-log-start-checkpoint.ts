@@ -38,6 +38,7 @@ export const STALE_LOG_START_CHECKPOINT = defineCause({
     scenario: "docs/finds/stale-log-start-checkpoint.yaml",
     evidence: "real",
     command: "trial run stale-log-start-checkpoint --seed 1 --real",
+    needs: { replicas: 2, has: ["deleted-records"] },
   },
   watch({ observers, shadow, waive }) {
     const starts = new Map<ReplicaShadow, LogStart>();

@@ -19,6 +19,7 @@ export const TRUNCATED_INSIDE_BATCH = defineCause({
     scenario: "docs/finds/truncated-inside-batch.yaml",
     evidence: "real",
     command: "trial run truncated-inside-batch --seed 1 --real --kafka 3.9",
+    needs: { replicas: 2, has: ["deleted-records"] },
   },
   watch({ observers, registry, shadow, waive }) {
     observers.on("BecameLeader", ({ topic, partition: index, broker, logEndOffset }, _node, at) => {

@@ -25,6 +25,7 @@ export const PRODUCER_RENUMBERED = defineCause({
     evidence: "real",
     command:
       "trial compare producer-state-lost --kafka 4.4 && trial run producer-state-lost --seed 1 --real",
+    needs: { has: ["pipelined-idempotence"] },
   },
   watch(context) {
     const { use, waive } = context;

@@ -29,6 +29,7 @@ export const RENUMBERED_AFTER_TIMEOUT = defineCause({
     scenario: "docs/finds/renumbered-after-timeout.yaml",
     evidence: "real",
     command: "trial run renumbered-after-timeout --seed 1 --real --clients java",
+    needs: { has: ["pipelined-idempotence"] },
   },
   watch({ observers, shadow, facts, use, waive }) {
     // The same symptom in another library is that library's own bug.

@@ -19,6 +19,7 @@ export const REORDERED_WITHOUT_RETRIES = defineCause({
     scenario: "docs/finds/reordered-without-retries.yaml",
     evidence: "real",
     command: "trial run reordered-without-retries --seed 1 --real",
+    needs: { replicas: 2, has: ["no-retries"] },
   },
   watch: (context) => watchOvertaking(context, ({ retries }) => retries === 0),
 });

@@ -32,6 +32,7 @@ export const SEQUENCE_GAP_STAYS = defineCause({
     evidence: "real",
     command:
       "trial compare sequence-gap-stays --kafka 4.4 && trial run sequence-gap-stays --seed 1 --real",
+    needs: { has: ["few-retries", "timestamp-limit"] },
   },
   watch({ observers, shadow, facts, waive }) {
     /** When a leader last rejected a batch as out of sequence. */

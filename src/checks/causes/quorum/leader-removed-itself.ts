@@ -3,7 +3,7 @@
  * lacks the removal. The other voter still needs that vote [K-12].
  */
 import { controllerName } from "../../../observe/state/roles.ts";
-import { defineCause, STALLED, time, usesKRaft, type Waiver } from "../cause.ts";
+import { defineCause, STALLED, time, type Waiver } from "../cause.ts";
 
 export const LEADER_REMOVED_ITSELF = defineCause({
   name: "leader-removed-itself",
@@ -20,7 +20,7 @@ export const LEADER_REMOVED_ITSELF = defineCause({
     harm: "stops the quorum",
     evidence: "real",
     command: "trial compare leader-removed-itself --kafka 4.4",
-    affects: usesKRaft,
+    needs: { features: { kraft: true }, has: ["dynamic-voters"], actions: ["remove-voter"] },
   },
   watch({ observers, shadow, waive }) {
     const { quorum } = shadow.view;

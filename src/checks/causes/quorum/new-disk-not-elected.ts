@@ -5,7 +5,7 @@
 import { brokerName } from "../../../observe/state/roles.ts";
 import { NO_LEADER } from "../../../protocol/constants.ts";
 import type { Micros, PartitionShadow, Waiver } from "../cause.ts";
-import { defineCause, STALLED, time, usesKRaft } from "../cause.ts";
+import { defineCause, STALLED, time } from "../cause.ts";
 import { Disks } from "../shared/disks.ts";
 
 export const NEW_DISK_NOT_ELECTED = defineCause({
@@ -23,7 +23,8 @@ export const NEW_DISK_NOT_ELECTED = defineCause({
     scenario: "docs/finds/new-disk-not-elected.yaml",
     evidence: "real",
     command: "trial run new-disk-not-elected --seed 1 --real",
-    affects: usesKRaft,
+    needs: { features: { kraft: true }, releases: { from: "3.7" } },
+    isOnlyReal: true,
   },
   watch({ observers, shadow, use, waive }) {
     const disks = use(Disks);

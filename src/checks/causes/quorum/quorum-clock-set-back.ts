@@ -8,7 +8,7 @@
  */
 import { isCheck } from "../../catalogue.ts";
 import type { CheckName, Extent, Micros, PartitionShadow, Subject, Waiver } from "../cause.ts";
-import { defineCause, MILLISECOND, recoveryTime, STALLED, time, usesKRaft } from "../cause.ts";
+import { defineCause, MILLISECOND, recoveryTime, STALLED, time } from "../cause.ts";
 
 const OF_REPLICAS: readonly CheckName[] = [
   "Convergence",
@@ -52,7 +52,7 @@ export const QUORUM_CLOCK_SET_BACK = defineCause({
     harm: "stops the quorum",
     evidence: "real",
     command: "trial compare quorum-clock-set-back --kafka 4.4",
-    affects: usesKRaft,
+    needs: { features: { kraft: true } },
   },
   watch({ observers, facts, shadow, waive }) {
     const { quorum } = shadow.view;

@@ -1,5 +1,5 @@
 /** The displaced broker keeps sending heartbeats that are rejected, until it is restarted [BRK-7]. */
-import { defineCause, type Micros, STALLED, time, usesKRaft, type Waiver } from "../cause.ts";
+import { defineCause, type Micros, STALLED, time, type Waiver } from "../cause.ts";
 
 export const REGISTRATION_TAKEN_OVER = defineCause({
   name: "registration-taken-over",
@@ -15,7 +15,7 @@ export const REGISTRATION_TAKEN_OVER = defineCause({
     harm: "keeps a broker from registering",
     evidence: "real",
     command: "trial compare registration-taken-over --kafka 4.4",
-    affects: usesKRaft,
+    needs: { features: { kraft: true } },
   },
   watch({ observers, shadow, waive }) {
     const { view } = shadow;

@@ -1,5 +1,5 @@
 /** A quorum leader counts its own log before flushing it. Without other voters, that commits it [KRA-3]. */
-import { defineCause, QUORUM, UNFOUNDED, usesKRaft } from "../cause.ts";
+import { defineCause, QUORUM, UNFOUNDED } from "../cause.ts";
 import { LostMetadata } from "../shared/lost-metadata.ts";
 import { QUORUM_LOST_METADATA } from "./quorum-lost-metadata.ts";
 
@@ -19,7 +19,7 @@ export const SOLE_VOTER_UNSYNCED = defineCause({
     scenario: "docs/finds/sole-voter-unsynced.yaml",
     evidence: "real",
     command: "trial run sole-voter-unsynced --seed 1 --real",
-    affects: usesKRaft,
+    needs: { features: { kraft: true }, has: ["sole-voter"] },
   },
   watch: (context) => void new LostMetadata(context, "sound"),
 });

@@ -8,7 +8,6 @@ import {
   type PartitionShadow,
   STALLED,
   time,
-  usesKRaft,
   type Waiver,
 } from "../cause.ts";
 
@@ -29,7 +28,7 @@ export const VOTERS_FORGOTTEN = defineCause({
     scenario: "docs/finds/voters-forgotten.yaml",
     evidence: "real",
     command: "trial run voters-forgotten --seed 1 --real",
-    affects: usesKRaft,
+    needs: { features: { kraft: true }, has: ["dynamic-voters"] },
   },
   watch({ observers, shadow, waive }) {
     /** By node. */

@@ -2,7 +2,7 @@
  * A topic that is queued for deletion gets no new leader, and each UpdateMetadata request makes a
  * remaining leader reject the new replicas.
  */
-import { defineCause, type PartitionShadow, time, usesZooKeeper, type Waiver } from "../cause.ts";
+import { defineCause, type PartitionShadow, time, type Waiver } from "../cause.ts";
 
 export const DELETED_DURING_REASSIGNMENT = defineCause({
   name: "deleted-during-reassignment",
@@ -19,7 +19,7 @@ export const DELETED_DURING_REASSIGNMENT = defineCause({
     harm: "blocks a topic's deletion",
     evidence: "real",
     command: "trial compare deleted-during-reassignment",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, actions: ["reassign", "delete-topic"] },
   },
   watch({ observers, shadow, waive }) {
     const { view } = shadow;

@@ -1,6 +1,6 @@
 /** Replicas that a canceled reassignment has deleted [C-34, CTL-82]. */
 import type { Micros, PartitionShadow } from "../cause.ts";
-import { defineCause, LACKS, mapIn, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, LACKS, mapIn, time } from "../cause.ts";
 
 export const DELETED_REPLICA_IN_ISR = defineCause({
   name: "deleted-replica-in-isr",
@@ -17,7 +17,11 @@ export const DELETED_REPLICA_IN_ISR = defineCause({
     harm: "loses acknowledged records",
     evidence: "real",
     command: "trial compare deleted-replica-in-isr",
-    affects: usesZooKeeper,
+    needs: {
+      features: { kraft: false },
+      replicas: 2,
+      actions: ["reassign", "cancel-reassignment"],
+    },
   },
   watch({ observers, shadow, waive }) {
     /** By broker: when it deleted its replica. */

@@ -18,7 +18,7 @@ export const ENDLESS_ROLLBACK = defineCause({
     scenario: "docs/finds/endless-rollback.yaml",
     evidence: "real",
     command: "trial run endless-rollback --seed 1 --real",
-    affects: (facts) => facts.features.reassignmentAwaitsAdded === true,
+    needs: { features: { reassignmentAwaitsAdded: true }, actions: ["reassign"] },
   },
   watch({ shadow, waive }) {
     const endless = new Map<PartitionShadow, Waiver>();

@@ -2,7 +2,7 @@
  * The controller elects a leader only when a reassignment completes, which it cannot without one [CTL-82].
  */
 import type { PartitionShadow, Waiver } from "../cause.ts";
-import { defineCause, STALLED, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, STALLED, time } from "../cause.ts";
 
 export const LEADER_REASSIGNED_AWAY = defineCause({
   name: "leader-reassigned-away",
@@ -19,7 +19,7 @@ export const LEADER_REASSIGNED_AWAY = defineCause({
     harm: "leaves a partition offline",
     evidence: "real",
     command: "trial compare leader-reassigned-away",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, replicas: 2, actions: ["reassign"] },
   },
   watch({ observers, shadow, waive }) {
     const leaderless = new Map<PartitionShadow, { waiver: Waiver; removed: number }>();

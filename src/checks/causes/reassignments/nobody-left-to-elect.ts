@@ -1,6 +1,6 @@
 /** The controller removes replicas without making sure that the ISR keeps one that is assigned. */
 import type { KafkaShadow, Micros, PartitionShadow, Waiver } from "../cause.ts";
-import { defineCause, mapIn, STALLED, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, mapIn, STALLED, time } from "../cause.ts";
 
 interface Removal {
   readonly broker: number;
@@ -24,7 +24,7 @@ export const NOBODY_LEFT_TO_ELECT = defineCause({
     harm: "leaves a partition offline, and loses records",
     evidence: "real",
     command: "trial compare nobody-left-to-elect",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, replicas: 2, actions: ["reassign"] },
   },
   watch({ observers, shadow, waive }) {
     /** These end when one of the target replicas is in the ISR, or a later target is elected. */

@@ -3,7 +3,7 @@
  * [CTL-84].
  */
 import type { PartitionShadow, StateWrite } from "../cause.ts";
-import { defineCause, LACKS, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, LACKS, time } from "../cause.ts";
 
 export const REASSIGNMENT_CUT_SHORT = defineCause({
   name: "reassignment-cut-short",
@@ -20,7 +20,7 @@ export const REASSIGNMENT_CUT_SHORT = defineCause({
     harm: "loses acknowledged records",
     evidence: "real",
     command: "trial compare reassignment-cut-short",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, actions: ["reassign"] },
   },
   watch({ shadow, waive }) {
     /** The write that told the leader to stop waiting for replicas that are still in the ISR. */

@@ -1,6 +1,6 @@
 /** Adding partitions rewrites the topic's whole assignment without checking its version [CTL-72]. */
 import type { Micros, PartitionShadow, Waiver } from "../cause.ts";
-import { defineCause, STALLED, STATES, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, STALLED, STATES, time } from "../cause.ts";
 
 export const REASSIGNMENT_OVERWRITTEN = defineCause({
   name: "reassignment-overwritten",
@@ -18,7 +18,7 @@ export const REASSIGNMENT_OVERWRITTEN = defineCause({
     harm: "undoes a reassignment",
     evidence: "real",
     command: "trial compare reassignment-overwritten",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, actions: ["reassign"] },
   },
   watch({ observers, shadow, waive }) {
     const open = new Map<PartitionShadow, Waiver>();

@@ -25,6 +25,7 @@ export const HINT_OF_DELETED_TOPIC = defineCause({
     evidence: "real",
     command:
       "trial compare hint-of-deleted-topic --kafka 4.4 && trial run hint-of-deleted-topic --seed 7 --real",
+    needs: { actions: ["delete-topic", "create-topic"] },
   },
   watch({ observers, shadow, waive }) {
     const rejections = new Map<PartitionShadow, Micros[]>();

@@ -3,16 +3,7 @@
  * [C-28, ISR-10].
  */
 import type { Micros, ObservationOf, PartitionShadow, Waiver } from "../cause.ts";
-import {
-  defineCause,
-  LACKS,
-  mapIn,
-  STALLED,
-  STATES,
-  time,
-  topicCreatedAt,
-  usesZooKeeper,
-} from "../cause.ts";
+import { defineCause, LACKS, mapIn, STALLED, STATES, time, topicCreatedAt } from "../cause.ts";
 
 export const LATE_ISR_WRITE = defineCause({
   name: "late-isr-write",
@@ -29,7 +20,12 @@ export const LATE_ISR_WRITE = defineCause({
     harm: "corrupts a partition's state; that it loses records is only suspected",
     evidence: "real",
     command: "trial compare late-isr-write --protocol 2.6",
-    affects: usesZooKeeper,
+    needs: {
+      features: { kraft: false },
+      releases: { to: "2.6" },
+      replicas: 2,
+      actions: ["delete-topic", "create-topic"],
+    },
   },
   watch({ observers, shadow, waive, waives }) {
     /** Each leader's latest proposal. */

@@ -1,6 +1,6 @@
 /** A StopReplica request names a topic, but not which incarnation of it. */
 import type { Micros, PartitionShadow } from "../cause.ts";
-import { defineCause, LACKS, mapIn, STALLED, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, LACKS, mapIn, STALLED, time } from "../cause.ts";
 import { IdleReplicas } from "../shared/idle-replicas.ts";
 
 export const LATE_STOP = defineCause({
@@ -19,7 +19,7 @@ export const LATE_STOP = defineCause({
     harm: "loses acknowledged records",
     evidence: "real",
     command: "trial compare late-stop",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, actions: ["delete-topic", "create-topic"] },
   },
   watch({ observers, shadow, use, waive }) {
     const idle = use(IdleReplicas);

@@ -22,6 +22,7 @@ export const POSITION_OF_DELETED_TOPIC = defineCause({
     evidence: "real",
     command:
       "trial compare position-of-deleted-topic --kafka 4.4 && trial run position-of-deleted-topic --seed 1 --real",
+    needs: { actions: ["delete-topic", "create-topic"] },
   },
   watch({ observers, shadow, waive }) {
     const positions = new Positions(observers, shadow);

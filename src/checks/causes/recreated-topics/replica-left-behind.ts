@@ -1,5 +1,5 @@
 /** A broker does not replace a log that has another topic ID. */
-import { beginsTopic, defineCause, STALLED, time, usesZooKeeper } from "../cause.ts";
+import { beginsTopic, defineCause, STALLED, time } from "../cause.ts";
 import { IdleReplicas } from "../shared/idle-replicas.ts";
 
 export const REPLICA_LEFT_BEHIND = defineCause({
@@ -18,7 +18,7 @@ export const REPLICA_LEFT_BEHIND = defineCause({
     harm: "leaves a replica offline",
     evidence: "real",
     command: "trial compare replica-left-behind",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, actions: ["reassign", "delete-topic", "create-topic"] },
   },
   watch({ observers, shadow, use, waive }) {
     const idle = use(IdleReplicas);

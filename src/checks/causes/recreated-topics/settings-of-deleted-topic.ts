@@ -2,7 +2,7 @@
 import type { ThrottleSide } from "../../../model/kafka/config.ts";
 import { throttledIn } from "../../../observe/state/settings-view.ts";
 import type { Context, Micros, Watch } from "../cause.ts";
-import { defineCause, getOrCreate, time, usesKRaft } from "../cause.ts";
+import { defineCause, getOrCreate, time } from "../cause.ts";
 import { SLOW_FOLLOWERS, waiveSlowFollowers } from "../shared/slow-followers.ts";
 import { ThrottleBudgets } from "../shared/throttle-budgets.ts";
 import { WRONG_SETTINGS, wrongSettings } from "../shared/wrong-settings.ts";
@@ -33,7 +33,7 @@ export const SETTINGS_OF_DELETED_TOPIC = defineCause({
     scenario: "docs/finds/settings-of-deleted-topic.yaml",
     evidence: "real",
     command: "trial run settings-of-deleted-topic --seed 1 --real",
-    affects: usesKRaft,
+    needs: { features: { kraft: true }, actions: ["delete-topic", "create-topic"] },
   },
   watch(context) {
     const { settings } = context.shadow.view;

@@ -19,6 +19,7 @@ export const STICKY_GROUP = defineCause({
     scenario: "docs/finds/sticky-group.yaml",
     evidence: "real",
     command: program("StickyGroup"),
+    needs: { has: ["sticky-assignors"], actions: ["delete-topic", "create-topic"] },
   },
   watch({ observers, shadow, waive }) {
     const members = shadow.view.groups.members.byNode;

@@ -26,6 +26,7 @@ export const ACKNOWLEDGED_AFTER_TRUNCATION = defineCause({
     scenario: "docs/finds/acknowledged-after-truncation.yaml",
     evidence: "real",
     command: "trial run acknowledged-after-truncation --seed 1 --real",
+    needs: { replicas: 2, has: ["flushed-writes"] },
   },
   watch({ observers, shadow, waive }) {
     const leaders = new Set<ReplicaShadow>();

@@ -35,7 +35,7 @@ export const CUT_TO_HIGH_WATERMARK = defineCause({
     harm: "loses acknowledged records",
     evidence: "upstream",
     ticket: "KAFKA-1211",
-    affects: (facts) => facts.features.truncation === "hw",
+    needs: { features: { truncation: "hw" }, replicas: 2 },
   },
   watch({ observers, facts, shadow, waive }) {
     /** The high watermark that each replica must have checkpointed by now. */

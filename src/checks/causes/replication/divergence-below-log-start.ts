@@ -32,6 +32,7 @@ export const DIVERGENCE_BELOW_LOG_START = defineCause({
     scenario: "docs/finds/divergence-below-log-start.yaml",
     evidence: "real",
     command: "trial run divergence-below-log-start --seed 1 --real",
+    needs: { replicas: 2, has: ["deleted-records"] },
   },
   watch({ observers, shadow, waive }) {
     const kept = new Map<ReplicaShadow, Kept>();

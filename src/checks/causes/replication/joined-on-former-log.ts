@@ -1,5 +1,5 @@
 /** An ISR expansion outlives the incarnation that had caught up. Each control plane has its own bug. */
-import { type BugEntry, defineCause, LACKS, time, usesKRaft, usesZooKeeper } from "../cause.ts";
+import { type BugEntry, defineCause, LACKS, time, usesZooKeeper } from "../cause.ts";
 import { Replicas } from "../shared/replicas.ts";
 
 const FOLLOWER_WITHOUT_BROKER_EPOCH: BugEntry = {
@@ -11,7 +11,7 @@ const FOLLOWER_WITHOUT_BROKER_EPOCH: BugEntry = {
   scenario: "scenarios/claims/K-36.yaml",
   evidence: "real",
   command: "trial compare follower-without-broker-epoch --kafka 4.4",
-  affects: usesKRaft,
+  needs: { features: { kraft: true }, replicas: 2 },
 };
 
 export const JOINED_ON_FORMER_LOG = defineCause({
@@ -29,7 +29,7 @@ export const JOINED_ON_FORMER_LOG = defineCause({
     harm: "loses acknowledged records",
     evidence: "upstream",
     ticket: "KAFKA-14139",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, replicas: 2 },
   },
   otherBugs: [FOLLOWER_WITHOUT_BROKER_EPOCH],
   watch({ facts, use, waive }) {

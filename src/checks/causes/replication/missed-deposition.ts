@@ -18,7 +18,7 @@ export const MISSED_DEPOSITION = defineCause({
     scenario: "scenarios/claims/C-1h-kraft.yaml",
     evidence: "real",
     command: "trial compare missed-deposition --kafka 4.4",
-    affects: (facts) => facts.features.missedElectionsCount !== true,
+    needs: { features: { missedElectionsCount: false }, replicas: 3 },
   },
   watch({ observers, shadow, waive }) {
     /** By broker: the epoch in which it believes that it leads. */

@@ -4,7 +4,7 @@
  * arrives [MET-6].
  */
 import type { Micros, ObservationOf, OfReplica, PartitionShadow, Waiver } from "../cause.ts";
-import { defineCause, LACKS, time, usesKRaft } from "../cause.ts";
+import { defineCause, LACKS, time } from "../cause.ts";
 
 export const PROPOSAL_FORGOTTEN = defineCause({
   name: "proposal-forgotten",
@@ -22,7 +22,7 @@ export const PROPOSAL_FORGOTTEN = defineCause({
     scenario: "scenarios/claims/K-20.yaml",
     evidence: "real",
     command: "trial compare proposal-forgotten --kafka 4.4",
-    affects: (facts) => usesKRaft(facts) && facts.features.knownStateIsNoNews !== true,
+    needs: { features: { kraft: true, knownStateIsNoNews: false }, replicas: 3 },
   },
   watch({ observers, shadow, waive }) {
     const open = new Map<

@@ -1,14 +1,6 @@
 /** A broker that restarts without leaving the ISR never has to catch up. */
 import type { CheckName, ReplicaShadow, Waiver, Watch } from "../cause.ts";
-import {
-  defineCause,
-  hasEligibleReplicas,
-  LACKS,
-  LOGS_DIFFER,
-  STALLED,
-  time,
-  usesZooKeeper,
-} from "../cause.ts";
+import { defineCause, LACKS, LOGS_DIFFER, STALLED, time } from "../cause.ts";
 import { hasDivergedReplica } from "../shared/divergence.ts";
 import { watchEpochStarts } from "../shared/epoch-starts.ts";
 import { type MemberLoss, Replicas } from "../shared/replicas.ts";
@@ -29,8 +21,10 @@ export const RESTART_UNNOTICED = defineCause({
     harm: "loses acknowledged records",
     evidence: "upstream",
     ticket: "KAFKA-18106",
-    affects: (facts) =>
-      usesZooKeeper(facts) || !(facts.features.registrationLeavesIsr || hasEligibleReplicas(facts)),
+    needs: {
+      features: [{ kraft: false }, { registrationLeavesIsr: false, eligibleLeaderReplicas: false }],
+      replicas: 2,
+    },
   },
   watch(context) {
     const replicas = context.use(Replicas);

@@ -13,15 +13,7 @@ import type {
   ReplicaShadow,
   Watch,
 } from "../cause.ts";
-import {
-  defineCause,
-  LACKS,
-  LOGS_DIFFER,
-  STALLED,
-  TRANSACTIONS_TOPIC,
-  time,
-  usesKRaft,
-} from "../cause.ts";
+import { defineCause, LACKS, LOGS_DIFFER, STALLED, TRANSACTIONS_TOPIC, time } from "../cause.ts";
 import { hasDivergedReplica } from "../shared/divergence.ts";
 import { watchEpochStarts } from "../shared/epoch-starts.ts";
 import { MetadataSetbacks } from "../shared/metadata-setbacks.ts";
@@ -44,7 +36,7 @@ export const STALE_LEADERSHIP = defineCause({
     scenario: "docs/finds/stale-leadership.yaml",
     evidence: "real",
     command: "trial run stale-leadership --seed 1 --real",
-    affects: usesKRaft,
+    needs: { features: { kraft: true }, replicas: 2, has: ["groups"] },
   },
   /**
    * Opens `stale-leadership` when a broker that has lost records leads in an old epoch, or writes

@@ -20,7 +20,7 @@ export const UNFENCED_FETCH = defineCause({
     harm: "loses acknowledged records",
     evidence: "upstream",
     ticket: "KAFKA-6880",
-    affects: lacksEpochs,
+    needs: { features: [{ truncation: "hw" }, { fetchesWithoutEpoch: true }], replicas: 2 },
   },
   watch({ observers, facts, shadow, waive }) {
     const fetched = (step: Omit<FetchWithoutEpoch, "kind">, at: Micros): void => {

@@ -22,6 +22,8 @@ export const CONTROLLER_NEVER_REGISTERS = defineCause({
     ticket: "KAFKA-20247",
     scenario: "docs/finds/controller-never-registers.yaml",
     command: "trial run controller-never-registers --seed 1 --real",
+    needs: { has: ["migration"] },
+    isOnlyReal: true,
   },
   watch({ observers, shadow, waive }) {
     const { quorum, planes } = shadow.view;

@@ -21,6 +21,8 @@ export const EMPTY_MIGRATION_ZNODE = defineCause({
     ticket: "KAFKA-19480",
     scenario: "docs/finds/empty-migration-znode.yaml",
     command: "trial run empty-migration-znode --seed 1 --real --kafka 3.9.1 --cold",
+    needs: { has: ["migration"] },
+    isOnlyReal: true,
   },
   watch({ observers, shadow, waive }) {
     const { ensemble } = shadow.view;

@@ -2,7 +2,7 @@
  * Dual write stamps a partition's state with the quorum's epoch. A controller in ZooKeeper mode that finds a
  * higher epoch than its own there assumes that it has been replaced, and leaves the partition alone.
  */
-import { defineCause, recoveryTime, STALLED, time, usesZooKeeper, type Waiver } from "../cause.ts";
+import { defineCause, recoveryTime, STALLED, time, type Waiver } from "../cause.ts";
 
 export const EPOCH_AHEAD_AFTER_REVERT = defineCause({
   name: "epoch-ahead-after-revert",
@@ -20,7 +20,8 @@ export const EPOCH_AHEAD_AFTER_REVERT = defineCause({
     ticket: "KAFKA-20488",
     scenario: "docs/finds/epoch-ahead-after-revert.yaml",
     command: "trial run epoch-ahead-after-revert --seed 1 --real",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, has: ["reverted-migration"] },
+    isOnlyReal: true,
   },
   watch({ shadow, facts, waive }) {
     const { planes, ensemble, topics } = shadow.view;

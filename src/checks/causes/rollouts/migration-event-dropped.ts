@@ -24,6 +24,8 @@ export const MIGRATION_EVENT_DROPPED = defineCause({
     evidence: "real",
     scenario: "docs/finds/migration-event-dropped.yaml",
     command: "trial run migration-event-dropped --seed 1 --real",
+    needs: { has: ["migration"] },
+    isOnlyReal: true,
   },
   watch({ observers, shadow, facts, waive }) {
     const { planes, quorum, ensemble } = shadow.view;

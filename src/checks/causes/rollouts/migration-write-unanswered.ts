@@ -23,6 +23,8 @@ export const MIGRATION_WRITE_UNANSWERED = defineCause({
     evidence: "real",
     scenario: "docs/finds/migration-write-unanswered.yaml",
     command: "trial run migration-write-unanswered --seed 1 --real",
+    needs: { has: ["migration"] },
+    isOnlyReal: true,
   },
   watch({ observers, shadow, facts, waive }) {
     const { planes, ensemble } = shadow.view;

@@ -21,6 +21,8 @@ export const UNFENCING_ROLLED_BACK = defineCause({
     evidence: "real",
     scenario: "docs/finds/unfencing-rolled-back.yaml",
     command: "trial run unfencing-rolled-back --seed 1 --real",
+    needs: { has: ["migration"] },
+    isOnlyReal: true,
   },
   watch({ shadow, facts, waive }) {
     /** The brokers that the open transaction has unfenced, or null if no transaction is open. */

@@ -10,7 +10,6 @@ import {
   recoveryTime,
   STALLED,
   time,
-  usesZooKeeper,
   type Waiver,
   type Watch,
 } from "../cause.ts";
@@ -31,7 +30,8 @@ export const VERSION_BEHIND_AFTER_REVERT = defineCause({
     evidence: "real",
     scenario: "docs/finds/version-behind-after-revert.yaml",
     command: "trial run version-behind-after-revert --seed 1 --real",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, has: ["reverted-migration"] },
+    isOnlyReal: true,
   },
   watch(context) {
     const { shadow, facts, observers } = context;

@@ -45,6 +45,7 @@ export const BEGIN_FORGOTTEN = defineCause({
     harm: "blocks read_committed consumers; that it breaks atomicity is only suspected",
     evidence: "real",
     command: "trial compare begin-forgotten --kafka 4.4",
+    needs: { has: ["transactions"] },
   },
   watch(context) {
     const { observers, shadow } = context;

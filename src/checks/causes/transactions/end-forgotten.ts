@@ -19,6 +19,7 @@ export const END_FORGOTTEN = defineCause({
     scenario: "docs/finds/end-forgotten.yaml",
     evidence: "real",
     command: "trial run end-forgotten --seed 1 --real --kafka 3.9",
+    needs: { has: ["transactions"] },
   },
   watch({ observers, shadow, use, waive }) {
     const marked = new Set<PartitionShadow>();

@@ -18,8 +18,7 @@ export const EPOCH_BUMPED_TWICE = defineCause({
     evidence: "upstream",
     ticket: "KAFKA-19367",
     command: "trial run epoch-bumped-twice --seed 1 --real --kafka 4.0",
-    affects: ({ features }) =>
-      features.fenceBumpsTwice === true && features.transactionsV2 === true,
+    needs: { features: { fenceBumpsTwice: true, transactionsV2: true }, has: ["transactions"] },
   },
   watch({ observers, waive }) {
     /** By broker and transactional ID. */

@@ -18,7 +18,7 @@ export const HANGING_TRANSACTION = defineCause({
     harm: "blocks read_committed consumers, and can break atomicity",
     evidence: "upstream",
     ticket: "KAFKA-14402",
-    affects: (facts) => facts.features.transactionsVerified === false,
+    needs: { features: { transactionsVerified: false }, has: ["transactions"] },
   },
   watch(context) {
     const { facts, use, waive } = context;

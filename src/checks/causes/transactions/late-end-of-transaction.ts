@@ -21,7 +21,7 @@ export const LATE_END_OF_TRANSACTION = defineCause({
     harm: "breaks a transaction's atomicity",
     evidence: "upstream",
     ticket: "KAFKA-17754",
-    affects: (facts) => facts.features.transactionsV2 !== true,
+    needs: { features: { transactionsV2: false }, has: ["transactions"] },
   },
   watch({ observers, use, waive }) {
     const transactions = use(Transactions);

@@ -28,7 +28,7 @@ export const LATE_OFFSETS_OF_TRANSACTION = defineCause({
     scenario: "docs/finds/late-offsets-of-transaction.yaml",
     evidence: "real",
     command: "trial run late-offsets-of-transaction --seed 1 --real --kafka 3.9",
-    affects: (facts) => facts.features.transactionsV2 !== true,
+    needs: { features: { transactionsV2: false }, has: ["transactions"] },
   },
   watch({ observers, shadow, waive }) {
     /** By producer ID. A stream application uses one name for reading and writing. */

@@ -16,7 +16,7 @@ export const LATE_RECORD_OF_TRANSACTION = defineCause({
     harm: "breaks a transaction's atomicity",
     evidence: "upstream",
     ticket: "KAFKA-14402",
-    affects: (facts) => facts.features.transactionsV2 !== true,
+    needs: { features: { transactionsV2: false }, has: ["transactions"] },
   },
   watch({ use, waive }) {
     const transactions = use(Transactions);

@@ -5,7 +5,6 @@ import {
   recoveryTime,
   TRANSACTIONS_TOPIC,
   time,
-  usesZooKeeper,
   type Waiver,
 } from "../cause.ts";
 
@@ -25,7 +24,8 @@ export const LOAD_NEVER_ENDS = defineCause({
     scenario: "docs/finds/load-never-ends.yaml",
     evidence: "real",
     command: "trial run load-never-ends --seed 1 --real --mode zookeeper",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, has: ["transactions"] },
+    isOnlyReal: true,
   },
   watch({ observers, shadow, facts, waive }) {
     /** By broker. */

@@ -41,7 +41,7 @@ export const MARKER_APPLIES_NEXT_OFFSETS = defineCause({
     scenario: "docs/finds/marker-applies-next-offsets.yaml",
     evidence: "real",
     command: "trial run marker-applies-next-offsets --seed 1 --real --kafka 3.9",
-    affects: (facts) => facts.features.coordinatorRuntime !== true,
+    needs: { features: { coordinatorRuntime: false }, has: ["transactions"] },
   },
   watch({ observers, shadow, use, waive }) {
     const transactions = use(Transactions);

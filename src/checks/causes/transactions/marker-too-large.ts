@@ -19,6 +19,7 @@ export const MARKER_TOO_LARGE = defineCause({
     scenario: "docs/finds/marker-too-large.yaml",
     evidence: "real",
     command: "trial run marker-too-large --seed 1 --real",
+    needs: { has: ["transactions", "tiny-batches"] },
   },
   watch(context) {
     watchBlockedMarkers(context, (topics) =>

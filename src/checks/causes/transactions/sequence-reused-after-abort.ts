@@ -29,7 +29,7 @@ export const SEQUENCE_REUSED_AFTER_ABORT = defineCause({
     scenario: "docs/finds/sequence-reused-after-abort.yaml",
     evidence: "real",
     command: "trial run sequence-reused-after-abort --seed 1 --real --kafka 3.9 --clients java",
-    affects: (facts) => facts.features.transactionsV2 !== true,
+    needs: { features: { transactionsV2: false }, has: ["transactions"] },
   },
   watch({ observers, waive }) {
     const writers = new Map<string, Writer>();

@@ -27,7 +27,7 @@ export const SKIPPED_MARKER = defineCause({
     scenario: "docs/finds/skipped-marker.yaml",
     evidence: "real",
     command: "trial run docs/finds/skipped-marker.yaml --seed 1 --real",
-    affects: (facts) => facts.features.skipsLeaderlessMarkers === true,
+    needs: { features: { skipsLeaderlessMarkers: true }, has: ["transactions"] },
   },
   watch(context) {
     const { observers, shadow, use, waive } = context;

@@ -14,6 +14,7 @@ export const TAKEN_FOR_DELETED = defineCause({
     harm: "breaks a transaction's atomicity",
     evidence: "real",
     command: "trial compare taken-for-deleted",
+    needs: { has: ["transactions"] },
   },
   watch: (context) => watchMissingMarkers(context, "partition"),
 });

@@ -59,6 +59,7 @@ export const TRANSACTION_REOPENED = defineCause({
     harm: "blocks read_committed consumers, and can lose committed records",
     evidence: "real",
     command: "trial compare transaction-reopened --kafka 4.4",
+    needs: { replicas: 2, has: ["transactions"] },
   },
   watch(context) {
     const { observers, shadow } = context;

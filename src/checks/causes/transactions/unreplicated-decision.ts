@@ -45,6 +45,7 @@ export const UNREPLICATED_DECISION = defineCause({
     scenario: "docs/finds/unreplicated-decision.yaml",
     evidence: "real",
     command: "trial compare unreplicated-decision --kafka 4.4",
+    needs: { has: ["transactions"] },
   },
   watch({ observers, shadow, use, waive }) {
     const transactions = use(Transactions);

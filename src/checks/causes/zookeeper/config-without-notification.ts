@@ -1,5 +1,5 @@
 /** A broker writes a config znode and its change notification in two ZooKeeper requests [ZK-42]. */
-import { defineCause, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, time } from "../cause.ts";
 import { UNANNOUNCED_SETTINGS, unannouncedSettings } from "../shared/unannounced-settings.ts";
 
 export const CONFIG_WITHOUT_NOTIFICATION = defineCause({
@@ -15,7 +15,7 @@ export const CONFIG_WITHOUT_NOTIFICATION = defineCause({
     scenario: "docs/finds/config-without-notification.yaml",
     evidence: "real",
     command: "trial run config-without-notification --seed 1 --real --mode zookeeper",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, actions: ["configure"] },
   },
   watch(context) {
     const waiveChange = unannouncedSettings(context);

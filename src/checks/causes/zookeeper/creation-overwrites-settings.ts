@@ -1,6 +1,6 @@
 /** A broker writes a new topic's config znode before it learns that another has created the topic [CTL-77]. */
 import { eachConfigWrite } from "../../../observe/state/zookeeper-metadata.ts";
-import { defineCause, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, time } from "../cause.ts";
 import { UNANNOUNCED_SETTINGS, unannouncedSettings } from "../shared/unannounced-settings.ts";
 
 type Settings = { readonly [key: string]: unknown };
@@ -18,7 +18,7 @@ export const CREATION_OVERWRITES_SETTINGS = defineCause({
     scenario: "docs/finds/creation-overwrites-settings.yaml",
     evidence: "real",
     command: "trial run creation-overwrites-settings --seed 1 --real --mode zookeeper",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, actions: ["create-topic"] },
   },
   watch(context) {
     const { observers, shadow } = context;

@@ -1,8 +1,7 @@
 /** A ZooKeeper server that keeps exiting at startup, because a transaction log has no header. */
 
-import { defineCause, STALLED, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, STALLED, time } from "../cause.ts";
 import { UnstartableServers } from "../shared/unstartable-servers.ts";
-import { deletesEmptyLog } from "../shared/zookeeper-releases.ts";
 
 export const EMPTY_ZOOKEEPER_LOG = defineCause({
   name: "empty-zookeeper-log",
@@ -20,7 +19,7 @@ export const EMPTY_ZOOKEEPER_LOG = defineCause({
     evidence: "real",
     scenario: "docs/finds/empty-zookeeper-log.yaml",
     command: "trial run empty-zookeeper-log --seed 1 --real",
-    affects: (facts) => usesZooKeeper(facts) && !deletesEmptyLog(facts),
+    needs: { features: { kraft: false }, zooKeeper: { to: "3.9.2" } },
   },
   watch({ use, waive }) {
     use(UnstartableServers).onFailed(({ server, emptyLog }, at, isReached) => {

@@ -1,6 +1,6 @@
 /** The controller takes a znode that its own first attempt created for another writer's. */
 import type { Micros, Observers, PartitionShadow, Waiver } from "../cause.ts";
-import { defineCause, STALLED, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, STALLED, time } from "../cause.ts";
 
 export const FIRST_STATE_UNANSWERED = defineCause({
   name: "first-state-unanswered",
@@ -18,7 +18,7 @@ export const FIRST_STATE_UNANSWERED = defineCause({
     harm: "leaves a new partition offline",
     evidence: "real",
     command: "trial compare zookeeper-write-retried",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false } },
   },
   watch({ observers, shadow, waive }) {
     /** These end with the next state that has a leader, or when the leader is told. */

@@ -1,5 +1,5 @@
 /** A replica follows only a leader that is in its broker's metadata cache. */
-import { defineCause, STALLED, type Subject, time, usesZooKeeper, type Waiver } from "../cause.ts";
+import { defineCause, STALLED, type Subject, time, type Waiver } from "../cause.ts";
 import { IdleReplicas } from "../shared/idle-replicas.ts";
 import { applied, OutdatedMetadata } from "../shared/outdated-metadata.ts";
 
@@ -20,7 +20,7 @@ export const LIVE_LEADER_TAKEN_FOR_DEAD = defineCause({
     harm: "makes a leader reject writes",
     evidence: "real",
     command: "trial compare stale-update-metadata",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false } },
   },
   watch(context) {
     const { observers, use, waive } = context;

@@ -3,7 +3,7 @@
  * broker that has just moved has the highest one [CTL-36].
  */
 import type { ReplicaShadow } from "../cause.ts";
-import { defineCause, LACKS, STALLED, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, LACKS, STALLED, time } from "../cause.ts";
 import { IdleReplicas } from "../shared/idle-replicas.ts";
 
 export const MISROUTED_STOP = defineCause({
@@ -23,7 +23,7 @@ export const MISROUTED_STOP = defineCause({
     scenario: "docs/finds/misrouted-stop.yaml",
     evidence: "real",
     command: "trial run misrouted-stop --seed 1 --real",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, actions: ["reassign"] },
   },
   watch({ observers, shadow, use, waive }) {
     const idle = use(IdleReplicas);

@@ -5,15 +5,7 @@ import {
   eachConfigWrite,
   notifiedTopic,
 } from "../../../observe/state/zookeeper-metadata.ts";
-import {
-  defineCause,
-  getOrCreate,
-  MILLISECOND,
-  type Micros,
-  time,
-  usesZooKeeper,
-  type Waiver,
-} from "../cause.ts";
+import { defineCause, getOrCreate, MILLISECOND, type Micros, time, type Waiver } from "../cause.ts";
 
 /** A broker whose session lasted for more timeouts than this had the time to read the settings. */
 const MOST_SESSIONS = 3;
@@ -44,7 +36,7 @@ export const NOTIFICATION_SKIPPED = defineCause({
     scenario: "docs/finds/notification-skipped.yaml",
     evidence: "real",
     command: "trial run notification-skipped --seed 1 --real --mode zookeeper",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, actions: ["configure"] },
   },
   watch({ observers, shadow, waive }) {
     const { ensemble, settings } = shadow.view;

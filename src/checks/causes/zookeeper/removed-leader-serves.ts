@@ -12,7 +12,6 @@ import {
   type Subject,
   TRANSACTIONS_TOPIC,
   time,
-  usesZooKeeper,
   type Waiver,
 } from "../cause.ts";
 
@@ -41,7 +40,7 @@ export const REMOVED_LEADER_SERVES = defineCause({
     scenario: "docs/finds/removed-leader-serves.yaml",
     evidence: "real",
     command: "trial run removed-leader-serves --seed 1 --real --mode zookeeper",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, actions: ["reassign"] },
   },
   watch({ observers, shadow, facts, waive }) {
     const isPrepared = trackPrepared(observers);

@@ -19,7 +19,6 @@ import {
   type Micros,
   mapIn,
   time,
-  usesZooKeeper,
   type Waiver,
 } from "../cause.ts";
 import { WRONG_SETTINGS, wrongSettings } from "../shared/wrong-settings.ts";
@@ -49,7 +48,7 @@ export const TOPIC_CONFIG_UNSEEN = defineCause({
     harm: "ignores a topic's settings, which can lose records",
     evidence: "real",
     command: "trial compare topic-config-unseen",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, has: ["several-voters"], actions: ["create-topic"] },
   },
   watch(context) {
     const { observers, facts, shadow, waive } = context;

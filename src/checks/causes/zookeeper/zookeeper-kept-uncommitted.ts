@@ -2,7 +2,7 @@
 import { isCheck } from "../../catalogue.ts";
 import { ZNODE_CHECK_NAMES } from "../../znodes/guarantees.ts";
 import type { Micros, Waiver } from "../cause.ts";
-import { defineCause, ENSEMBLE, STALLED, STATES, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, ENSEMBLE, STALLED, STATES, time } from "../cause.ts";
 import { isInSync } from "../shared/divergence.ts";
 
 const OF_KAFKA = ["EphemeralLifetime", ...STATES, ...STALLED] as const;
@@ -29,7 +29,8 @@ export const ZOOKEEPER_KEPT_UNCOMMITTED = defineCause({
     evidence: "real",
     scenario: "docs/finds/zookeeper-kept-uncommitted.yaml",
     command: "trial run zookeeper-kept-uncommitted --seed 1 --real",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, has: ["several-voters"] },
+    isOnlyReal: true,
   },
   watch({ observers, shadow, facts, waive }) {
     /** Servers that have uncommitted znodes, and since when. */

@@ -1,7 +1,7 @@
 /** A ZooKeeper server that has applied transactions which it never logged, and then logs later ones. */
 import { listOf } from "../../../util/maps.ts";
 import type { Micros, Waiver } from "../cause.ts";
-import { defineCause, ENSEMBLE, time, UNFOUNDED, usesZooKeeper } from "../cause.ts";
+import { defineCause, ENSEMBLE, time, UNFOUNDED } from "../cause.ts";
 
 /** A server left its quorum at `at`, with its log at `logged` and its tree at `zxid`. */
 interface Departure {
@@ -27,7 +27,8 @@ export const ZOOKEEPER_LOG_GAP = defineCause({
     evidence: "real",
     scenario: "docs/finds/zookeeper-log-gap.yaml",
     command: "trial run zookeeper-log-gap --seed 1 --real",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, has: ["several-voters"] },
+    isOnlyReal: true,
   },
   watch({ observers, shadow: { zooKeeper }, waive }) {
     /** By node. */

@@ -1,5 +1,5 @@
 /** The logs without a header that the fix for `empty-zookeeper-log` does not repair. */
-import { defineCause, STALLED, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, STALLED, time } from "../cause.ts";
 import { UnstartableServers } from "../shared/unstartable-servers.ts";
 
 export const ZOOKEEPER_LOG_HEADER_LOST = defineCause({
@@ -18,7 +18,8 @@ export const ZOOKEEPER_LOG_HEADER_LOST = defineCause({
     evidence: "real",
     scenario: "docs/finds/zookeeper-log-header-lost.yaml",
     command: "trial run zookeeper-log-header-lost --seed 1 --real --zookeeper 3.9.3",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false } },
+    isOnlyReal: true,
   },
   watch({ use, waive }) {
     use(UnstartableServers).onFailed(({ server, lostHeader }, at, isReached) => {

@@ -1,7 +1,6 @@
 /** The fix for `empty-zookeeper-log` also deletes the log that a running server is writing. */
-import { defineCause, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, time } from "../cause.ts";
 import { MISSING_TRANSACTIONS, watchMissingTransactions } from "../shared/missing-transactions.ts";
-import { deletesEmptyLog } from "../shared/zookeeper-releases.ts";
 
 export const ZOOKEEPER_OPEN_LOG_DELETED = defineCause({
   name: "zookeeper-open-log-deleted",
@@ -17,7 +16,8 @@ export const ZOOKEEPER_OPEN_LOG_DELETED = defineCause({
     evidence: "real",
     scenario: "docs/finds/zookeeper-open-log-deleted.yaml",
     command: "trial run zookeeper-open-log-deleted --seed 1 --real --zookeeper 3.9.3",
-    affects: (facts) => usesZooKeeper(facts) && deletesEmptyLog(facts),
+    needs: { features: { kraft: false }, zooKeeper: { from: "3.9.3" } },
+    isOnlyReal: true,
   },
   watch: (context) =>
     watchMissingTransactions(

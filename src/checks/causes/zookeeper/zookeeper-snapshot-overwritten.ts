@@ -1,5 +1,5 @@
 /** A ZooKeeper server that destroyed its only copy of the leader's snapshot. */
-import { defineCause, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, time } from "../cause.ts";
 import { MISSING_TRANSACTIONS, watchMissingTransactions } from "../shared/missing-transactions.ts";
 
 export const ZOOKEEPER_SNAPSHOT_OVERWRITTEN = defineCause({
@@ -16,7 +16,7 @@ export const ZOOKEEPER_SNAPSHOT_OVERWRITTEN = defineCause({
     scenario: "docs/finds/zookeeper-snapshot-overwritten.yaml",
     evidence: "real",
     command: "trial run zookeeper-snapshot-overwritten --seed 1 --real",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false } },
   },
   watch: (context) =>
     watchMissingTransactions(

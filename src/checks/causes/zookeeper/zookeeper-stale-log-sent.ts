@@ -1,5 +1,5 @@
 /** A ZooKeeper leader that synchronizes a follower from log files which a SNAP has made obsolete. */
-import { defineCause, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, time } from "../cause.ts";
 import { MISSING_TRANSACTIONS, watchMissingTransactions } from "../shared/missing-transactions.ts";
 
 export const ZOOKEEPER_STALE_LOG_SENT = defineCause({
@@ -16,7 +16,8 @@ export const ZOOKEEPER_STALE_LOG_SENT = defineCause({
     evidence: "real",
     scenario: "docs/finds/zookeeper-stale-log-sent.yaml",
     command: "trial run zookeeper-stale-log-sent --seed 2 --real",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, has: ["several-voters"] },
+    isOnlyReal: true,
   },
   watch: (context) =>
     watchMissingTransactions(

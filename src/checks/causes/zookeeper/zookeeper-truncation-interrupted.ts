@@ -1,5 +1,5 @@
 /** A ZooKeeper server that went down in the middle of `FileTxnLog.truncate`. */
-import { defineCause, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, time } from "../cause.ts";
 import { MISSING_TRANSACTIONS, watchMissingTransactions } from "../shared/missing-transactions.ts";
 
 export const ZOOKEEPER_TRUNCATION_INTERRUPTED = defineCause({
@@ -16,7 +16,7 @@ export const ZOOKEEPER_TRUNCATION_INTERRUPTED = defineCause({
     scenario: "docs/finds/zookeeper-truncation-interrupted.yaml",
     evidence: "real",
     command: "trial run zookeeper-truncation-interrupted --seed 1 --real",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false }, has: ["several-voters"] },
   },
   watch: (context) =>
     watchMissingTransactions(

@@ -1,5 +1,5 @@
 /** A ZooKeeper server that lost power while two of its log files had unsynced transactions. */
-import { defineCause, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, time } from "../cause.ts";
 import { MISSING_TRANSACTIONS, watchMissingTransactions } from "../shared/missing-transactions.ts";
 
 export const ZOOKEEPER_UNSYNCED_ROLL = defineCause({
@@ -16,7 +16,8 @@ export const ZOOKEEPER_UNSYNCED_ROLL = defineCause({
     evidence: "real",
     scenario: "docs/finds/zookeeper-unsynced-roll.yaml",
     command: "trial run zookeeper-unsynced-roll --seed 5 --real",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false } },
+    isOnlyReal: true,
   },
   watch: (context) =>
     watchMissingTransactions(

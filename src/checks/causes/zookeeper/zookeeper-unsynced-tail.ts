@@ -1,5 +1,5 @@
 /** A ZooKeeper server that relied on the end of a log which its previous process had not synced. */
-import { defineCause, time, usesZooKeeper } from "../cause.ts";
+import { defineCause, time } from "../cause.ts";
 import { MISSING_TRANSACTIONS, watchMissingTransactions } from "../shared/missing-transactions.ts";
 
 export const ZOOKEEPER_UNSYNCED_TAIL = defineCause({
@@ -16,7 +16,8 @@ export const ZOOKEEPER_UNSYNCED_TAIL = defineCause({
     evidence: "real",
     scenario: "docs/finds/zookeeper-unsynced-tail.yaml",
     command: "trial run zookeeper-unsynced-tail --seed 1 --real",
-    affects: usesZooKeeper,
+    needs: { features: { kraft: false } },
+    isOnlyReal: true,
   },
   watch: (context) =>
     watchMissingTransactions(
