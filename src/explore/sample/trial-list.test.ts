@@ -14,7 +14,7 @@ function listFor(text, { harm = "loss", faults = 1, ...flags } = {}) {
   const { premise, also } = readPremise({ also: [], ...flags });
   const limits = { faults, requiredFaults: faults };
   const sought = [[{ harm, limits, damages: ["none", ...also], inputs: [] }]];
-  const lists = trialLists({ scenario, premise, sought, down: 1, property: null });
+  const lists = trialLists({ scenario, premise, sought, down: 1, property: null, failOn: [] });
   const trials = lists.flatMap((list) => list.trials);
   const faultsOf = trials.flatMap((trial) => trial.scenario.faults);
   return { scenario, trials, faults: faultsOf, reductions: lists[0].reductions };
