@@ -50,7 +50,8 @@ export function doubtText(doubt: Doubt): string {
     case "no-finished-trial":
       return `no ordinary trial ran to its end${doubt.why === null ? "" : `: ${doubt.why}`}`;
     case "unfinished-cover": {
-      const { fault, why } = doubt;
+      const { fault, why, bug } = doubt;
+      if (bug !== undefined) return `the trial of the known bug ${bug} was inconclusive: ${why}`;
       const trial = fault === null ? "without faults" : `with ${fault.target} ${fault.effect}`;
       return `the trial ${trial} was inconclusive: ${why}`;
     }

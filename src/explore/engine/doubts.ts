@@ -40,7 +40,13 @@ export type Doubt =
   | { readonly kind: "real-bug"; readonly name: string; readonly faults: number }
   | { readonly kind: "no-finished-trial"; readonly why: string | null }
   /** A trial that a pass needs has shown nothing. `fault` is null for a trial without one. */
-  | { readonly kind: "unfinished-cover"; readonly fault: TriedFault | null; readonly why: string }
+  | {
+      readonly kind: "unfinished-cover";
+      /** Set if the trial had the scenario of this known bug. */
+      readonly bug?: string;
+      readonly fault: TriedFault | null;
+      readonly why: string;
+    }
   /** `field` sets the number of servers. */
   | {
       readonly kind: "larger-quorum";

@@ -40,6 +40,10 @@ export function untestedOf(doubts: readonly Doubt[]): UntestedRequirement[] {
   return distinctBy(all, ({ reason }) => reason);
 }
 
+function remedyOfBug(name: string): string {
+  return `See trial explain ${name}. To accept that bug, pass --allow-known-bugs`;
+}
+
 function remedyOf(doubt: Doubt): string {
   switch (doubt.kind) {
     case "stopped": {
@@ -71,10 +75,11 @@ function remedyOf(doubt: Doubt): string {
     case "mistake":
       return `Correct ${doubt.file}, so that it also works with longer logs`;
     case "real-bug":
-      return `See trial explain ${doubt.name}. To accept it, pass --allow-known-bugs`;
+      return remedyOfBug(doubt.name);
     case "missed-input":
       return doubt.remedy;
     case "unfinished-cover":
+      if (doubt.bug !== undefined) return remedyOfBug(doubt.bug);
       return `Correct what trial run reports for this scenario${doubt.fault === null ? "" : " with that fault"}`;
     case "no-finished-trial":
     case "idle-trials":

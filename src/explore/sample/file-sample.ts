@@ -91,11 +91,11 @@ class FileSample {
   }
 
   *#runListed(trial: ListedTrial): Running<void> {
-    const result = yield* this.#attack({ scenario: trial.scenario, seed: trial.seed ?? SEED });
+    const result = yield* this.#attack({ scenario: trial.scenario, seed: trial.bug?.seed ?? SEED });
     if (result === null) return;
     // A reproducer may aim at a role that nobody has on this cluster.
     const isMissed =
-      trial.seed === undefined && injectedFaults(result).length < trial.scenario.faults.length;
+      trial.bug === undefined && injectedFaults(result).length < trial.scenario.faults.length;
     this.#ran.push({ ...trial, why: result.why ?? (isMissed ? "the fault hit no node" : null) });
   }
 
@@ -117,8 +117,8 @@ class FileSample {
     if (this.#trials === 0) return [{ kind: "no-finished-trial", why: this.#why }];
     const needsWrites = questions.some(({ inputs }) => inputs !== null);
     if (needsWrites && !this.#hasWrites) return [{ kind: "idle-trials" }];
-    return this.#ranFor(questions).flatMap(({ why, tried: [fault = null] }) =>
-      why === null ? [] : { kind: "unfinished-cover", fault, why },
+    return this.#ranFor(questions).flatMap(({ why, bug, tried: [fault = null] }) =>
+      why === null ? [] : { kind: "unfinished-cover", fault, why, ...(bug && { bug: bug.name }) },
     );
   }
 

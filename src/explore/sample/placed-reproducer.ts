@@ -3,8 +3,10 @@
  * nodes, the topics, the settings and what the operator does stay the user's.
  */
 import type { Fault } from "../../faults/plan.ts";
+import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
+import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
 import {
   brokerConfigs,
   producerNames,
@@ -67,10 +69,7 @@ export function placementsOf(
 function siteOf({ topics, admin }: Scenario, input: AnsweredInput): Site | null {
   const topic = topics.find(({ name }) => name === input.topic);
   if (topic === undefined) return null;
-  const count = topic.replicas?.length ?? topic.partitions;
-  const all = Array.from({ length: count }, (_, index) => index).filter(
-    (index) => input.partitions?.includes(index) ?? true,
-  );
+  const all = indexesOf(topic).filter((index) => input.partitions?.includes(index) ?? true);
   const [partition = all[0]] = all.filter((index) =>
     admin.some((action) => subjectOf(action) === `${topic.name}-${index}`),
   );
@@ -95,7 +94,10 @@ function place(reproducer: Scenario, user: Scenario, site: Site | null): Placeme
     const hosts = replicasFirst(user, to);
     for (const [index, name] of replicasFirst(reproducer, from).entries())
       names.set(name, hosts[index]);
-    names.set(own.topic.name, site.topic.name).set(nameOf(own), nameOf(site));
+    const partitions = partitionsFrom(user, site);
+    for (const [index, name] of partitionsFrom(reproducer, own).entries())
+      names.set(name, partitions[index]);
+    names.set(own.topic.name, site.topic.name);
     scenario = {
       ...scenario,
       topics: user.topics.map((topic) => (topic === site.topic ? { ...topic, replicas } : topic)),
@@ -138,8 +140,16 @@ function replicasFirst({ cluster }: Scenario, replicas: readonly number[]): stri
   return [...new Set([...replicas, ...brokerIds(cluster)])].map(brokerName);
 }
 
-function nameOf({ topic, partition }: Site): string {
-  return `${topic.name}-${partition}`;
+/** The site comes first, then the rest of its topic, and then the other topics. */
+function partitionsFrom({ topics }: Scenario, site: Site): string[] {
+  const all = [site.topic, ...topics].flatMap((topic) =>
+    indexesOf(topic).map((index) => `${topic.name}-${index}`),
+  );
+  return [...new Set([`${site.topic.name}-${site.partition}`, ...all])];
+}
+
+function indexesOf({ replicas, partitions }: Site["topic"]): number[] {
+  return Array.from({ length: replicas?.length ?? partitions }, (_, index) => index);
 }
 
 function nodeNames(scenario: Scenario): string[] {
@@ -176,14 +186,17 @@ function withLoadOf(
   const writer = user.producers[index];
   if (writer === undefined) return user.producers;
   const { sends: _, start: __, ...settings } = writer;
-  const [first = writer, ...others] = reproducer.producers.map(({ rate, sends }) => ({
+  const [first = writer, ...others] = reproducer.producers.map(({ rate, sends, config }) => ({
     ...settings,
-    topics: [site.topic.name],
+    ...(!sends && { topics: [site.topic.name] }),
     rate: rate / factor,
     ...(sends && {
       sends: sends.flatMap((send) => {
-        const at = formatDuration(stretched(timeOf(send), factor));
-        return names.get(send.to ?? "") === nameOf(site) ? { ...send, at, to: nameOf(site) } : [];
+        // The faults aim at the time at which the batch leaves.
+        const lead = lingerOf(writer.config, user) - lingerOf(config, reproducer);
+        const at = formatDuration(Math.max(0, stretched(timeOf(send), factor) - lead));
+        const to = names.get(send.to ?? "");
+        return to === undefined ? [] : { ...send, at, to };
       }),
     }),
   }));
@@ -198,6 +211,11 @@ function withLoadOf(
     names.set(producerNames(reproducer, own)[0] ?? "", name);
   }
   return producers;
+}
+
+function lingerOf(config: Producer["config"], scenario: Scenario): Micros {
+  const all = { ...PRODUCER_DEFAULTS, ...clientDefaults(scenario, false).producer, ...config };
+  return Number(all["linger.ms"]) * MILLISECOND;
 }
 
 function movedFault(fault: Fault, names: Names, factor: number): Fault {

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { prepareText } from "../../campaign/trial-request.ts";
 import { bugEntry, KNOWN_BUGS } from "../../checks/bugs/catalog.ts";
+import { runTrial } from "../../trial/trial.ts";
 import { bugsOfCluster, CLIENT_OUTAGES, meetsPreconditions } from "../engine/bugs-beyond.ts";
 import { readPremise } from "../partition/read-premise.ts";
 import { reproducerOf } from "./reproducers.ts";
@@ -25,7 +26,7 @@ function listFor(text, { harm = "write-outage", faults = 1, also: words = [], ..
   const lists = trialLists({ ...request, failOn: [], ...rest });
   return {
     real: lists[0].doubts.map(({ doubt }) => doubt.name),
-    trials: lists.flatMap(({ trials }) => trials).filter(({ seed }) => seed !== undefined),
+    trials: lists.flatMap(({ trials }) => trials).filter(({ bug }) => bug !== undefined),
   };
 }
 
@@ -73,4 +74,14 @@ test("a reproducer gets the user's brokers and actions", () => {
   const [{ scenario }] = listFor(text).trials;
   expect(scenario.faults).toMatchObject([{ kind: "kill", target: "b3" }]);
   expect(scenario.admin).toMatchObject([{ reassign: "a-0", to: [3, 2] }]);
+});
+
+test("a reproducer shows its bug with other nodes, names and timeouts", () => {
+  const text = `${KRAFT}cluster: { brokers: 4 }
+topics: [{ name: a, replicas: [[4, 2, 1]], config: { min.insync.replicas: 2, segment.ms: 1000 } }]`;
+  const [{ scenario, bug }] = listFor(text, { harm: "loss", also: ["power-off"] }).trials;
+  const { harmedRecords } = runTrial({ scenario: { scenario, drawn: [] }, seed: bug.seed });
+  expect(harmedRecords).toMatchObject([
+    { figure: "lost", cause: { name: "gap-between-segments" } },
+  ]);
 });

@@ -20,7 +20,10 @@ import type { FileSampleRequest } from "./trial-list.ts";
 
 export interface Reproducers {
   /** The model has these bugs, so a trial decides. */
-  readonly trials: readonly (TrialInput & { readonly question: FaultQuestion })[];
+  readonly trials: readonly (TrialInput & {
+    readonly name: string;
+    readonly question: FaultQuestion;
+  })[];
   /** Only real Kafka has these. */
   readonly doubts: readonly { readonly question: FaultQuestion; readonly doubt: Doubt }[];
 }
@@ -57,8 +60,8 @@ export function reproducersFor(
     }),
   );
   return {
-    trials: cases.flatMap(({ bug, scenario, seed, question }) =>
-      bug.isOnlyReal ? [] : { scenario, seed, question },
+    trials: cases.flatMap(({ name, bug, scenario, seed, question }) =>
+      bug.isOnlyReal ? [] : { name, scenario, seed, question },
     ),
     doubts: cases.flatMap(({ question, name, bug, faults, ...placement }) =>
       bug.isOnlyReal && harmsRealCluster(name, question, placement)

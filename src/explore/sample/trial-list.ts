@@ -32,8 +32,8 @@ export interface FileSampleRequest
 
 export interface ListedTrial extends Omit<CoveredFault, "fault"> {
   readonly scenario: Scenario;
-  /** Set for the reproducer of a known bug. */
-  readonly seed?: string;
+  /** Set if it is the scenario of a known bug. */
+  readonly bug?: { readonly name: string; readonly seed: string };
 }
 
 /** The trials of one job. */
@@ -85,9 +85,13 @@ export function trialLists(request: FileSampleRequest): TrialList[] {
     JSON.stringify([scenario, seed]),
   );
   for (const same of alike.values()) {
-    const [{ scenario, seed }] = same;
+    const [{ name, scenario, seed }] = same;
     trials.push(
-      listed(scenario, { seed, questions: same.map(({ question }) => question), tried: [] }),
+      listed(scenario, {
+        bug: { name, seed },
+        questions: same.map(({ question }) => question),
+        tried: [],
+      }),
     );
   }
   const isWhole = runnable.reductions.length + fitted.reductions.length === 0;
