@@ -50,8 +50,8 @@ export interface AnswerSummary extends Summary {
   readonly commands: Commands;
 }
 
-/** Without `--verbose`: the most commands, and the most bugs to name unless they are near the search. */
-const BRIEF = { commands: 3, bugs: 2 };
+/** The most commands without `--verbose`. */
+const BRIEF_COMMANDS = 3;
 
 export function answerLines(
   summaries: readonly AnswerSummary[],
@@ -68,7 +68,7 @@ export function answerLines(
     ([, command]) => command,
   )
     .filter(([, , use]) => isVerbose || use !== "verbose")
-    .slice(0, isVerbose ? Infinity : BRIEF.commands);
+    .slice(0, isVerbose ? Infinity : BRIEF_COMMANDS);
   return paragraphs([
     ...summaries.flatMap((summary) => [
       [headlineLine(summary, colors)],
@@ -186,13 +186,12 @@ export function reachRows(
   isVerbose: boolean,
   briefly?: string,
 ): SummaryRow[] {
-  // A bug that is near the search says in parentheses what it needs. The others are of the whole catalog.
+  // A bug that is near the search says in parentheses what it needs.
   const near = knownBugs.filter((bug) => bug.endsWith(")"));
-  const named = isVerbose ? knownBugs : knownBugs.slice(0, Math.max(near.length, BRIEF.bugs));
-  const more = knownBugs.length - named.length;
-  const bugs = named.map((bug) => (isVerbose || near.length <= 1 ? bug : bug.replace(/ \(.*/, "")));
-  const others = more === 0 ? "" : `, and ${more} more from the catalog (see --verbose)`;
-  const beyond = `known bugs can do such harm outside this search: ${bugs.join(", ")}${others}`;
+  const bugs = knownBugs.map((bug) =>
+    isVerbose || near.length <= 1 ? bug : bug.replace(/ \(.*/, ""),
+  );
+  const beyond = `known bugs can do such harm outside this search: ${bugs.join(", ")}`;
   return [
     {
       label: "Left out",

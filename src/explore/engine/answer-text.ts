@@ -42,19 +42,12 @@ export function doubtText(doubt: Doubt): string {
     }
     case "mistake":
       return `in an ordinary trial, ${doubt.problem}`;
-    case "real-bug": {
-      const faults =
-        doubt.faults === 0 ? "without faults" : `with ${plural(doubt.faults, "fault")}`;
-      return `${faults}, the known bug ${doubt.name} ${bugEntry(doubt.name).harm} on real Kafka, and the model cannot show it`;
-    }
+    case "real-bug":
+      return realBugText(doubt.name, doubt.faults);
     case "no-finished-trial":
       return `no ordinary trial ran to its end${doubt.why === null ? "" : `: ${doubt.why}`}`;
-    case "unfinished-cover": {
-      const { fault, why, bug } = doubt;
-      if (bug !== undefined) return `the trial of the known bug ${bug} was inconclusive: ${why}`;
-      const trial = fault === null ? "without faults" : `with ${fault.target} ${fault.effect}`;
-      return `the trial ${trial} was inconclusive: ${why}`;
-    }
+    case "unfinished-cover":
+      return `the trial ${trialPhrase(doubt)} was inconclusive: ${doubt.why}`;
     case "missed-input":
       return `in the ordinary trials, ${doubt.reason}`;
     case "idle-trials":
@@ -83,6 +76,16 @@ export function doubtText(doubt: Doubt): string {
     case "client-library":
       return "the search has only the model's producer, and not a real client library";
   }
+}
+
+function trialPhrase({ fault, bug }: Extract<Doubt, { kind: "unfinished-cover" }>): string {
+  if (bug !== undefined) return `of the known bug ${bug}`;
+  return fault === null ? "without faults" : `with ${fault.target} ${fault.effect}`;
+}
+
+function realBugText(name: string, faults: number): string {
+  const count = faults === 0 ? "without faults" : `with ${plural(faults, "fault")}`;
+  return `${count}, the known bug ${name} ${bugEntry(name).harm} on real Kafka, and the model cannot show it`;
 }
 
 function neverDifferedText(part: string, from: string): string {

@@ -12,11 +12,11 @@ import { minorOf } from "../../util/versions.ts";
 import { isOutage } from "../engine/answer.ts";
 import { CLIENT_OUTAGES, meetsPreconditions } from "../engine/bugs-beyond.ts";
 import type { Doubt } from "../engine/doubts.ts";
-import { isTolerated } from "../partition/fail-on.ts";
+import type { Host } from "../engine/subject.ts";
+import { type BugDemand, isTolerated } from "../partition/fail-on.ts";
 import { type FaultQuestion, faultsWithin } from "./allowed-faults.ts";
 import type { TrialInput } from "./file-runner.ts";
 import { type Placement, placementsOf } from "./placed-reproducer.ts";
-import type { FileSampleRequest } from "./trial-list.ts";
 
 export interface Reproducers {
   /** The model has these bugs, so a trial decides. */
@@ -41,7 +41,7 @@ export function reproducerOf(name: string, { command = "" }: BugEntry): TrialInp
 
 /** `light` is the scenario of the cover's trials. A bug that could not change the verdict is left out. */
 export function reproducersFor(
-  request: FileSampleRequest,
+  request: BugDemand & Pick<Host, "variant"> & { readonly scenario: Scenario },
   light: Scenario,
   questions: readonly FaultQuestion[],
 ): Reproducers {
