@@ -278,7 +278,9 @@ export function failureFile(
     fingerprint: result.fingerprint,
     events: result.events,
     violations: result.violations,
-    outside: result.outside.map(({ kind: _kind, reason: _reason, bug: _bug, ...stored }) => stored),
+    outside: result.outside.map(
+      ({ kind: _kind, reason: _reason, bug: _bug, since: _since, ...stored }) => stored,
+    ),
     ...(untested.length > 0 && { untested }),
     overrides: overrides.map(({ key, value }) => ({ key, value })),
     drawn: result.drawn,

@@ -48,18 +48,7 @@ export function openings({ session, lag, request, delivery }: SampleTimeouts): O
       // The leader decides at several lags below its limit, which the search does not have.
       latecomers: [0.1, 0.25, 0.4, 0.6].map((share) => share * lag),
     },
-    // The same, but one follower keeps up, so that a variant may commit without the next leader.
-    {
-      steps: [step("partition", "b1", 0, failover, { peers: "b2, zookeeper" })],
-      surge: 5_000,
-      latecomers: [0.1, 0.5, 0.9].map((share) => share * session),
-    },
-    // A follower stays in the ISR while it lags for longer and longer. A strike then fails the leader.
-    {
-      steps: [successorLags(lag)],
-      surge: 12,
-      latecomers: [0.1, 0.25, 0.4, 0.55, 0.65].map((share) => share * lag),
-    },
+    ...successorFallsBehind(session, lag, failover),
     // The next leader is in the ISR, and lacks the latest records.
     { steps: [successorLags(failover), leaderDies(brief)], backlog: 1_100, surge: 12 },
     { steps: [followersLag(failover), leaderDies(brief)], surge: 150 },
@@ -99,6 +88,23 @@ export function openings({ session, lag, request, delivery }: SampleTimeouts): O
     { steps: [fetchesStall("brokers", lag + brief), step("kill", "b1", lag, brief)] },
     // The leader fails before its followers have learned the latest high watermark.
     { steps: [{ ...leaderDies(0), when: "consumer(orders-0) is served" }], surge: 150 },
+  ];
+}
+
+function successorFallsBehind(session: Micros, lag: Micros, failover: Micros): Opening[] {
+  return [
+    // The leader is replaced while one follower keeps up, so that a variant may commit without the next leader.
+    {
+      steps: [step("partition", "b1", 0, failover, { peers: "b2, zookeeper" })],
+      surge: 5_000,
+      latecomers: [0.1, 0.5, 0.9].map((share) => share * session),
+    },
+    // A follower stays in the ISR while it lags for longer and longer. A strike then fails the leader.
+    {
+      steps: [successorLags(lag)],
+      surge: 12,
+      latecomers: [0.1, 0.25, 0.4, 0.55, 0.65].map((share) => share * lag),
+    },
   ];
 }
 

@@ -16,7 +16,7 @@ describe("the sample of a variant", { timeout: 120_000 }, () => {
     ["join-when-close", "4.4", "loss", 2],
     ["ignore-100-behind", "3.9", "loss", 1],
     ["ignore-4000-behind", "4.4", "loss", 1],
-    // Only a strike finds this one, because the controller replaces a leader sooner than the follower is ignored.
+    // Only a strike finds this one. A leader is replaced sooner than the follower is ignored.
     ["ignore-long-silent", "4.4", "loss", 2],
   ])("refutes %s on Kafka %s with a trial that replays", (name, kafka, harm, faults) => {
     const { found } = sampleOf(UNSAFE[name], { kafka }, 2);

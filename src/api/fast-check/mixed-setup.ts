@@ -6,7 +6,6 @@ import { coordinatorsOf } from "../../scenario/random/dense.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Dice } from "../../scenario/situations/schedule.ts";
 import { shapeOf } from "../../scenario/situations/shape.ts";
-import type { DenseSetup } from "./pace.ts";
 import { type SurvivableLoss, survivableLosses } from "./survivable-losses.ts";
 
 /** Dense faults on a layer, or a series of races and related faults. */
@@ -54,7 +53,7 @@ export function drawStorageSettings(style: Style, dice: Dice): [name: string, va
 export function drawLargeBatches(
   { topics }: Scenario,
   dice: Dice,
-): Pick<DenseSetup, "rates" | "producers" | "thresholds"> | null {
+): { rates: number[]; producers: number[]; thresholds: [name: string, value: unknown][] } | null {
   if (dice.pick([true, false])) return null;
   const rate = 200 * (topics[0]?.partitions ?? 1);
   return {

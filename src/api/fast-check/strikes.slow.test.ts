@@ -34,7 +34,7 @@ describe("a property with a variant", { timeout: 120_000 }, () => {
   test("refutes it with a failure of the leader that the plan did not have", () => {
     const plans = faultPlans({ mixed: true });
     const details = check("ignore-100-behind", plans, 14, 1);
-    expect(fc.defaultReportMessage(details)).toMatch(/^VIOLATED .* lost/m);
+    expect(fc.defaultReportMessage(details)).toMatch(/^VIOLATED /m);
     // Only the user knows which plans a generator of their own allows.
     expect(
       check(

@@ -20,7 +20,6 @@ import { hasLongFault, originOf, variations } from "./origins.ts";
 import { OWN_PARTS } from "./own-parts.ts";
 import { type DenseSetup, LOAD, type LongFault, type Pace } from "./pace.ts";
 import { editedValue, Paced, withPace } from "./paced.ts";
-import type { TrialPropertyOptions } from "./property-options.ts";
 import { aimAtWorkload } from "./related-plans.ts";
 import { layoutOf } from "./scenario/layout.ts";
 import type { OwnScenario, ScenarioParts } from "./scenario/own-scenario.ts";
@@ -74,7 +73,7 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
 
   constructor(
     all: TrialArbitraries,
-    { clients, variant }: Pick<TrialPropertyOptions, "clients" | "variant"> = {},
+    { clients, variant }: { readonly clients?: unknown; readonly variant?: unknown } = {},
     own: OwnScenario | null = null,
   ) {
     super();

@@ -86,7 +86,8 @@ function withoutRecords(outcome: Outcome, parts: readonly HarmedRecords[]): Outc
 
 /**
  * A bug that stalled a partition excuses the outages there during the stall. One that stalled the cluster, a
- * coordinator or a client excuses those of every partition. The other figures of time cannot be divided by cause.
+ * coordinator or a client excuses those of every partition. The other figures of time cannot be divided by
+ * cause.
  */
 function withoutStalls(outcome: Outcome, findings: readonly OutsideFinding[]): Outcome {
   const stalls = findings.filter(

@@ -73,7 +73,7 @@ function riskBelow(end: number, input: LeaderInput): Risk {
   };
 }
 
-/** Chooses the riskiest moments of the load, at most one for each topic. Of equal ones, it takes the first. */
+/** Chooses the riskiest moments of the load, at most one for each topic. The earliest wins a tie. */
 export function strikesAt(
   moments: readonly BoldMoment[],
   load: { readonly from: Micros; readonly to: Micros },
