@@ -48,10 +48,7 @@ export function openings({ session, lag, request, delivery }: SampleTimeouts): O
       // The leader decides at several lags below its limit, which the search does not have.
       latecomers: [0.1, 0.25, 0.4, 0.6].map((share) => share * lag),
     },
-    ...successorFallsBehind(session, lag, failover),
-    // The next leader is in the ISR, and lacks the latest records.
-    { steps: [successorLags(failover), leaderDies(brief)], backlog: 1_100, surge: 12 },
-    { steps: [followersLag(failover), leaderDies(brief)], surge: 150 },
+    ...successorFallsBehind({ session, lag, brief, failover }),
     // The next replica has left the ISR, or is just returning to it.
     { steps: [fetchesStall("brokers", lag + 2 * brief), leaderDies(lag + brief)] },
     { steps: [fetchesStall("b2", lag + 2 * brief), leaderDies(lag + brief)] },
@@ -91,9 +88,15 @@ export function openings({ session, lag, request, delivery }: SampleTimeouts): O
   ];
 }
 
-function successorFallsBehind(session: Micros, lag: Micros, failover: Micros): Opening[] {
+function successorFallsBehind({
+  session,
+  lag,
+  brief,
+  failover,
+}: Record<"session" | "lag" | "brief" | "failover", Micros>): Opening[] {
+  const leaderDies = step("kill", LEADER, brief, failover);
   return [
-    // The leader is replaced while one follower keeps up, so that a variant may commit without the next leader.
+    // One follower keeps up with a deposed leader, so a variant may commit without the next one.
     {
       steps: [step("partition", "b1", 0, failover, { peers: "b2, zookeeper" })],
       surge: 5_000,
@@ -105,6 +108,9 @@ function successorFallsBehind(session: Micros, lag: Micros, failover: Micros): O
       surge: 12,
       latecomers: [0.1, 0.25, 0.4, 0.55, 0.65].map((share) => share * lag),
     },
+    // The next leader is in the ISR, and lacks the latest records.
+    { steps: [successorLags(failover), leaderDies], backlog: 1_100, surge: 12 },
+    { steps: [followersLag(failover), leaderDies], surge: 150 },
   ];
 }
 
