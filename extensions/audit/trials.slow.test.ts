@@ -16,7 +16,7 @@ async function impact(name, factor, minIsr, others = {}) {
   const system = systemIn({ "t.txt": text, ...others }, undefined, {
     overrides: [
       { key: "rate", value: "2" },
-      { key: "kafka", value: "4.4" },
+      ...(Object.keys(others).length === 0 ? [{ key: "kafka", value: "4.4" }] : []),
     ],
   });
   const incidents = INCIDENTS.filter((one) => one.name === name);

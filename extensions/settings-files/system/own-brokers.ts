@@ -4,16 +4,20 @@ import { reservedIdIn } from "../../../src/scenario/cluster/broker-ids.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { brokersOf } from "../node-settings.ts";
 import type { Pool } from "../pools.ts";
+import type { Remarks } from "./remarks.ts";
 import { shortName } from "./unknowns.ts";
 
 /** A scenario numbers its brokers consecutively, so IDs with gaps cannot be kept. */
-export function firstBrokerOf(pools: readonly Pool[]): Override[] {
+export function firstBrokerOf(pools: readonly Pool[], remarks: Remarks): Override[] {
   const brokers = brokersOf(pools);
   const { id: firstBroker = 1, from } = brokers[0] ?? {};
+  if (brokers.length < 2 || brokers.some(({ id, replicas }) => id === undefined || replicas > 1))
+    return [];
   const areKept =
-    brokers.length > 1 &&
-    brokers.every(({ id, replicas }, index) => replicas === 1 && id === firstBroker + index) &&
+    brokers.every(({ id }, index) => id === firstBroker + index) &&
     reservedIdIn({ brokers: brokers.length, firstBroker }) === null;
+  const names = brokers.map(({ id }, index) => `${id} is b${index + 1}`).join(", ");
+  if (!areKept) remarks.warn(`the simulated brokers have consecutive IDs, so broker ${names}`);
   if (!areKept || firstBroker === 1) return [];
   return [{ key: "cluster.firstBroker", value: `${firstBroker}`, from, isDefault: true }];
 }

@@ -84,7 +84,7 @@ function settingsUnder(
     ...(hasScenario
       ? beneathScenario(ofCluster, stated, nodes, parts)
       : [...usualOf(parts), ...ofCluster]),
-    ...firstBrokerOf(nodes.pools),
+    ...firstBrokerOf(nodes.pools, remarks),
     ...ownSettingsOf(parts.differing, nodes.pools, flags),
     ...racksOf(parts, nodes),
     ...parts.topics.described.flatMap((topic) => topicOverrides(topic, parts)),

@@ -165,7 +165,8 @@ describe("a counterexample", { timeout: 300_000 }, () => {
     expect(steps.map(({ step }) => step)).toEqual([`write ${leader}`, `kill ${leader}`]);
     const replayed = await folder.trial("replay", file);
     expect(replayed.code).toBe(1);
-    for (const text of [screen, replayed.out]) {
+    // The row after the counterexample names every broker.
+    for (const text of [screen.split("Tried")[0], replayed.out]) {
       expect(text).toContain(leader);
       expect(text).not.toMatch(/\bb[123]\b/);
     }

@@ -135,6 +135,9 @@ export function claimResults(answer: Answer): [label: string, result: string][] 
     const scouted = withinPremise(answer).find(({ mayNotBeShortest }) => mayNotBeShortest);
     if (scouted !== undefined && exhausted < scouted.faults)
       return [label, "no outage was found in a brief search. For a longer one, add --budget"];
+    // The search assumes that the quorum survives.
+    if (answer.verdict !== "held" && answer.quorumAtRisk !== null)
+      return [label, `not known, because ${answer.quorumAtRisk}`];
     const bound = harm === "property" ? answer.faults : exhausted;
     return [label, bound < 0 ? "no bound was finished" : `${holds} with ${boundPhrase(bound)}`];
   });

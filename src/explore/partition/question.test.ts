@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { prepareText } from "../../campaign/trial-request.ts";
 import { ALL_RELEASES } from "../../scenario/cluster/kafka-release.ts";
+import { ownReplicasOf } from "./broker-names.ts";
 import { questionsOf } from "./question.ts";
 import { USUAL_PREMISE } from "./rules/premise.ts";
 
@@ -29,3 +30,17 @@ test("a reduced topic keeps what the failure of a rack takes, or is rejected", (
   expect(racksOf("a,a,b,b,b,c", 2)).toBe("a,a,b,b,c");
   expect(() => racksOf("a,b", 3)).toThrow(/Use a property/);
 });
+
+test.each(["racks: [r1, r2, r3, r4, r5, r6]", "racks: []"])(
+  "a counterexample's brokers are in the zones that the file gives them, with %s",
+  (racks) => {
+    const zones = { b1: "a", b2: "b", b3: "c", b4: "c", b5: "b", b6: "a" };
+    const text = `kafka: "4.4"\ncluster: { brokers: 6, ${racks} }\nzones: { names: [a, b, c], nodes: ${JSON.stringify(zones)} }\ntopics: [{ name: pay }]`;
+    const resolved = prepareText(text, "generated", { extensions: [] }).scenarioFor("1");
+    const questions = questionsOf(resolved, null, { ...USUAL_PREMISE, added: ["rack"] });
+    const ofZones = questions.filter(({ claim }) => claim.racks.every((rack) => rack.length === 1));
+    expect(ofZones.length).toBeGreaterThan(0);
+    for (const question of ofZones)
+      expect(ownReplicasOf(question).map((id) => zones[`b${id}`])).toEqual(question.claim.racks);
+  },
+);

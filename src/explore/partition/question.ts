@@ -18,6 +18,7 @@ import {
   SEARCHED,
   SEARCHED_ON_BROKERS,
 } from "./configurations.ts";
+import { brokersOf, zoneOfNode } from "./failure-domains.ts";
 import type { AnsweredInput } from "./partition-answer.ts";
 import { type Placement, placementsOf, splitOf, zonePlacementsOf } from "./placements.ts";
 import { reducedTopic, replicaCountOf, stakesOfRacks } from "./reduced-topic.ts";
@@ -136,12 +137,13 @@ function placed(question: Question, premise: Premise): Question[] {
   const { cluster, zones } = scenario;
   const byRack = placementsOf(scenario, topic).map((racks) => withPlacement(question, racks));
   if (zones === undefined || !premise.added.includes("rack")) return byRack;
+  const zoneOfEach = brokersOf(scenario).map((broker) => zoneOfNode(scenario, broker) as string);
   const zoned = {
     ...question,
-    scenario: { ...scenario, cluster: { ...cluster, racks: zones.names } },
+    scenario: { ...scenario, cluster: { ...cluster, racks: zoneOfEach } },
   };
   const byZone = zonePlacementsOf(scenario, topic).map((racks) => withPlacement(zoned, racks));
-  if (cluster.racks === undefined) return byZone;
+  if (!cluster.racks?.length) return byZone;
   const shapeOf = ({ claim: { racks } }: Question): string =>
     topic.replicas === undefined ? splitOf(racks) : racks.map((rack) => racks.indexOf(rack)).join();
   return distinctBy([...byRack, ...byZone], shapeOf);

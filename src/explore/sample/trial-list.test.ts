@@ -17,7 +17,13 @@ function listFor(text, { harm = "loss", faults = 1, ...flags } = {}) {
   const lists = trialLists({ scenario, premise, sought, down: 1, property: null, failOn: [] });
   const trials = lists.flatMap((list) => list.trials);
   const faultsOf = trials.flatMap((trial) => trial.scenario.faults);
-  return { scenario, trials, faults: faultsOf, reductions: lists[0].reductions };
+  return {
+    scenario,
+    trials,
+    faults: faultsOf,
+    reductions: lists[0].reductions,
+    doubts: lists[0].doubts,
+  };
 }
 
 const USUAL = "killed, stopped and isolated";
@@ -95,4 +101,17 @@ test("a broker with settings of its own leads each topic that Kafka assigns", ()
   const { trials } = listFor(`${cluster}\n${LOAD}`);
   const leaders = trials.map(({ scenario }) => scenario.topics.map((one) => one.replicas?.[0][0]));
   expect(leaders).toContainEqual([5, 5]);
+});
+
+test.each([
+  ["racks: [p, q, r, s, t, u]", "consumers: [{ group: g }]", ["__consumer_offsets"]],
+  ["racks: []", "transfers: {}", ["__transaction_state"]],
+  ["racks: [a, b, c]", "consumers: [{ group: g }]", []],
+  ["racks: []", "consumers: [{}]", []],
+])("with %s and %s, these topics survive a zone only by chance: %j", (racks, clients, names) => {
+  const minimum = clients.startsWith("transfers") ? 1 : 2;
+  const cluster = `cluster: { brokers: 6, ${racks}, config: { min.insync.replicas: ${minimum} } }`;
+  const text = `kafka: "4.4"\n${cluster}\nzones: { names: [a, b, c] }\n${LOAD}\n${clients}`;
+  const { doubts } = listFor(text, { harm: "write-outage", only: ["rack"] });
+  expect(doubts.map(({ doubt }) => doubt.reason.split(" ")[0])).toEqual(names);
 });

@@ -1,4 +1,5 @@
 /** Lists the ordinary trials that a pass needs, and divides them into parts that any thread can run. */
+
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { WrittenInput } from "../../scenario/written-input.ts";
 import { groupBy } from "../../util/group-by.ts";
@@ -10,6 +11,7 @@ import type { Premise } from "../partition/rules/premise.ts";
 import type { FaultQuestion } from "./allowed-faults.ts";
 import { type CoveredFault, coverOf } from "./cover.ts";
 import { coverScenario, withCoveredFaults, withOtherLeaders } from "./cover-load.ts";
+import { placementDoubts } from "./internal-placements.ts";
 import { prolonged, recoveryTime } from "./lasting-outage.ts";
 import { type Reproducers, reproducersFor } from "./reproducers.ts";
 import { runnableScenario, withWriters } from "./sampled-scenario.ts";
@@ -43,7 +45,7 @@ export interface TrialList {
   /** The scenario with its own faults and actions. Only the first list has it, and only if there are any. */
   readonly own: { readonly scenario: Scenario; readonly isWhole: boolean } | null;
   readonly trials: readonly ListedTrial[];
-  /** The known bugs that no trial can show. Only the first list has them. */
+  /** What no trial can show, such as the bugs that the model lacks. Only the first list has them. */
   readonly doubts: Reproducers["doubts"];
   /** Each completes "the trials run". */
   readonly reductions: readonly string[];
@@ -94,12 +96,15 @@ export function trialLists(request: FileSampleRequest): TrialList[] {
       }),
     );
   }
+  const ofPlacements = asked.flatMap((question) =>
+    placementDoubts(question).map((doubt) => ({ question, doubt })),
+  );
   const isWhole = runnable.reductions.length + fitted.reductions.length === 0;
   return Array.from({ length: Math.ceil(trials.length / TRIALS_PER_JOB) }, (_, index) => ({
     questions,
     own: index === 0 && hasOwn ? { scenario: fitted.scenario, isWhole } : null,
     trials: trials.slice(index * TRIALS_PER_JOB, (index + 1) * TRIALS_PER_JOB),
-    doubts: index === 0 ? reproducers.doubts : [],
+    doubts: index === 0 ? [...reproducers.doubts, ...ofPlacements] : [],
     reductions,
   }));
 }
