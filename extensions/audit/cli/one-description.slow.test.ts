@@ -198,6 +198,8 @@ test("each broker keeps its ID, its rack and its own settings", () => {
     const minimumsIn = (scenario) =>
       brokerConfigs(scenario).map((config) => config["min.insync.replicas"]);
     const scenario = scenarioWith([]);
+    const { notes } = readRequest({ config: ["deploy"] }, io, [source]);
+    expect(notes).not.toContainEqual(expect.objectContaining({ name: "broker.rack", key: null }));
     expect(own.map((_, index) => rackOfBroker(scenario, first + index))).toEqual(
       own.map(({ rack }) => rack),
     );

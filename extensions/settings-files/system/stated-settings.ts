@@ -34,10 +34,14 @@ export interface StatedSettings {
  */
 export function statedSettings(files: Readings, request: Request): StatedSettings {
   const { overrides, readings, guesses, remarks } = settingsUnder("safe", files, request);
+  // One broker's file cannot tell that its rack has an effect together with the others.
+  const hasRacks = overrides.some(({ key }) => key === "cluster.racks");
   const notes = [
     ...files.notes,
     ...readings.flatMap((reading) => reading.notes.map((note) => located(note, reading))),
-  ];
+  ].filter(
+    ({ name, key, warning }) => !(hasRacks && name === "broker.rack" && key === null && !warning),
+  );
   const values = guesses.filter(({ readings: both }) => both !== undefined);
   const ways = (values.length === 0 ? ["safe" as const] : SIDES).map((side) => ({
     values: values.map(({ key, readings: both }) => `${shortName(key ?? "")}=${both?.[side]}`),

@@ -2,23 +2,20 @@
  * Moves a known bug's scenario to the user's cluster. The bug gives the faults, the load and the timing. The
  * nodes, the topics, the settings and what the operator does stay the user's.
  */
+
 import type { Fault } from "../../faults/plan.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
-import {
-  brokerConfigs,
-  producerNames,
-  transferNames,
-  zooKeeperClientNames,
-} from "../../scenario/facts.ts";
+import { brokerConfigs, producerNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { ADMIN_OPERATIONS } from "../../scenario/schema/admin-schema.ts";
+import { nodeNames } from "../../scenario/validation/contradictions.ts";
 import { formatDuration, MILLISECOND, type Micros } from "../../sim/index.ts";
 import { distinctBy } from "../../util/group-by.ts";
 import type { AnsweredInput } from "../engine/sought.ts";
-import { brokersOf, quorumServersOf } from "../partition/failure-domains.ts";
+import { quorumServersOf } from "../partition/failure-domains.ts";
 import { replicasOf } from "./cover-load.ts";
 import { nodesOf } from "./injected-faults.ts";
 import { longestTimeoutsOf } from "./timeouts.ts";
@@ -150,18 +147,6 @@ function partitionsFrom({ topics }: Scenario, site: Site): string[] {
 
 function indexesOf({ replicas, partitions }: Site["topic"]): number[] {
   return Array.from({ length: replicas?.length ?? partitions }, (_, index) => index);
-}
-
-function nodeNames(scenario: Scenario): string[] {
-  const consumers = scenario.consumers.reduce((sum, { count }) => sum + count, 0);
-  return [
-    ...brokersOf(scenario),
-    ...quorumServersOf(scenario),
-    ...scenario.producers.flatMap((_, index) => producerNames(scenario, index)),
-    ...Array.from({ length: consumers }, (_, index) => `c${index + 1}`),
-    ...transferNames(scenario),
-    ...zooKeeperClientNames(scenario),
-  ];
 }
 
 function isAmong(scenario: Scenario, index: number, names: readonly string[]): boolean {

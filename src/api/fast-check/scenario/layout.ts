@@ -1,8 +1,7 @@
 /** Describes a scenario's nodes, and the racks and zones in which they fail together. */
 
 import { rackOf } from "../../../cluster/backend.ts";
-import { brokerName } from "../../../observe/state/roles.ts";
-import { brokerIds } from "../../../scenario/cluster/broker-ids.ts";
+import { brokersOf, quorumServersOf } from "../../../explore/partition/failure-domains.ts";
 import { zoneOf } from "../../../scenario/cluster/zones.ts";
 import { brokerConfigs } from "../../../scenario/facts.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
@@ -34,10 +33,8 @@ export interface Layout {
 export function layoutOf(scenario: Scenario): Layout {
   const { cluster, zones } = scenario;
   const nodes = nodeNames(scenario);
-  const brokers = brokerIds(cluster).map(brokerName);
-  const quorum = cluster.combined
-    ? brokers.slice(0, cluster.controllers)
-    : nodes.filter((name) => /^(zk|ctl)\d+$/.test(name));
+  const brokers = brokersOf(scenario);
+  const quorum = quorumServersOf(scenario);
   const servers = [...new Set([...brokers, ...quorum])];
   const machines = nodes.filter((name) => !(cluster.combined && /^ctl\d+$/.test(name)));
   const hasServer = (domain: Domain): boolean => domain.nodes.some((one) => servers.includes(one));
