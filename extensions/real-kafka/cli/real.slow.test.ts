@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestFolder } from "../../../entries/testing/captured.ts";
 import { parseFailureFile } from "../../../src/analysis/replay/failure-file.ts";
+import { recordAsOwn } from "../../../src/campaign/code/trust-record.ts";
 import { Store } from "../../../src/campaign/files/store.ts";
 import { knownFailures } from "../../../src/campaign/planning/known-failures.ts";
 import { realKafkaOf } from "../../../src/cluster/backend.ts";
@@ -87,6 +88,7 @@ describe("a failure file from real Kafka", () => {
     const model = JSON.parse(readFileSync(join(folder.path, "model.json"), "utf8"));
     text = JSON.stringify({ ...model, real: "/nowhere/libs" });
     folder.write("real.json", text);
+    recordAsOwn(text);
   });
 
   test.each([
