@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { trialProperty as original } from "../../../src/api/fast-check/index.ts";
 import { RunningVariant } from "../../../src/trial/variant/running-variant.ts";
 import type { Variant } from "../../../src/trial/variant/variant.ts";
-import collector from "./collect.ts";
 import { switches } from "./switches.ts";
 
 export * from "../../../src/api/fast-check/index.ts";
@@ -15,7 +14,7 @@ const PLANTED: Variant = { name: "planted", flush: (_, kafka) => kafka() };
 /** For each result of `trialProperty`, a function that creates it again with a variant. */
 export const WITH_VARIANT = new WeakMap<object, (cwd: string) => Property>();
 
-export const assertProperty = collector.assert;
+export { assert as assertProperty } from "./collect.ts";
 
 export const trialProperty: typeof original = (parts, predicate, options) => {
   const property = original(parts, predicate, { cwd: tmpdir(), ...options });

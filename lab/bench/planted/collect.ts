@@ -1,23 +1,24 @@
 /** Stands in for Vitest and for `fc.assert`, and only collects the tests and their claims. */
 import { format } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
+export * from "fast-check";
 export { expect } from "vitest";
 
 export interface Test {
   readonly name: string;
-  readonly run: () => void;
+  readonly run: () => unknown;
 }
 
 export const TESTS: Test[] = [];
 
-export function test(name: string, run: () => void): void {
+export function test(name: string, run: () => unknown): void {
   TESTS.push({ name, run });
 }
 
 test.each =
   (rows: readonly unknown[]) =>
-  (name: string, run: (...row: unknown[]) => void): void => {
+  (name: string, run: (...row: unknown[]) => unknown): void => {
     for (const row of rows.map((cells) => (Array.isArray(cells) ? cells : [cells])))
       test(name.includes("%") ? format(name, row[0]) : name, () => run(...row));
   };
@@ -37,9 +38,8 @@ export interface Asserted {
 /** The calls of `fc.assert` that have not been taken out yet. */
 export const ASSERTED: Asserted[] = [];
 
-export default {
-  ...fc,
-  assert(property: fc.IProperty<unknown>, { seed = 1, numRuns = 100 } = {}): void {
-    ASSERTED.push({ property, seed, numRuns });
-  },
-};
+export function assert(property: fc.IProperty<unknown>, { seed = 1, numRuns = 100 } = {}): void {
+  ASSERTED.push({ property, seed, numRuns });
+}
+
+export default { ...fc, assert };

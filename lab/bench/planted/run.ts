@@ -58,7 +58,7 @@ function chosen(
 
 async function measureProperties(bugs: readonly PlantedBug[]): Promise<void> {
   const search = await plantedProperties(values.project, bugs);
-  const results = search({
+  const results = await search({
     names: bugs.map(({ name }) => name),
     seconds: Number(values.seconds ?? 60),
     seed: values.seed === undefined ? undefined : Number(values.seed),

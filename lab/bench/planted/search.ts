@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { actAsVariant, WITH_VARIANT } from "./as-variant.ts";
 import { ASSERTED, type Asserted, TESTS } from "./collect.ts";
 import { switches } from "./switches.ts";
-import { timed } from "./timed.ts";
+import { cpuSeconds, timed } from "./timed.ts";
 
 export interface SearchOptions {
   readonly names: readonly string[];
@@ -43,9 +43,9 @@ function failureOf(property: fc.IProperty<unknown>, seed: number, run: number): 
 }
 
 /** A test throws here if it expects `fc.assert` to fail. It then has no claim. */
-function collect(test: () => void): void {
+async function collect(test: () => unknown): Promise<void> {
   try {
-    test();
+    await test();
   } catch {
     ASSERTED.length = 0;
   }
@@ -72,20 +72,22 @@ class Search {
     return this.results.filter(({ caught, seconds }) => caught === null && seconds < limit);
   }
 
-  run(): void {
-    const claims = TESTS.flatMap(({ name, run }) => {
-      if (this.#alive.length === 0 || !name.includes(this.#options.test)) return [];
-      const { seconds } = timed(() => collect(run));
+  async run(): Promise<void> {
+    const claims: Claim[] = [];
+    for (const { name, run } of TESTS) {
+      if (this.#alive.length === 0 || !name.includes(this.#options.test)) continue;
+      const before = cpuSeconds();
+      await collect(run);
+      for (const bug of this.#alive) bug.seconds += cpuSeconds() - before;
       const shift = 1_000 * (this.#options.seed ?? 0);
       const own = ASSERTED.splice(0).map((claim) => ({
         ...claim,
         test: name,
         seed: claim.seed + shift,
       }));
-      for (const bug of this.#alive) bug.seconds += seconds;
       for (const claim of own) this.#test(claim);
-      return own;
-    });
+      claims.push(...own);
+    }
     for (let round = 1; this.#alive.length > 0; round++)
       for (const claim of claims) this.#test({ ...claim, seed: claim.seed + 100 * round });
   }
@@ -121,7 +123,7 @@ class Search {
   }
 }
 
-export function search(options: SearchOptions): BugResult[] {
+export async function search(options: SearchOptions): Promise<BugResult[]> {
   const store = mkdtempSync(join(tmpdir(), "planted-"));
   // The properties save their counterexamples below the temporary folder.
   process.env["TMPDIR"] = store;
@@ -129,7 +131,7 @@ export function search(options: SearchOptions): BugResult[] {
   if (options.byHarm) actAsVariant();
   try {
     const search = new Search(options, store);
-    search.run();
+    await search.run();
     return search.results;
   } finally {
     rmSync(store, { recursive: true });

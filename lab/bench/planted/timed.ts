@@ -1,7 +1,12 @@
+/** The CPU seconds that this process has used. */
+export function cpuSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
+}
+
 /** Returns the result of `run`, and the CPU seconds that it took. */
 export function timed<Result>(run: () => Result): { result: Result; seconds: number } {
-  const before = process.cpuUsage();
+  const before = cpuSeconds();
   const result = run();
-  const { user, system } = process.cpuUsage(before);
-  return { result, seconds: (user + system) / 1e6 };
+  return { result, seconds: cpuSeconds() - before };
 }
