@@ -318,4 +318,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "transaction-hangs-after-loss": { seed: "15102401", waiver: "transactions-torn" },
   "paused-broker-checkpoint": { seed: "84294183", detect: checkpointMissedInPause },
   "misrouted-stop-replica": { seed: "84285233", waiver: "misrouted-stop" },
+  "epoch-handed-out-twice": { seed: "1", waiver: "transactions-torn" },
+  "lost-before-deletion": { seed: "3", isIdle: true, waiver: "acks-1" },
+  "lost-before-deletion-in-kraft": { seed: "1", isIdle: true, waiver: "acks-1" },
 };

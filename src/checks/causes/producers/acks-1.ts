@@ -68,6 +68,13 @@ export const ACKS_1 = defineCause({
       }
       waiveGone(context, partition, own, at);
     });
+    // A topic that is deleted before the next election has no leader that could show the loss.
+    observers.on("LogLoaded", (o, _node, at) => {
+      const partition = shadow.partition(o.topic, o.partition);
+      const own = sent.known.get(partition);
+      if (own !== undefined && partition.newestLeader?.broker === o.broker)
+        waiveGone(context, partition, own, at);
+    });
   },
 });
 

@@ -34,15 +34,27 @@ import {
 import { Losses } from "../shared/losses.ts";
 import { Transactions } from "../shared/transactions.ts";
 
+/** A record was acknowledged with the offset of another one. Only such a record is excused from these. */
+const NOT_WRITTEN = ["NoAcknowledgedWriteLost", "OffsetImmutability"] as const;
+
 export const TRANSACTIONS_TORN = defineCause({
   name: "transactions-torn",
   clause: "C-55",
   reason: "records that a transaction depends on were lost",
   fact: "records that a transaction read or wrote, or its coordinator's decision, were lost",
   reach:
-    "that partition up to the next marker of each affected producer, and the rest of an aborted transaction that this marker commits; if the transaction log lost records, every partition until its transactional IDs have committed again, and the markers of a decision that it lost",
+    "that partition up to the next marker of each affected producer, and the rest of an aborted transaction that this marker commits; if the transaction log lost records, every partition until its transactional IDs have committed again, the markers of a decision that it lost, and the records that reuse the sequence numbers of an epoch that it lost",
   remedies: ["three-replicas", "two-in-sync", "clean-elections", "flush"],
-  waives: [...TRANSACTIONS, "G1a", "G1b", "inconsistent-offsets", ...ORDER, ...GONE, ...SKIPS],
+  waives: [
+    ...TRANSACTIONS,
+    "G1a",
+    "G1b",
+    "inconsistent-offsets",
+    ...ORDER,
+    ...GONE,
+    ...SKIPS,
+    ...NOT_WRITTEN,
+  ],
   // The new log may have a record where a consumer had skipped a marker.
   late: SKIPS,
   watch: (context) => void new TornTransactions(context),
@@ -97,6 +109,8 @@ class TornTransactions {
   /** What is not repaired yet. */
   readonly #damages = new Set<Damage>();
   readonly #tears = new Set<Tear>();
+  /** By producer ID: its highest epoch when the transaction log last lost records, and that loss. */
+  readonly #forgotten = new Map<number, { readonly epoch: number; readonly cause: Occurrence }>();
 
   constructor(context: Watch) {
     const { observers, facts, shadow, use } = context;
@@ -117,6 +131,9 @@ class TornTransactions {
       this.#read.set(input, Math.max(o.offset + 1, this.#read.get(input) ?? 0));
     });
     onTransactionChanged(observers, (o) => this.#changed(o));
+    observers.on("RecordSent", (o) => {
+      if (this.#forgotten.size > 0) this.#sent(o);
+    });
   }
 
   /** Notes a loss that has a waiver. */
@@ -162,7 +179,10 @@ class TornTransactions {
   #stateLost({ partition: home }: PartitionShadow, { deposed }: Loss, cause: Occurrence): void {
     const damage = this.#damage(cause, {});
     for (const [id, latest] of this.#latest) {
-      if (latest.home === home) damage.ids.set(id, new Map(this.#epochs.get(id)));
+      if (latest.home !== home) continue;
+      const epochs = new Map(this.#epochs.get(id));
+      damage.ids.set(id, epochs);
+      for (const [producerId, epoch] of epochs) this.#forgotten.set(producerId, { epoch, cause });
     }
     for (const partition of this.#transactional) {
       const { end } = partition.committed;
@@ -172,6 +192,30 @@ class TornTransactions {
         to: end,
       });
     }
+  }
+
+  /**
+   * A coordinator that has lost an epoch hands it out again, and the producer starts at sequence number 0. A
+   * leader that has the earlier batches of that epoch acknowledges the new ones as their duplicates.
+   */
+  #sent(sent: ObservationOf<"RecordSent">): void {
+    const { producerId, producerEpoch, sequence, value } = sent;
+    const { epoch = -1, cause } = this.#forgotten.get(producerId) ?? {};
+    if (cause === undefined || value === null || producerEpoch > epoch) return;
+    const { shadow, waive } = this.#context;
+    const partition = shadow.partition(sent.topic, sent.partition);
+    const isTaken = partition.newestLeader?.log.batches.some((batch) => {
+      const isOfEpoch = batch.producerId === producerId && batch.producerEpoch === producerEpoch;
+      const record = isOfEpoch && !batch.isControl && batch.records[sequence - batch.baseSequence];
+      return record && record.value !== value;
+    });
+    if (!isTaken) return;
+    const because = `${cause.because}; ${sent.producer} then got the epoch ${producerEpoch} again, and reused its sequence numbers`;
+    const checks = [...NOT_WRITTEN, ...GONE, ...ORDER, "inconsistent-offsets", "G1b"] as const;
+    waive({ at: cause.at, because, partition, records: new Set([value]), checks });
+    // The other side of a transfer takes effect alone.
+    const records = this.#transactions.ofProducerId(producerId)?.values;
+    if (records !== undefined) waive({ at: cause.at, because, records, checks: ["SumKept"] });
   }
 
   #damage(cause: Occurrence, scope: { readonly partition?: PartitionShadow }): Damage {
@@ -247,7 +291,7 @@ class TornTransactions {
     this.#tears.add(tear);
     const has = (offset: number): boolean =>
       offset >= tear.from && (offset < tear.end || this.#tears.has(tear));
-    const checks = waives.filter((check) => check !== DECISIONS);
+    const checks = waives.filter((check) => ![DECISIONS, ...NOT_WRITTEN].includes(check));
     waive({ ...extent, checks, offsets: { has } });
   }
 
