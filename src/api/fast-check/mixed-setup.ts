@@ -48,17 +48,17 @@ export function drawStorageSettings(style: Style, dice: Dice): [name: string, va
 
 /**
  * A leader takes one request of a producer at a time, so a follower in the ISR is at most one batch behind.
- * A variant may treat a follower differently if it is far behind, so some runs get batches of 200 records.
+ * A variant may treat a follower differently if it is far behind, so some runs get batches of 120 records.
  */
 export function drawLargeBatches(
   { topics }: Scenario,
   dice: Dice,
 ): { rates: number[]; producers: number[]; thresholds: [name: string, value: unknown][] } | null {
   if (dice.pick([true, false])) return null;
-  const rate = 200 * (topics[0]?.partitions ?? 1);
+  const rate = 120 * (topics[0]?.partitions ?? 1);
   return {
     rates: [rate],
-    producers: [1],
+    producers: [2],
     thresholds: [
       ["linger.ms", 1_000],
       ["batch.size", 100_000],

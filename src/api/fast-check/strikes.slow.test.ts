@@ -33,14 +33,14 @@ function check(name, faults, seed, numRuns) {
 describe("a property with a variant", { timeout: 120_000 }, () => {
   test("refutes it with a failure of the leader that the plan did not have", () => {
     const plans = faultPlans({ mixed: true });
-    const details = check("ignore-100-behind", plans, 14, 1);
-    expect(fc.defaultReportMessage(details)).toMatch(/^VIOLATED /m);
+    const details = check("ignore-100-behind", plans, 38, 1);
+    expect(fc.defaultReportMessage(details)).toMatch(/^VIOLATED .* lost/m);
     // Only the user knows which plans a generator of their own allows.
     expect(
       check(
         "ignore-100-behind",
         plans.map((plan) => plan),
-        14,
+        38,
         1,
       ).failed,
     ).toBe(false);
