@@ -211,6 +211,29 @@ test("each broker keeps its ID, its rack and its own settings", () => {
   fc.assert(keeps, { numRuns: sized(8, 200) });
 });
 
+test.each([
+  ["log.flush.interval.messages", 1],
+  ["controlled.shutdown.enable", false],
+  ["unclean.leader.election.enable", true],
+  ["replica.lag.time.max.ms", 5000],
+])("a broker whose file leaves out %s has Kafka's default", (setting, value) => {
+  const source = findScenario("shop.yaml", io.cwd);
+  const valuesWith = (ids) => {
+    const files = [1, 2, 3].map((id) => [
+      `server-${id}.properties`,
+      `broker.id=${id}\nzookeeper.connect=zk:2181\n${ids.includes(id) ? `${setting}=${value}\n` : ""}`,
+    ]);
+    deploy(Object.fromEntries(files));
+    const { overrides } = readRequest({ config: ["deploy"] }, io, [source]);
+    const { scenario } = prepare({ source, overrides }).scenarioFor("1");
+    return brokerConfigs(scenario).map((config) => config[setting]);
+  };
+  const [usual] = valuesWith([]);
+  expect(usual).not.toBe(value);
+  for (const ids of [[2], [1, 3], [1, 2, 3]])
+    expect(valuesWith(ids)).toEqual([1, 2, 3].map((id) => (ids.includes(id) ? value : usual)));
+});
+
 test("a scenario's rack takes no member of the quorum with it in an audit", async () => {
   folder.write(
     "racks.yaml",

@@ -52,7 +52,7 @@ function deploymentOf(readings: readonly Reading[], hasBrokers: boolean): Deploy
  * `keepsDiffering`, the caller gives each broker its own value, so nothing is overridden.
  */
 function agreed(
-  overrides: readonly Override[],
+  { overrides, pools: nodes }: Nodes,
   readings: readonly Reading[],
   keepsDiffering: boolean,
   remarks: Remarks,
@@ -62,7 +62,12 @@ function agreed(
   );
   const isOfBroker = ({ from = "", key, isDefault }: Override): boolean =>
     ofBrokers.includes(from) && key.startsWith("cluster.config.") && !isDefault;
-  const winners = [...groupBy(overrides.filter(isOfBroker), ({ key }) => key)].map(([key, own]) => {
+  // Otherwise, several files may be layers of one broker's settings.
+  const areSeparate = ofBrokers.every((file) =>
+    nodes.some(({ from, id }) => from === file && id !== undefined),
+  );
+  const byKey = groupBy(overrides.filter(isOfBroker), ({ key }) => key);
+  const winners = [...byKey].flatMap(([key, own]) => {
     const setting = key.replace("cluster.config.", "");
     const winner = prevailing(
       setting,
@@ -77,6 +82,8 @@ function agreed(
       return { key, value: "1", from: lacking[0], name: "Kafka's default" };
     }
     if (lacking.length > 0 && setting !== "log.dirs") {
+      // The factors shape the topics of all brokers. Any other value stays with the brokers that have it.
+      if (keepsDiffering && areSeparate && !setting.endsWith("replication.factor")) return [];
       const from = lacking.join(", ");
       const text = `${setting}=${winner.value} is not set in ${from}, but applies to all nodes in this audit`;
       if (BROKER_SETTINGS.keys.includes(key))
@@ -85,9 +92,9 @@ function agreed(
     }
     return winner;
   });
-  const isOutvoted = ({ key, value }: Override): boolean =>
-    !key.endsWith("log.dirs") && winners.some((one) => one.key === key && one.value !== value);
-  const differing = overrides.filter(isOfBroker).filter(isOutvoted);
+  const isShared = ({ key, value }: Override): boolean =>
+    key.endsWith("log.dirs") || winners.some((one) => one.key === key && one.value === value);
+  const differing = overrides.filter((one) => isOfBroker(one) && !isShared(one));
   const moved = [...winners, ...(keepsDiffering ? differing : [])];
   const settled = [...overrides.filter((one) => !moved.includes(one)), ...winners];
   warnOfDisagreements(settled, remarks);
@@ -148,7 +155,7 @@ export function partsOf(
   const ofBrokers = nodes.overrides.filter((override) => !ofEnsemble.includes(override));
   const deployment = deploymentOf(readings, ofBrokers.length + nodes.pools.length > 0);
   const { settled: ofCluster, differing } = agreed(
-    nodes.overrides,
+    nodes,
     readings,
     given.keepsDiffering === true,
     remarks,
