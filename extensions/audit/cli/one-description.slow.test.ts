@@ -234,6 +234,27 @@ test.each([
     expect(valuesWith(ids)).toEqual([1, 2, 3].map((id) => (ids.includes(id) ? value : usual)));
 });
 
+test.each(["log.flush.interval.messages=1", "replica.lag.time.max.ms=5000"])(
+  "%s in one broker's file is in doubt wherever all brokers get it",
+  async (line) => {
+    const deployWith = (identityOf) => {
+      const files = [1, 2, 3].map((id) => [
+        `server-${id}.properties`,
+        `${identityOf(id)}zookeeper.connect=zk:2181\n${id === 2 ? line : ""}\n`,
+      ]);
+      return deploy(Object.fromEntries(files));
+    };
+    const { guesses } = await auditOf(
+      null,
+      deployWith((id) => `broker.id=${id}\n`),
+    );
+    expect(guesses.map(({ reason }) => reason).join()).toContain(line);
+    const config = deployWith(() => "");
+    const { notes } = readRequest({ config }, io, [findScenario("shop.yaml", io.cwd)]);
+    expect(notes.find(({ warning }) => warning?.includes(line))).toHaveProperty("remedy");
+  },
+);
+
 test("a scenario's rack takes no member of the quorum with it in an audit", async () => {
   folder.write(
     "racks.yaml",

@@ -256,7 +256,7 @@ test.each(["112", "321"])("running brokers are said to keep their min ISR of %s"
   const system = systemIn({ "c.json": snapshotOf("", [topicOf("t", "123")], { brokers }) });
   expect(system.brokers.map(({ minIsr = 1 }) => minIsr).join("")).toBe(minima);
   expect(JSON.stringify(system.notes)).toContain("each broker's own value");
-  expect(JSON.stringify(system.notes)).not.toContain("applies to all nodes");
+  expect(JSON.stringify(system.notes)).not.toMatch(/applies to all nodes|applied to all brokers/);
 });
 
 test.each(["KafkaConnector", "KafkaMirrorMaker2"])(

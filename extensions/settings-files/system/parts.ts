@@ -62,10 +62,9 @@ function agreed(
   );
   const isOfBroker = ({ from = "", key, isDefault }: Override): boolean =>
     ofBrokers.includes(from) && key.startsWith("cluster.config.") && !isDefault;
-  // Otherwise, several files may be layers of one broker's settings.
-  const areSeparate = ofBrokers.every((file) =>
-    nodes.some(({ from, id }) => from === file && id !== undefined),
-  );
+  // Files with the same ID are layers of one broker's settings, and files without one may be.
+  const areSeparate = ofBrokers.every((file) => nodes.some(({ from }) => from === file));
+  const keepsOwn = keepsDiffering && areSeparate && nodes.every(({ id }) => id !== undefined);
   const byKey = groupBy(overrides.filter(isOfBroker), ({ key }) => key);
   const winners = [...byKey].flatMap(([key, own]) => {
     const setting = key.replace("cluster.config.", "");
@@ -83,10 +82,10 @@ function agreed(
     }
     if (lacking.length > 0 && setting !== "log.dirs") {
       // The factors shape the topics of all brokers. Any other value stays with the brokers that have it.
-      if (keepsDiffering && areSeparate && !setting.endsWith("replication.factor")) return [];
+      if (keepsOwn && !setting.endsWith("replication.factor")) return [];
       const from = lacking.join(", ");
-      const text = `${setting}=${winner.value} is not set in ${from}, but applies to all nodes in this audit`;
-      if (BROKER_SETTINGS.keys.includes(key))
+      const text = `${setting}=${winner.value} is not set in ${from}, but is applied to all brokers`;
+      if (areSeparate || BROKER_SETTINGS.keys.includes(key))
         remarks.doubt(text, `set ${setting} in the file of every broker`, from, false);
       else remarks.warn(text);
     }
