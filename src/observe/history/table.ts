@@ -338,6 +338,14 @@ export class HistoryTable implements Iterable<Op> {
     return extras === undefined ? op : { ...op, ...extras };
   }
 
+  /** The ops of one instant. Unlike `list`, this makes no objects of the others. */
+  opsAt(time: number): Op[] {
+    const ops: Op[] = [];
+    for (let position = 0; position < this.length; position++)
+      if (this.time[position] === time) ops.push(this.at(position));
+    return ops;
+  }
+
   #microOps(position: number): MicroOp[] {
     const shape = (this.#codes[position] as number) >> 6;
     const from = this.rowStart(position);
