@@ -80,7 +80,10 @@ function respond(request: SimulationRequest): SimulationResponse {
     return { id, difference };
   }
   const { tool, overrides, source } = input;
-  const known = request.ask === "window" ? { window: request.limits, known: request.focus } : {};
+  const known =
+    request.ask === "window"
+      ? { window: request.limits, known: { focus: request.focus, moments: [] } }
+      : {};
   return { id, recording: recordTrial({ trial, tool, overrides, source, commands: [], ...known }) };
 }
 

@@ -14,7 +14,7 @@ function record(text: string) {
     tool: { version: "0", build: "0" },
     overrides: [],
     commands: [],
-    known: { at: 0, description: "" },
+    known: { focus: { at: 0, description: "" }, moments: [] },
   });
 }
 
