@@ -2,6 +2,7 @@
  * All topic settings of Kafka 3.9, with their types and valid values. Settings that the model does
  * not use are still stored and described, so their defaults are here too.
  */
+import { getOrCreate } from "../../util/maps.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS, type TopicConfigKey, type TopicOverrides } from "./config.ts";
 
 /** The values are the type ids in DescribeConfigs. */
@@ -167,18 +168,24 @@ export function listOf(value: string): string[] {
 
 /** A parsed list of throttled replicas. That of a large plan has thousands, and each fetch consults it. */
 export class ThrottledReplicas {
-  readonly #items = new Set<string>();
+  /** By broker, its listed partitions. */
+  readonly #partitions = new Map<number, Set<number>>();
+  #hasAll = false;
 
   constructor(list: string) {
     this.add(list);
   }
 
   add(list: string): void {
-    for (const item of listOf(list)) this.#items.add(item);
+    for (const item of listOf(list)) {
+      const [, partition, broker] = /^(\d+):(\d+)$/.exec(item) ?? [];
+      if (item === "*") this.#hasAll = true;
+      else if (broker !== undefined)
+        getOrCreate(this.#partitions, Number(broker), () => new Set()).add(Number(partition));
+    }
   }
 
   has(partition: number, broker: number): boolean {
-    const items = this.#items;
-    return items.size > 0 && (items.has("*") || items.has(`${partition}:${broker}`));
+    return this.#hasAll || this.#partitions.get(broker)?.has(partition) === true;
   }
 }

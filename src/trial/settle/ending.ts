@@ -3,7 +3,7 @@
 import { THROTTLED } from "../../checks/causes/replication/throttled.ts";
 import type { Finding } from "../../checks/finding.ts";
 import { convergence, every, notConverged, Stalls } from "../../cluster/convergence.ts";
-import type { Pending } from "../../cluster/liveness.ts";
+import type { LogEnds, Pending } from "../../cluster/liveness.ts";
 import { hasFollowerAhead, pendingMetadata, pendingServers } from "../../cluster/liveness.ts";
 import { effectsOf } from "../../faults/plan.ts";
 import type { ClusterSettled } from "../../model/kafka/duty-steps.ts";
@@ -183,13 +183,30 @@ export class Ending {
     if (reporter.stopped) return false;
     reporter.coverage.evaluated("Convergence");
     this.#hasConverged = missed === null;
-    this.#isServing = missed === null || this.#isOnlyThrottled(missed, new Set(), stalls);
+    this.#isServing = missed === null || this.#isOnlyThrottled(missed, stalls);
     return this.#hasConverged;
   }
 
   /** Reports a stall. A throttle excuses only its own partition, so the others must still converge. */
-  #isOnlyThrottled(missed: Finding, throttled: Set<PartitionView>, stalls: Stalls): boolean {
-    const { world, view, cluster, liveness, scenario, reporter } = this.#parts;
+  #isOnlyThrottled(first: Finding, stalls: Stalls): boolean {
+    const throttled = new Set<PartitionView>();
+    let missed: Finding | null = first;
+    while (missed !== null) {
+      const partition = this.#reportAsThrottled(missed, throttled, stalls);
+      if (partition === null) return false;
+      throttled.add(partition);
+      missed = this.#stallBesides(throttled);
+    }
+    return true;
+  }
+
+  /** Reports the stall in any case, and returns its partition if only a throttle holds that back. */
+  #reportAsThrottled(
+    missed: Finding,
+    throttled: ReadonlySet<PartitionView>,
+    stalls: Stalls,
+  ): PartitionView | null {
+    const { world, view, cluster, scenario } = this.#parts;
     const finding = this.#parts.withStallCause(missed);
     const { topic, partition } = finding;
     const waiver = cluster.waivers?.outside(finding)?.waiver;
@@ -200,19 +217,23 @@ export class Ending {
     else this.#reportBlocked(backlog, finding);
     if (stalled === null && waiver !== undefined)
       this.#reportOtherStalls(stalls.besides(finding, throttled));
-    if (stalled === null || backlog !== null) return false;
-    throttled.add(stalled);
-    const ends = liveness.logEnds();
-    const pending = (): Pending | null => pendingMetadata(world.nodes, view, ends, throttled);
+    return backlog === null ? stalled : null;
+  }
+
+  #stallBesides(throttled: ReadonlySet<PartitionView>): Finding | null {
+    const { world, view, liveness, scenario, reporter } = this.#parts;
+    let ends: LogEnds | undefined;
+    const pending = (): Pending | null =>
+      reporter.stopped ? null : pendingMetadata(world.nodes, view, ends, throttled);
+    let next = pending();
     // A commit may happen to be in flight.
-    const isDecided = (): boolean => reporter.stopped || pending()?.detail !== "uncommitted";
-    if (!isDecided())
+    if (next?.detail === "uncommitted") {
+      ends = liveness.logEnds();
+      const isDecided = (): boolean => pending()?.detail !== "uncommitted";
       world.runUntilCondition(every(20, isDecided), world.now + longestWait(scenario));
-    const next = reporter.stopped ? null : pending();
-    return (
-      next === null ||
-      this.#isOnlyThrottled(notConverged(next, world.now, scenario.converge), throttled, stalls)
-    );
+      next = pending();
+    }
+    return next && notConverged(next, world.now, scenario.converge);
   }
 
   /** A waiver may not reach the other stalls. Reports each new cause, up to the first stall without one. */

@@ -243,10 +243,17 @@ function explain(stall: Stall, at: Micros, circumstances: Circumstances): Explan
   };
 }
 
-/** Describes what blocks writes with acks=all to a partition right now, or returns null if nothing does. */
-export function blockedWrites(partition: string, recorded: Recorded, now: Micros): string | null {
+/** Describes what blocks writes with acks=all to the first of these partitions that is blocked right now. */
+export function blockedWrites(
+  partitions: readonly string[],
+  recorded: Recorded,
+  now: Micros,
+): string | null {
   recorded.watch.stalls.flush(now + 1);
   const state = new PastState(recorded, now, now);
-  const chain = unwritable(state, partition, null);
-  return chain?.root == null ? null : formatChain(`writes to ${partition}`, chain);
+  for (const partition of partitions) {
+    const chain = unwritable(state, partition, null);
+    if (chain?.root != null) return formatChain(`writes to ${partition}`, chain);
+  }
+  return null;
 }

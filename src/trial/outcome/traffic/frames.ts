@@ -77,9 +77,15 @@ export function firstError(frame: ResponseFrame): number {
   }
 }
 
+/** The outage of each partition asks about the same requests. */
+const PARTITIONS = new WeakMap<object, readonly string[]>();
+
 /** Returns the names of the partitions that a request lists. */
-export function partitionsIn({ body }: RequestFrame): string[] {
+export function partitionsIn({ body }: RequestFrame): readonly string[] {
+  const known = PARTITIONS.get(body);
+  if (known !== undefined) return known;
   const names: string[] = [];
+  PARTITIONS.set(body, names);
   visit(body as Part, null, (part, topic) => {
     for (const index of part.partitionIndexes ?? [indexOf(part)])
       if (index !== undefined) names.push(`${topic}-${index}`);
