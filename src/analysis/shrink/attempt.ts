@@ -59,6 +59,10 @@ export interface Attempted {
   readonly events: number;
 }
 
+export interface Finished extends Pick<Outcome, "trial" | "placement"> {
+  readonly result: TrialResult;
+}
+
 interface Input {
   readonly scenario: ResolvedScenario;
   readonly seed: string;
@@ -110,6 +114,17 @@ export function attemptInput(
   });
   const result = trial.run();
   ended = true;
+  return judged({ trial, result, placement }, options, first);
+}
+
+/** `first` is the finding at which the trial stopped, if the target does not need all of it. */
+export function judged(
+  { trial, result, placement }: Finished,
+  options: AttemptOptions,
+  first?: PublicFinding,
+): Attempted {
+  const { target } = options;
+  const isWhole = needsWholeTrial(target);
   const sought = options.sought ?? soughtByTarget(target, result);
   const atEnd = sought && isWhole ? findAtEnd(sought, target, result) : undefined;
   const finding = isWhole ? atEnd && labeled(atEnd, target) : first;

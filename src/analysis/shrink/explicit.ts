@@ -12,6 +12,8 @@ import type { ClientProcesses } from "../../workloads/history-recorder.ts";
 import type { Outcome } from "./attempt.ts";
 import type { Case, Producer, Send, Topic } from "./case.ts";
 
+type Sent = Pick<Outcome, "trial" | "loadFrom">;
+
 /** Returns the faults injected before the trial ended, with times relative to the start of the load. */
 export function explicitFaults({ trial, endedAt, loadFrom }: Outcome): Fault[] {
   const faults: Fault[] = [];
@@ -42,7 +44,7 @@ export function caseOf(outcome: Outcome): Case {
  * are unchanged. So are those with a template for keys or values: an explicit record would lose the ID
  * that both share, and an application's check would then fail for that reason.
  */
-export function withExplicitSends(from: Case, outcome: Outcome): Case {
+export function withExplicitSends(from: Case, outcome: Sent): Case {
   const byProducer = sendsByProducer(outcome);
   const producers: Producer[] = [];
   let number = 0;
@@ -59,7 +61,7 @@ export function withExplicitSends(from: Case, outcome: Outcome): Case {
   return { ...from, scenario: { ...from.scenario, producers } };
 }
 
-function sendsByProducer({ trial, loadFrom }: Outcome): Map<number, Send[]> {
+function sendsByProducer({ trial, loadFrom }: Sent): Map<number, Send[]> {
   const sends = new Map<number, Send[]>();
   const { scenario, recorder } = trial;
   const producers = scenario.producers

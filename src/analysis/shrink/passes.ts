@@ -31,15 +31,18 @@ import {
   waitLess,
 } from "./times.ts";
 import { READABLE_PLAN } from "./timings.ts";
-import { cutTopology } from "./topology.ts";
+import { cutTopology, withOnlyPartitionOf } from "./topology.ts";
 
 /** Maximum rounds through all passes. A round with no change ends the loop. */
 const ROUNDS = 4;
 /** The number of additional seeds to try for a small case. */
 const OTHERS = 3;
+/** From this size on, the load decides what a trial costs. */
+const MANY_OPERATIONS = 10_000;
 
 export function* shrinkPasses(best: Best, keeps: KeptSettings): Search {
   yield* cutSteps(best);
+  yield* leapToPartition(best);
   yield* makeExplicit(best, OTHERS);
   yield* cutLoad(best);
   yield* findDuringLoad(best);
@@ -81,6 +84,17 @@ export function* shrinkPasses(best: Best, keeps: KeptSettings): Search {
   // Try removing each fault individually, so every remaining fault is necessary.
   yield* cutFaults(best, OTHERS);
   return true;
+}
+
+/** The usual steps would each rerun a large trial with its whole load before they get to its partitions. */
+function* leapToPartition({ case: from, outcome }: Best): Search {
+  if (outcome.operations < MANY_OPERATIONS) return false;
+  const explicit = withExplicitSends(
+    withExplicitReplicas(withSingleConsumers(from), outcome),
+    outcome,
+  );
+  const focused = withOnlyPartitionOf(outcome.finding, explicit);
+  return focused !== null && (yield* tryCase(focused));
 }
 
 /** Makes random choices explicit. A step that fails now may succeed once the case is smaller. */

@@ -22,6 +22,8 @@ import {
   type AttemptOptions,
   attemptCase,
   attemptInput,
+  type Finished,
+  judged,
   type Outcome,
 } from "./attempt.ts";
 import { type Case, digestOf, withFaults } from "./case.ts";
@@ -181,8 +183,15 @@ export class Shrinker {
   /** The next case to try, or null when the search has finished. */
   #next: Case | null;
 
-  /** Runs the original trial. Throws NotReproduced if it does not produce the finding. */
-  constructor(request: ShrinkRequest, extensions: readonly TrialExtension[] = []) {
+  /**
+   * Runs the original trial, unless the caller has it and the target needs all of it. Throws NotReproduced if
+   * it does not produce the finding.
+   */
+  constructor(
+    request: ShrinkRequest,
+    extensions: readonly TrialExtension[] = [],
+    original?: Finished,
+  ) {
     this.#request = request;
     this.#backend = { extensions, ...request.backend };
     const { target, variant, seed, keepSettings } = request;
@@ -193,7 +202,10 @@ export class Shrinker {
       lastPhase: "final reads",
       maxEvents: 50_000_000,
     };
-    const { outcome, events } = attemptInput(request, options);
+    const { outcome, events } =
+      original && needsWholeTrial(target)
+        ? judged(original, options)
+        : attemptInput(request, options);
     if (outcome === null) throw new NotReproduced(target, seed);
     this.#attempts = 1;
     this.#events = events;

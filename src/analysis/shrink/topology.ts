@@ -2,6 +2,7 @@
  * Removes nodes, topics, partitions and replicas. The remaining ones are renumbered without gaps,
  * and faults and records are updated to match.
  */
+import type { PublicFinding } from "../../checks/finding.ts";
 import type { Fault } from "../../faults/plan.ts";
 import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
@@ -37,15 +38,18 @@ export function* cutTopology(best: Best, others: number): Search {
   return changed;
 }
 
-/** Keeps only the partition named in the finding. */
 function* focusPartition(best: Best, others: number): Search {
-  const { topic, partition } = best.outcome.finding;
-  if (topic === undefined || partition === undefined) return false;
-  const { topics, apps } = best.case.scenario;
-  if (apps.length > 0 || (topics.length === 1 && topics[0]?.partitions === 1)) return false;
-  if (!topics.some(({ name }) => name === topic)) return false;
-  const focused = keepPartition(keepTopics(best.case, [topic]), topic, partition);
-  return yield* tryCase(focused, others);
+  const focused = withOnlyPartitionOf(best.outcome.finding, best.case);
+  return focused !== null && (yield* tryCase(focused, others));
+}
+
+/** Returns null if the finding names no partition, or if there is no other that could go. */
+export function withOnlyPartitionOf({ topic, partition }: PublicFinding, from: Case): Case | null {
+  if (topic === undefined || partition === undefined) return null;
+  const { topics, apps } = from.scenario;
+  if (apps.length > 0 || (topics.length === 1 && topics[0]?.partitions === 1)) return null;
+  if (!topics.some(({ name }) => name === topic)) return null;
+  return keepPartition(keepTopics(from, [topic]), topic, partition);
 }
 
 function* cutTopics(best: Best, others: number): Search {

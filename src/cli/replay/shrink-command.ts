@@ -7,6 +7,8 @@ import {
   formatFailureFile,
 } from "../../analysis/replay/failure-file.ts";
 import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
+import type { Finished } from "../../analysis/shrink/attempt.ts";
+import { watchPlacement } from "../../analysis/shrink/placement.ts";
 import { regressionText } from "../../analysis/shrink/regression.ts";
 import {
   NotReproduced,
@@ -36,7 +38,7 @@ import { unmetDemands } from "../../trial/failure/requirements.ts";
 import { decide } from "../../trial/gate/decide.ts";
 import { failedDemand } from "../../trial/gate/question.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { runTrial } from "../../trial/trial.ts";
+import { runTrial, type Trial } from "../../trial/trial.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
 import { closeUpEvents, storyLines } from "../../ui/report/terminal/narrative.ts";
@@ -101,12 +103,12 @@ export async function shrinkCommandLine(
   // A finding that the user names need not be the recorded failure.
   if ("why" in recurrence && (options.check ?? options.clause) === undefined)
     return printNoAnswer(`${argument}: ${recurrence.why}`, options, io);
-  const { input, choice, kafka } = await readInput(argument, file, options, io);
+  const began = io.now();
+  const { input, choice, kafka, original } = await readInput(argument, file, options, io);
   if (typeof choice === "string") return printNoAnswer(`${argument}: ${choice}`, options, io);
   const { target, keepSettings, note, scope } = choice;
   if (scope !== undefined) say([field("Limits", scope), ""]);
   if (note !== undefined) say([field("Property", note), ""]);
-  const began = io.now();
   let shrinker: Shrinker;
   try {
     shrinker = new Shrinker(
@@ -117,6 +119,7 @@ export async function shrinkCommandLine(
         isUnsupported: (error) => error instanceof CannotRunKafka,
       },
       io.extensions,
+      original,
     );
   } catch (error) {
     if (!(error instanceof NotReproduced)) throw error;
@@ -164,6 +167,8 @@ async function readInput(
   readonly input: Input;
   readonly choice: Choice | string;
   readonly kafka: RealKafka | null;
+  /** Set if the trial had to run before its target was known. */
+  readonly original: Finished | undefined;
 }> {
   const { trial, backend, kafka } =
     file === null
@@ -175,11 +180,25 @@ async function readInput(
   const { scenario, seed, variant } = trial;
   const input = { scenario, seed, variant, plan: file?.plan ?? null };
   const isNamed = (options.check ?? options.clause) !== undefined;
-  const choice = chooseTarget(options, file, () =>
-    readFailure({ ...input, ...backend }, isNamed ? withoutProperty(file) : file, argument, io),
-  );
+  let original: Finished | undefined;
+  const choice = chooseTarget(options, file, () => {
+    let started: Omit<Finished, "result"> | undefined;
+    const onWorld = (one: Trial): void => {
+      started ??= { trial: one, placement: watchPlacement(one.view) };
+    };
+    const named = isNamed ? withoutProperty(file) : file;
+    const failure = readFailure({ ...input, ...backend, onWorld }, named, argument, io);
+    // A property's own parts were not in that run.
+    if (named?.property === undefined) original = started && { ...started, result: failure.result };
+    return failure;
+  });
   const own = typeof choice === "string" ? undefined : choice.own;
-  return { input: { ...input, backend: { ...backend, ...(own && { own }) } }, choice, kafka };
+  return {
+    input: { ...input, backend: { ...backend, ...(own && { own }) } },
+    choice,
+    kafka,
+    original,
+  };
 }
 
 /** A scenario file with the best result so far, which remains if the command is ended. */
