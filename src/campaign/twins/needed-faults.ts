@@ -30,16 +30,18 @@ export interface NeededFaults {
 /** More alternatives than this would not help a reader. */
 const MOST_SETS = 3;
 
+/** `cheap` looks for the sets that are enough. That a fault is needed is always shown on `base`. */
 export async function findNeededFaults(
   runner: Runner,
   base: Arm,
+  cheap: Arm,
   disturbances: readonly Disturbance[],
   found: NeededFaults,
 ): Promise<void> {
   const all = disturbances.map((_, i) => i);
-  const armOf = (kept: readonly number[], from: number = base.from): Arm => {
+  const armOf = (kept: readonly number[], { twin, from }: Arm = cheap): Arm => {
     const chosen = disturbances.filter((_, i) => kept.includes(i));
-    return { twin: { ...base.twin, scenario: withDisturbances(base.twin.scenario, chosen) }, from };
+    return { twin: { ...twin, scenario: withDisturbances(twin.scenario, chosen) }, from };
   };
   const usual = await countHarm(runner, base);
   // A rare harm can only be followed in the trial's own timing.
@@ -60,7 +62,8 @@ export async function findNeededFaults(
     const others = all.filter((other) => other !== fault);
     // If both arms share everything before the fault, it still hits the state that it hit in the trial.
     const from = isRare ? (disturbances[fault] as Disturbance).at : base.from;
-    const comparison = await compareArms(runner, armOf(all, from), armOf(others, from));
+    const whole = { ...base, from };
+    const comparison = await compareArms(runner, armOf(all, whole), armOf(others, whole));
     if (found.enough.every(({ faults }) => faults.includes(fault))) await addSet(others);
     const isAvoidable = found.enough.some(({ faults }) => !faults.includes(fault));
     found.leftOut.push({ fault, ...roleIn(comparison, isAvoidable) });

@@ -61,7 +61,7 @@ const OF_TRIALS: Labels = {
   steps: "Each step of a migration or an upgrade, with its duration and what the clients noticed.",
   "must edit": "The settings that you have to change for the migration or the upgrade to work.",
   limits:
-    "The scope of a pass: what a rollout did not rehearse, and what was not covered or was tolerated in your services.",
+    "The scope of a pass: what a rollout did not rehearse, and what was not covered or was tolerated in your services. With --why, the partitions to which some reruns were limited.",
   "failed sends":
     "Sends that were not acknowledged. A rejected record was not stored; one with an unknown result may have been.",
   lag: "The most records that a consumer or group had yet to poll, of those acknowledged during the load, and when it was down to 5% of that. This can be less than the lag behind a group's committed offset.",
