@@ -311,3 +311,20 @@ test.each([
     );
   },
 );
+
+test("a large load is cut down for most reruns, and gives the same answers", async () => {
+  const found = await why({
+    duration: "8s",
+    topics: [{ name: "orders", replicas: [[1, 2, 3], ...Array(7).fill([2, 3, 1])] }],
+    producers: [{ rate: 260, keys: 0, config: { acks: 1, "linger.ms": 50 } }],
+    faults: [
+      { pause: "b3", at: "200ms", for: "50ms" },
+      { partition: "b1", peers: "brokers", at: "1s", for: "1s" },
+      { kill: "b1", at: "1500ms", for: "5s" },
+    ],
+  });
+  expect(found.onlyPartitions).toEqual(["orders-0"]);
+  expect(roles(found)).toEqual({ 1: "needed", 2: "needed" });
+  expect(found.curves[1].jumps).toHaveLength(1);
+  expect(cures(found)).toContain("acks");
+});

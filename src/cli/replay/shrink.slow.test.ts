@@ -177,3 +177,25 @@ describe("shrink", () => {
     expect({ code, err }).toEqual({ code: 64, err: message });
   });
 });
+
+test("a large trial runs with its whole load only once", async () => {
+  const scenario = `timeouts: fast
+duration: 6s
+topics: [{ name: orders, partitions: 40 }]
+producers: [{ rate: 2000, keys: 0, config: { acks: 1, linger.ms: 20 } }]
+faults:
+  - { partition: leader(orders-0), peers: brokers, at: 4s, for: 1s }
+  - { kill: leader(orders-0), at: 4500ms, for: 5s }
+`;
+  folder.write("large.yaml", scenario);
+  const reruns = [];
+  const planTrial = ({ scenario: resolved }) => {
+    reruns.push(resolved.scenario.topics);
+    return { join: () => ({ participants: () => [] }) };
+  };
+  folder.extensions = [{ planTrial }];
+  const { code } = await folder.trial("shrink", "large.yaml", "--seed", "1");
+  folder.extensions = [];
+  expect(code).toBe(0);
+  expect(reruns.filter(([{ partitions }]) => partitions === 40)).toHaveLength(1);
+}, 120_000);
