@@ -29,7 +29,7 @@ import { type ClientFactory, MODEL_CLIENTS, type WorkloadConsumer } from "./clie
 import { WORKLOAD_CONSUMER } from "./consume.ts";
 import { type HistoryRecorder, type MemberWait, partitionName } from "./history-recorder.ts";
 import { PolledRecords } from "./polled-records.ts";
-import { Positions } from "./positions.ts";
+import { type ExistingReads, Positions } from "./positions.ts";
 import type { Processing } from "./processing.ts";
 import type { ReaderProgress } from "./reader-progress.ts";
 
@@ -73,6 +73,7 @@ export interface GroupConsumeOptions {
   readonly control: { stopped: boolean };
   /** The load stops before the members do. */
   readonly load: { readonly stopped: boolean };
+  readonly existing?: ExistingReads | undefined;
 }
 
 type Polled = ConsumerRecord<string | null, string | null>;
@@ -112,7 +113,7 @@ class MemberProcess {
     this.#options = options;
     this.#process = options.firstProcess + context.incarnation - 1;
     this.#polled = new PolledRecords(options.recorder, this.#process, false);
-    this.#positions = new Positions(options.recorder, this.#process);
+    this.#positions = new Positions(options.recorder, this.#process, options.existing);
     this.#consumer = this.#create();
     options.readers.working.delete(options.name);
   }
@@ -139,6 +140,7 @@ class MemberProcess {
       keyDeserializer: anyDeserializer,
       valueDeserializer: anyDeserializer,
       replaced: options.replaced,
+      startOffset: options.existing?.startOffset,
     });
   }
 
@@ -262,15 +264,17 @@ class MemberProcess {
       isPolling = false;
       records = polled.length;
       if (records === 0) {
-        this.#positions.record(consumer, this.#context.kernel.now, readers.onRound !== null);
-        if (commit !== "auto" && readers.shouldCommitAgain(reader, name))
+        const { now } = this.#context.kernel;
+        const hasPassed = this.#positions.record(consumer, now, readers.onRound !== null);
+        const isDue = hasPassed && commit !== "never";
+        if (commit !== "auto" && (readers.shouldCommitAgain(reader, name) || isDue))
           yield* consumer.commitSync();
       } else {
         this.#polled.record(polled, this.#began, this.#context.kernel.now);
         if (commit === "before") yield* consumer.commitSync();
         yield* this.#work(polled);
-        if (readers.onRound !== null)
-          this.#positions.record(consumer, this.#context.kernel.now, true);
+        if (readers.onRound !== null || this.#positions.isInExisting)
+          this.#positions.record(consumer, this.#context.kernel.now, readers.onRound !== null);
         const commits = readers.commitsOf(reader);
         const isUnproven = !commits.hasSucceeded || readers.onRound !== null;
         commits.isDue ||= commit === "async" || (commit === "auto" && isUnproven);

@@ -15,7 +15,7 @@ import { type Flow, type ProcessContext, type ProcessFactory, SECOND } from "../
 import { type ClientFactory, MODEL_CLIENTS, type WorkloadConsumer } from "./client-factory.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
 import { PolledRecords } from "./polled-records.ts";
-import { Positions } from "./positions.ts";
+import { type ExistingReads, Positions } from "./positions.ts";
 import type { ReaderProgress } from "./reader-progress.ts";
 
 /**
@@ -54,6 +54,7 @@ export interface ConsumeOptions {
   readonly keep?: ConsumerRecord<string | null, string | null>[];
   /** If true, progress also advances past markers and aborted records, which poll never returns. */
   readonly countsHidden?: boolean;
+  readonly existing?: ExistingReads | undefined;
 }
 
 export function consumeWorkload(options: ConsumeOptions): ProcessFactory {
@@ -83,7 +84,7 @@ class ConsumeProcess {
     this.#left = options.partitions;
     this.#process = options.firstProcess + context.incarnation - 1;
     this.#polled = new PolledRecords(options.recorder, this.#process, options.final);
-    this.#positions = new Positions(options.recorder, this.#process);
+    this.#positions = new Positions(options.recorder, this.#process, options.existing);
     this.#consumer = (options.clients ?? MODEL_CLIENTS).consumer({
       context,
       clientId: options.name,
@@ -92,6 +93,7 @@ class ConsumeProcess {
       keyDeserializer: anyDeserializer,
       valueDeserializer: anyDeserializer,
       replaced: options.replaced,
+      startOffset: options.existing?.startOffset,
     });
   }
 
@@ -145,10 +147,11 @@ class ConsumeProcess {
         });
       }
       const isSettling = readers.onRound !== null;
-      if (!final && (polled.length === 0 || isSettling))
+      if (!final && (polled.length === 0 || isSettling || this.#positions.isInExisting))
         this.#positions.record(consumer, now, isSettling);
       readers.onRound?.({ reader, consumer, records: polled.length, error: null });
-      if (this.#options.countsHidden === true) this.#notePositions();
+      if (this.#options.countsHidden === true || (final && this.#options.existing))
+        this.#notePositions();
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;
       this.#polled.failed(error.code, began, this.#context.kernel.now);

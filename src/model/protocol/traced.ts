@@ -4,6 +4,7 @@
  * none of it, and no decision in the model depends on it.
  */
 
+import { chainExisting } from "../../protocol/existing-data.ts";
 import type { Cleaned, RecordBatch } from "../../protocol/records.ts";
 import { finish, mix, mixLong } from "../../sim/index.ts";
 
@@ -29,6 +30,7 @@ export function traced(batch: RecordBatch): TracedBatch {
 
 /** Attaches the batches that compaction removed just before this one. It may list them already. */
 export function behindRemoved(batch: TracedBatch, removed: readonly RecordBatch[]): TracedBatch {
+  if (batch.existing !== undefined) return batch;
   // A batch that was decoded from a file has no trace yet.
   const cleaned: Partial<TracedCleaning> | null = batch.cleaned;
   const offsets = new Set(removed.map(({ baseOffset }) => baseOffset));
@@ -61,5 +63,7 @@ export function chainRemoved(prefix: number, removed: readonly RecordBatch[]): n
 }
 
 function chain(prefix: number, batch: RecordBatch): number {
+  if (batch.existing !== undefined)
+    return chainExisting(prefix, batch.baseOffset, batch.baseOffset + batch.lastOffsetDelta + 1);
   return finish(mix(mix(mixLong(prefix, batch.baseOffset), batch.partitionLeaderEpoch), batch.crc));
 }

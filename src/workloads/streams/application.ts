@@ -20,6 +20,7 @@ import {
 } from "../../model/clients/api.ts";
 import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.ts";
 import { createConsumer } from "../../model/clients/consumer/consumer.ts";
+import type { StartOffset } from "../../model/clients/consumer/position-keeper.ts";
 import { ClientErrorCode } from "../../model/clients/errors.ts";
 import { observe } from "../../model/clients/observe.ts";
 import { partitionForKey } from "../../model/clients/producer/partitioners.ts";
@@ -50,6 +51,7 @@ export interface StreamOptions {
   readonly name: string;
   readonly group: string;
   readonly from: string;
+  readonly startOffset?: StartOffset | undefined;
   readonly to: { readonly name: string; readonly partitions: number };
   /** Null for a stateless application that maps each record to one result. */
   readonly count: (Windows & { readonly changelog: string }) | null;
@@ -184,6 +186,7 @@ class Member {
       keyDeserializer: stringDeserializer,
       valueDeserializer: stringDeserializer,
       replaced,
+      startOffset: this.#options.startOffset,
     });
   }
 

@@ -2,6 +2,7 @@
  * Extends a waived loss to its effects on clients: missing records, reused offsets, and retries
  * that the new log does not recognize. A loss that is not waived has no such effect.
  */
+import { identityOf } from "../../../protocol/records.ts";
 import type {
   Context,
   Loss,
@@ -11,7 +12,7 @@ import type {
   Shortening,
   Waiver,
 } from "../cause.ts";
-import { endOf, GONE, lostValue, REWRITTEN, Signal, time } from "../cause.ts";
+import { endOf, GONE, REWRITTEN, Signal, time } from "../cause.ts";
 import { Replicas } from "./replicas.ts";
 
 /** The part of a loss that one waiver covers. */
@@ -112,9 +113,14 @@ export class Losses {
     const { cause, bug } = waiver;
     const { from, to, deposed } = loss;
     const records = new Set<string>();
-    for (let offset = from; offset < to; offset++) {
-      const value = lostValue(loss, offset);
-      if (value !== null) records.add(value);
+    for (const { baseOffset, records: own } of loss.batches) {
+      for (const record of own.slice(
+        Math.max(0, from - baseOffset),
+        Math.max(0, to - baseOffset),
+      )) {
+        const value = identityOf(record);
+        if (value !== null) records.add(value);
+      }
     }
     registry.open(cause, { at, because, bug, partition, records, checks: GONE });
     registry.open(cause, { at, because, bug, partition, records, from, to, checks: REWRITTEN });

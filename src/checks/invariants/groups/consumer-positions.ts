@@ -96,14 +96,16 @@ function watchResets(context: CheckContext, isIntact: IsIntact): void {
   });
   observers.on("RecordsPolled", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
-    const to = resets.get(partition)?.get(o.consumer);
-    if (to === undefined) return;
+    const reset = resets.get(partition)?.get(o.consumer);
+    if (reset === undefined) return;
     forget(o.consumer, o);
+    // Existing data has no records that a poll could return.
+    const to = o.firstOffset > reset ? partition.committed.log.existingUpTo(reset) : reset;
     if (check.holds(o.firstOffset === to)) return;
     const isPlain = partition.committed.log.batchAt(to)?.isTransactional === false;
     const isThere = isPlain && !compacted.has(o.topic) && isIntact(partition, o.firstOffset);
     if (o.firstOffset > to && !isThere) return;
-    const observed = `${o.consumer} was reset to offset ${to} of ${partition.name}, but resumed at ${o.firstOffset}`;
+    const observed = `${o.consumer} was reset to offset ${reset} of ${partition.name}, but resumed at ${o.firstOffset}`;
     check.fail(at, observed, { partition, offset: to, excusedAs: "LogMatching" });
   });
 }

@@ -5,6 +5,7 @@
  * A record stays until a leader takes over without it. The loss is then recorded and the log
  * follows the new leader, so each loss produces one finding.
  */
+import { clipped } from "../../../protocol/existing-data.ts";
 import { identityOf, type RecordBatch } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { BatchArchive } from "../shadow/batch-archive.ts";
@@ -81,15 +82,25 @@ export class CommittedLog {
     }
     if (!leader.sharedBelow(log.end, log)) return false;
     for (let i = leader.indexOf(log.end); i < leader.batches.length; i++) {
-      const batch = leader.batches[i] as RecordBatch;
-      if (batch.baseOffset >= to) break;
+      const whole = leader.batches[i] as RecordBatch;
+      if (whole.baseOffset >= to) break;
+      const batch = clipped(whole, log.end, to);
+      const hash = batch === whole ? leader.hashes[i] : leader.hashAt(endOf(batch));
       // The leader may have deleted the batches in between, so adopt its hashes from here on.
-      if (leader.prefixKnown) log.adopt(batch, leader.hashes[i] as number);
+      if (leader.prefixKnown) log.adopt(batch, hash as number);
       else log.append(batch);
       this.copies.push(copies);
       this.acknowledged.push(false);
     }
     return true;
+  }
+
+  /** Divides the range of existing data that spans `offset`, so that its parts can have different fates. */
+  splitAt(offset: number): void {
+    const index = this.log.splitAt(offset);
+    if (index < 0) return;
+    this.copies.splice(index, 0, this.copies[index] as number);
+    this.acknowledged.splice(index, 0, this.acknowledged[index] as boolean);
   }
 
   /** Moves the first `count` batches into the archive, which must exist. */
@@ -157,6 +168,7 @@ export class CommittedLog {
     if (log.sharedBelow(end, leader)) return [];
     const agreed = log.agreedEnd(leader);
     if (agreed < log.start) this.#unfold();
+    for (const offset of [agreed, who.deletedBelow, who.logStartOffset]) this.splitAt(offset);
     const first = log.indexOf(agreed);
     const batches = log.batches.slice(first);
     const copies = this.copies.slice(first);

@@ -54,7 +54,8 @@ class LogMatching {
       this.#checkPosition(o, partition, replica, at);
       this.#checkEpoch(o, partition, replica, at);
       const { log } = replica;
-      if (!log.prefixKnown || replica.stray) return;
+      // Each follower gets existing data in other ranges. The hash at the next record covers all of them.
+      if (!log.prefixKnown || replica.stray || o.batch.existing !== undefined) return;
       this.#matching.evaluated++;
       const { baseOffset, partitionLeaderEpoch } = o.batch;
       const known = partition.hashOf(baseOffset, partitionLeaderEpoch);

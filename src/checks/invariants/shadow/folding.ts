@@ -16,6 +16,8 @@ export function foldDeleted(partition: PartitionShadow): void {
   const { committed, replicas, deletedBelow } = partition;
   const { log } = committed;
   if (log.batches.length <= FOLDED_AT_ONCE) return;
+  // The archive cannot look into a range of existing data.
+  if (log.batches[0]?.existing !== undefined) return;
   let below = Math.min(deletedBelow, committed.highWatermark);
   for (const replica of replicas) {
     if (replica === undefined || replica.log.end === 0) continue;

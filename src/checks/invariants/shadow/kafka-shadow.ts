@@ -23,6 +23,7 @@ import type { Micros, Observers } from "../../../sim/index.ts";
 import { isDeposed, orphans } from "../admin/orphans.ts";
 import { noteDeleted, noteLogStart } from "../logs/log-starts.ts";
 import { CommittedLog, type Loss } from "../replication/committed-log.ts";
+import { commitExisting, splitExisting } from "./existing-ranges.ts";
 import { foldDeleted } from "./folding.ts";
 import { PartitionShadow, type ReplicaShadow } from "./partition-shadow.ts";
 import { type StateListener, StoredPartitions } from "./stored-partitions.ts";
@@ -143,7 +144,7 @@ export class KafkaShadow {
     const known = log.end;
     const keptEnd = o.unseen?.[0] ? Math.min(known, o.unseen[0].baseOffset) : o.logEndOffset;
     if (keptEnd < known) {
-      const batches = log.batches.slice(log.indexOf(keptEnd));
+      const batches = log.between(keptEnd);
       const compacted = batches.length > 0 && batches.every((batch) => replica.emptied.has(batch));
       const missing = compacted ? "compacted" : "missing on the disk";
       // Recovery truncates at a torn batch that an earlier restart left in place.
@@ -170,7 +171,7 @@ export class KafkaShadow {
     // An empty segment may follow them.
     log.end = o.logEndOffset;
     for (const { from, to, torn } of o.holes ?? []) {
-      const batches = log.batches.slice(log.indexOf(from), log.indexOf(to));
+      const batches = log.between(from, to);
       // Holes of earlier failures are found again at each load, and have no batches left. A truncation
       // can also leave a segment whose last batches compaction has removed.
       if (batches.every((batch) => replica.emptied.isRemoved(batch))) continue;
@@ -180,6 +181,7 @@ export class KafkaShadow {
       replica.shortenings.push(hole);
       log.punch(from, to);
     }
+    if (o.unseen?.[0]?.existing !== undefined) commitExisting(partition, log);
     replica.restoreHighWatermark(o.highWatermark, at);
     replica.differsBelow = -1;
     replica.loadedAt = at;
@@ -267,6 +269,7 @@ export class KafkaShadow {
     const { committed, doomed } = partition;
     // The new leader's log start also passes the committed records that it never had.
     partition.deletedValues.note((doomed ?? committed).log, partition.deletedBelow);
+    splitExisting(partition, replica.log);
     for (const loss of (doomed ?? committed).follow(replica.log, who)) {
       this.#lost(partition, loss);
     }

@@ -9,7 +9,7 @@ import type { Micros } from "../../../sim/index.ts";
 import { DeletedValues } from "../logs/deleted-values.ts";
 import { EmptiedBatches } from "../logs/emptied-batches.ts";
 import { CommittedLog, type Loss } from "../replication/committed-log.ts";
-import { ReplicaLog } from "./replica-log.ts";
+import { endOf, ReplicaLog } from "./replica-log.ts";
 import { SequenceStack } from "./sequence-stack.ts";
 
 /** The committed state of a partition [ZK-30]. `version` is its partition epoch [ZK-31]. */
@@ -190,6 +190,8 @@ export class ReplicaShadow {
 /** True if a failure removed this exact batch. Its offset may have been reused since. */
 export function hasTaken({ batches, from, to }: Shortening, batch: RecordBatch): boolean {
   if (batches === undefined || batch.baseOffset < from || batch.baseOffset >= to) return false;
+  if (batch.existing !== undefined)
+    return batches.some((one) => one.existing !== undefined && endOf(one) > batch.baseOffset);
   return batches.some(
     ({ baseOffset, partitionLeaderEpoch, crc }) =>
       baseOffset === batch.baseOffset &&

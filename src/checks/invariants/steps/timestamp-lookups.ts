@@ -1,6 +1,8 @@
 /** What ListOffsets must return for a timestamp, by a scan of the shadow log [LOG-60]. */
+
 import type { OffsetListed } from "../../../model/kafka/steps.ts";
 import { MAX_TIMESTAMP } from "../../../protocol/constants.ts";
+import { firstOffsetAt, isExisting } from "../../../protocol/existing-data.ts";
 import { failure, type Problem } from "../../problem.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 
@@ -32,8 +34,11 @@ export function lookupProblem(
 }
 
 function firstAtOrAfter({ log, logStartOffset }: ReplicaShadow, least: number): number {
-  for (const { baseOffset, records, timestampType, maxTimestamp } of log.batches) {
+  for (const batch of log.batches) {
+    const { baseOffset, records, timestampType, maxTimestamp } = batch;
     if (maxTimestamp < least) continue;
+    if (isExisting(batch) && baseOffset + batch.lastOffsetDelta >= logStartOffset)
+      return Math.max(firstOffsetAt(batch, least), logStartOffset);
     const index = records.findIndex(
       ({ timestamp }, i) =>
         baseOffset + i >= logStartOffset &&

@@ -38,7 +38,7 @@ import { ConsumerGroupClient } from "./group/consumer-group-client.ts";
 import { GroupClient } from "./group/group-client.ts";
 import { NO_MEMBERSHIP } from "./group/member-state.ts";
 import type { WantedTopics } from "./group/topics.ts";
-import { PositionKeeper } from "./position-keeper.ts";
+import { PositionKeeper, type StartOffset } from "./position-keeper.ts";
 import { type AssignedPartition, Phase, Subscription } from "./subscription.ts";
 
 export interface ConsumerOptions<K, V> {
@@ -50,6 +50,7 @@ export interface ConsumerOptions<K, V> {
   readonly valueDeserializer: Deserializer<V>;
   readonly replaced?: ReplacedInConsumer;
   readonly clientId: string;
+  readonly startOffset?: StartOffset | undefined;
 }
 
 export function createConsumer<K, V>(options: ConsumerOptions<K, V>): Consumer<K, V> {
@@ -99,6 +100,7 @@ class KafkaConsumer<K, V> implements Consumer<K, V>, NetworkUser {
     };
     this.#updater = new MetadataUpdater(this.#network, config, autoCreate, updated, decisions);
     this.#positions = new PositionKeeper(this.#network, this.#updater, config, decisions);
+    this.#positions.startOffset = options.startOffset;
     this.#fetcher = new Fetcher(
       this.#network,
       this.#updater,

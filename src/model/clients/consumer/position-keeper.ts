@@ -23,6 +23,15 @@ import type { ConsumerDecisions } from "./decisions.ts";
 import { type ResetStrategy, resetPolicy, timestampOf } from "./reset-strategy.ts";
 import { type AssignedPartition, Phase } from "./subscription.ts";
 
+/**
+ * Replaces the offset that a reset has found. A trial uses it to start a consumer where it would be if it had
+ * run before the trial.
+ */
+export type StartOffset = (
+  assigned: Pick<AssignedPartition, "topic" | "partition" | "position" | "resetStrategy">,
+  listed: number,
+) => number;
+
 interface Question {
   readonly assigned: AssignedPartition;
   readonly generation: number;
@@ -79,6 +88,7 @@ export class PositionKeeper {
   readonly errors: KafkaClientError[] = [];
   /** While this is set, no position is looked up, and none moves to a leader in new metadata. */
   isSuspended = false;
+  startOffset: StartOffset | undefined;
 
   constructor(
     network: NetworkClient,
@@ -249,13 +259,13 @@ export class PositionKeeper {
     this.errors.push(brokerError(errorCode, `${assigned.topic}-${assigned.partition}`, true));
   }
 
-  #found(question: Question, offset: number): void {
+  #found(question: Question, listed: number): void {
     const { assigned, strategy } = question;
     this.#context.assert(
       assigned.phase === Phase.Resetting,
       "only a pending reset sets a position",
     );
-    if (offset < 0) {
+    if (listed < 0) {
       // No record is that recent. Like Java, retry after the request timeout instead of seeking to
       // the end [CL4-5].
       assigned.retryAt = this.#context.now() + this.#requestTimeout;
@@ -268,6 +278,7 @@ export class PositionKeeper {
       });
       return;
     }
+    const offset = this.startOffset?.(assigned, listed) ?? listed;
     observe(this.#context, {
       kind: "ConsumerReset",
       consumer: this.#clientId,

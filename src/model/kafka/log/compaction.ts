@@ -87,6 +87,12 @@ export function cleanSegments(
   for (const segment of segments) {
     for (let i = 0; i < segment.length; i++) {
       const batch = segment.batch(i);
+      // The keys of existing data are never written again.
+      if (batch.existing !== undefined) {
+        batches.push(batch);
+        end = lastOffset(batch) + 1;
+        continue;
+      }
       const isLast = segment === last && i === segment.length - 1;
       const outcome = batch.baseOffset >= rules.end ? wholeOf(batch) : cleanBatch(batch, rules);
       for (const known of batch.cleaned?.removedBefore ?? []) {

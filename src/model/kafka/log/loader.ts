@@ -31,12 +31,16 @@ export function nothingCheckpointed(): Checkpointed {
   return { highWatermark: 0, recoveryPoint: 0, logStartOffset: 0, logStartHash: 0 };
 }
 
-/** Opens the log or creates an empty one, and emits LogLoaded [LOG-33]. Throws DiskError. */
+/**
+ * Opens the log or creates an empty one, and emits LogLoaded [LOG-33]. `existing` is the data that a new
+ * log has just been given. Throws DiskError.
+ */
 export function loadLog(
   identity: LogIdentity,
   from: Checkpointed,
   clean: boolean,
   isNew = false,
+  existing: TracedBatch | null = null,
 ): Log {
   const { context, directory } = identity;
   const { disk } = context;
@@ -82,6 +86,7 @@ export function loadLog(
     highWatermark,
     prefixHash: log.prefixHash,
     droppedBatches: dropped,
+    ...(existing && { unseen: [existing] }),
     ...holesIn(segments),
   });
   reportOpened(log, identity.home.root, isNew);

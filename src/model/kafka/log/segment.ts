@@ -3,14 +3,28 @@
  *
  * The hash below the base offset is stored in a small companion file. Kafka has no such file; it
  * lets the checks compare logs whose start was deleted. Offset and time indexes are not modeled.
+ *
+ * An entry of the file may be a range of existing data, which reads and truncations divide at any offset.
  */
 
+import {
+  bytesBetween,
+  chainExisting,
+  clipped,
+  type ExistingRange,
+  existingRange,
+  isExisting,
+  joined,
+} from "../../../protocol/existing-data.ts";
 import { damagedBatch, lastOffset, type RecordBatch } from "../../../protocol/records.ts";
 import type { AppendFile, Disk } from "../../../sim/index.ts";
 import { chainHash, chainRemoved, type TracedBatch } from "../../protocol/traced.ts";
 import { isCompacted, NO_LIMIT, type TopicConfig } from "../config.ts";
 
 const EXTENSION = ".log";
+
+/** A follower joins the ranges of existing data in a segment once it has this many. */
+const RANGES_PER_SEGMENT = 8;
 
 /** The shared result of an empty read. */
 export const NO_BATCHES: readonly RecordBatch[] = Object.freeze([]);
@@ -56,7 +70,8 @@ export class LogSegment {
   /** Timestamp of the first batch, -1 while empty: segment.ms counts from it [LOG-20]. */
   get firstTimestamp(): number {
     while (this.#firstTimestamp < 0 && this.#firstScanned < this.#hashes.length) {
-      this.#firstTimestamp = this.file.get(this.#firstScanned++).maxTimestamp;
+      const batch = this.file.get(this.#firstScanned++);
+      this.#firstTimestamp = isExisting(batch) ? batch.baseTimestamp : batch.maxTimestamp;
     }
     return this.#firstTimestamp;
   }
@@ -140,6 +155,33 @@ export class LogSegment {
   append(batch: TracedBatch, hash: number): void {
     this.file.append(batch, batch.sizeInBytes);
     this.#hashes.push(hash);
+    if (isExisting(batch) && this.length >= RANGES_PER_SEGMENT) this.#joinRanges();
+  }
+
+  /**
+   * Joins the ranges that a power loss would treat alike. The first entry after a sync stays apart, because
+   * the file would count its replacement as synced.
+   */
+  #joinRanges(): void {
+    const { durableLength: durable, claimedLength: claimed, length } = this.file;
+    this.#join(claimed + 1, length);
+    this.#join(durable + 1, claimed);
+    this.#join(0, durable);
+  }
+
+  #join(from: number, to: number): void {
+    const { file } = this;
+    if (to - from < 2 || !file.intact(from)) return;
+    let range: TracedBatch | null = file.get(from);
+    for (let i = from + 1; i < to && range !== null; i++)
+      range = file.intact(i) ? joined(range, file.get(i)) : null;
+    if (range !== null) this.#replace(from, to, range);
+  }
+
+  #replace(from: number, to: number, range: TracedBatch): void {
+    this.file.splice(from, to, [range], ({ sizeInBytes }) => sizeInBytes);
+    this.#forgetFrom(from);
+    chainOf(this.file, this.baseHash, this.baseOffset);
   }
 
   /** Index of the first batch that ends at or after `offset`; `length` if there is none. */
@@ -163,12 +205,13 @@ export class LogSegment {
   }
 
   /**
-   * Reads the batches from `index` that end below `bound`. Returns at most `maxBytes`, but always
-   * the first batch if `atLeastOne`. Stops before a corrupt batch, and returns null if the first is
-   * corrupt. With `unchecked`, corrupt batches are returned too [LOG-16].
+   * Reads the batches from `index`, which has `offset`, that end below `bound`. Returns at most
+   * `maxBytes`, but always the first batch if `atLeastOne`. Stops before a corrupt batch, and returns
+   * null if the first is corrupt. With `unchecked`, corrupt batches are returned too [LOG-16].
    */
   read(
     index: number,
+    offset: number,
     bound: number,
     maxBytes: number,
     atLeastOne: boolean,
@@ -178,15 +221,18 @@ export class LogSegment {
     let bytes = 0;
     let batches: RecordBatch[] | null = null;
     for (let i = index; i < length; i++) {
-      const batch = file.get(i);
+      const stored = file.get(i);
+      const batch = isExisting(stored) ? fitting(stored, offset, bound, maxBytes - bytes) : stored;
       if (lastOffset(batch) >= bound) break;
       bytes += batch.sizeInBytes;
       if (bytes > maxBytes && !(atLeastOne && batches === null)) break;
-      const intact = file.intact(i);
+      // Bit rot in a range of existing data hits its first batch.
+      const intact = file.intact(i) || (batch.baseOffset > stored.baseOffset && !file.isTorn(i));
       if (!intact && !unchecked) return batches;
       const served = intact ? batch : damagedBatch(batch);
       if (batches === null) batches = [served];
       else batches.push(served);
+      if (batch !== stored && lastOffset(batch) < lastOffset(stored)) break;
     }
     return batches ?? NO_BATCHES;
   }
@@ -196,7 +242,9 @@ export class LogSegment {
     const { file, length } = this;
     let bytes = 0;
     for (let i = this.indexAtOrAfter(offset); i < length && bytes < enough; i++) {
-      const batch = file.get(i);
+      const stored = file.get(i);
+      if (stored.baseOffset >= bound) break;
+      const batch = clipped(stored, offset, bound);
       if (lastOffset(batch) >= bound) break;
       bytes += batch.sizeInBytes;
     }
@@ -207,7 +255,16 @@ export class LogSegment {
   hashBelow(offset: number): number {
     const index = this.indexAtOrAfter(offset);
     const before = index === 0 ? this.baseHash : (this.#hashes[index - 1] as number);
+    const head = this.#existingBelow(index, offset);
+    if (head !== null) return chainExisting(before, head.baseOffset, offset);
     return chainRemoved(before, this.removedBelow(offset));
+  }
+
+  /** The part below `offset` of the entry at `index`, if that is a range of existing data. */
+  #existingBelow(index: number, offset: number): TracedBatch | null {
+    const batch = index < this.length ? this.file.get(index) : null;
+    if (batch === null || !isExisting(batch) || batch.baseOffset >= offset) return null;
+    return clipped(batch, 0, offset);
   }
 
   /** The batches that compaction removed between the last one that ends below `offset` and `offset`. */
@@ -222,16 +279,46 @@ export class LogSegment {
     );
   }
 
+  /** Keeps the batches that end below `offset`. */
+  truncateTo(offset: number): void {
+    const index = this.indexAtOrAfter(offset);
+    const head = this.#existingBelow(index, offset);
+    this.truncate(head === null ? index : index + 1);
+    if (head === null) return;
+    const wasIntact = this.file.intact(index);
+    this.#replace(index, index + 1, head);
+    if (!wasIntact) this.file.damage(index);
+  }
+
   /** Keeps the first `length` batches. */
   truncate(length: number): void {
     if (length >= this.#hashes.length) return;
     this.file.truncate(length);
-    cut(this.#chain, length);
+    this.#forgetFrom(length);
+  }
+
+  #forgetFrom(index: number): void {
+    cut(this.#chain, index);
     this.#firstTimestamp = -1;
     this.#firstScanned = 0;
     this.#maxTimestamp = -1;
     this.#maxScanned = 0;
   }
+}
+
+/** The batches of `range` from `offset` that end below `bound` and fit into `maxBytes`, or else the first. */
+function fitting(
+  range: ExistingRange,
+  offset: number,
+  bound: number,
+  maxBytes: number,
+): TracedBatch {
+  const { existing } = range;
+  const from = Math.max(offset, range.baseOffset);
+  const end = Math.min(bound, lastOffset(range) + 1);
+  const isWhole = bytesBetween(existing, from, end) <= maxBytes;
+  const to = isWhole ? end : from + Math.floor(maxBytes / existing.batchBytes);
+  return existingRange(existing, from, Math.max(to, from + 1));
 }
 
 /** A file's running hashes, and the base hash from which they were computed. */

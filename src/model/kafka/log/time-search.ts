@@ -4,6 +4,7 @@
  * CreateTime timestamps need not ascend. The result is the earliest offset with a timestamp at or
  * after the requested one.
  */
+import { firstOffsetAt, isExisting, timestampAt } from "../../../protocol/existing-data.ts";
 import { isRemoved, type RecordBatch } from "../../../protocol/records.ts";
 import type { Log } from "./log.ts";
 import type { LogSegment } from "./segment.ts";
@@ -50,6 +51,10 @@ function recordAtOrAfter(
   timestamp: number,
   logStartOffset: number,
 ): FoundByTime | null {
+  if (isExisting(batch)) {
+    const offset = Math.max(firstOffsetAt(batch, timestamp), logStartOffset);
+    return { timestamp: timestampAt(batch.existing, offset), offset, leaderEpoch: 0 };
+  }
   const stampedAtAppend = batch.timestampType === "LogAppendTime";
   for (const [position, record] of batch.records.entries()) {
     const at = stampedAtAppend ? batch.maxTimestamp : record.timestamp;

@@ -1,0 +1,124 @@
+/** Which replicas hold which offsets of the topics' existing data, and how much of it was deleted on purpose. */
+import { existingEnd } from "../../protocol/existing-data.ts";
+import type { ExistingData } from "../../protocol/records.ts";
+import type { Micros, Observers } from "../../sim/index.ts";
+
+/** The offsets [from, to). */
+export interface OffsetRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Returns the parts of `ranges` that are outside [from, to). */
+export function without(ranges: readonly OffsetRange[], from: number, to: number): OffsetRange[] {
+  return ranges
+    .flatMap((range) => [
+      { from: range.from, to: Math.min(range.to, from) },
+      { from: Math.max(range.from, to), to: range.to },
+    ])
+    .filter((range) => range.from < range.to);
+}
+
+interface Place {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+export class ExistingPartition {
+  readonly topic: string;
+  readonly partition: number;
+  readonly data: ExistingData;
+  /** Retention, DeleteRecords or the deletion of the topic has removed the data below this offset. */
+  deletedBelow = 0;
+  /** By broker, in ascending order. They include what the replica has deleted. */
+  readonly held = new Map<number, OffsetRange[]>();
+  /** By broker: the log directory that has the replica. */
+  readonly rootOn = new Map<number, string>();
+
+  constructor({ topic, partition }: Place, data: ExistingData) {
+    this.topic = topic;
+    this.partition = partition;
+    this.data = data;
+  }
+
+  /** The offset after the last batch that a broker has, or 0. */
+  endOn(broker: number): number {
+    return this.held.get(broker)?.at(-1)?.to ?? 0;
+  }
+
+  remove(broker: number, from: number, to = Infinity): void {
+    this.held.set(broker, without(this.held.get(broker) ?? [], from, to));
+  }
+
+  add(broker: number, from: number, to: number): void {
+    const ranges = this.held.get(broker) ?? [];
+    const start = ranges.at(-1)?.to === from ? (ranges.pop() as OffsetRange).from : from;
+    ranges.push({ from: start, to });
+    this.held.set(broker, ranges);
+  }
+}
+
+export class ExistingDataView {
+  readonly partitions: ExistingPartition[] = [];
+  /** When a follower last appended existing data. */
+  lastCopy: { readonly at: Micros; readonly broker: number } | null = null;
+  readonly #topics = new Map<string, (ExistingPartition | undefined)[]>();
+
+  constructor(observers: Observers) {
+    observers.on("LogLoaded", (o) => {
+      const data = o.unseen?.[0]?.existing;
+      if (data !== undefined) {
+        // Trials without existing data pay for no other listener.
+        if (this.partitions.length === 0) this.#watch(observers);
+        (this.of(o) ?? this.#add(o, data)).add(o.broker, 0, existingEnd(data));
+      }
+      const known = this.of(o);
+      if (known === undefined) return;
+      known.remove(o.broker, o.logEndOffset);
+      for (const { from, to } of o.holes ?? []) known.remove(o.broker, from, to);
+    });
+  }
+
+  /** Returns undefined for a partition that never had existing data. */
+  of(place: Place): ExistingPartition | undefined {
+    return this.#topics.get(place.topic)?.[place.partition];
+  }
+
+  #add(replica: Place, data: ExistingData): ExistingPartition {
+    const added = new ExistingPartition(replica, data);
+    const partitions = this.#topics.get(replica.topic) ?? [];
+    partitions[replica.partition] = added;
+    this.#topics.set(replica.topic, partitions);
+    this.partitions.push(added);
+    return added;
+  }
+
+  #watch(observers: Observers): void {
+    observers.onStep("LogOpened", (step) => void this.of(step)?.rootOn.set(step.broker, step.root));
+    observers.on("LogAppended", (o, _node, at) => {
+      const { existing, baseOffset, lastOffsetDelta } = o.batch;
+      if (existing === undefined) return;
+      this.of(o)?.add(o.broker, baseOffset, baseOffset + lastOffsetDelta + 1);
+      this.lastCopy = { at, broker: o.broker };
+    });
+    observers.on("LogTruncated", (o) => {
+      this.of(o)?.remove(o.broker, o.reason === "reset" ? 0 : o.to);
+    });
+    observers.on("ReplicaStopped", (o) => {
+      if (o.deleted) this.of(o)?.remove(o.broker, 0);
+    });
+    observers.on("LogStartMoved", (o) => {
+      const known = this.of(o);
+      if (known === undefined || (o.reason !== "retention" && o.reason !== "deleteRecords")) return;
+      // After a loss, the log start passes other records at the lost offsets.
+      const deleted = Math.min(o.logStartOffset, known.endOn(o.broker));
+      known.deletedBelow = Math.max(known.deletedBelow, deleted);
+    });
+    for (const kind of ["TopicDeletionStarted", "TopicDeleted"] as const) {
+      observers.on(kind, ({ topic }) => {
+        for (const known of this.#topics.get(topic) ?? [])
+          if (known !== undefined) known.deletedBelow = existingEnd(known.data);
+      });
+    }
+  }
+}

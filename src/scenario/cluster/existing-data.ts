@@ -1,0 +1,115 @@
+/** A topic's `size` and a consumer's `behind`: how the data is laid out, and where it cannot be simulated. */
+
+import {
+  type BrokerConfig,
+  brokerConfig,
+  NO_LIMIT,
+  topicConfig,
+} from "../../model/kafka/config.ts";
+import { isInternal } from "../../model/protocol/internal-topics.ts";
+import { formatSize } from "../../util/format-size.ts";
+import { grouped } from "../../util/numbers.ts";
+import { stringify } from "../facts.ts";
+import type { ParsedScenario as Scenario } from "../schema/scenario-schema.ts";
+import type { Complaint } from "../schema/schema-message.ts";
+import { TIMEOUTS } from "./timeouts.ts";
+
+type Topic = Scenario["topics"][number];
+type Consumer = Scenario["consumers"][number];
+
+/** The default `batch.size` of a producer. */
+const BATCH_BYTES = 16_384;
+/** Kafka's default retention, which stands in where a topic keeps its data for good. */
+const WEEK_MS = 7 * 86_400_000;
+/** Clocks must be able to start this long after 1970. */
+const LONGEST_SPAN_MS = 3_650 * 86_400_000;
+/** A segment takes about 2 KB of memory. */
+const MOST_SEGMENTS = 500_000;
+
+/** The existing data of one partition. */
+export interface Layout {
+  readonly bytes: number;
+  readonly batchBytes: number;
+  readonly spanMs: number;
+  readonly batchesPerSegment: number;
+}
+
+export function hasExistingData({ topics }: Pick<Scenario, "topics">): boolean {
+  return topics.some(({ size }) => size);
+}
+
+/** Returns the layout of each partition. That of a tiny topic may have no bytes. */
+export function layoutsOf({ cluster, timeouts }: Scenario, topic: Topic): Layout[] {
+  const { size = 0, partitions } = topic;
+  const settings = { ...TIMEOUTS[timeouts].broker, ...cluster.config } as Partial<BrokerConfig>;
+  const config = topicConfig(brokerConfig(settings), stringify(topic.config));
+  const segmentBytes = config["segment.bytes"];
+  const batchBytes = Math.max(1, Math.min(BATCH_BYTES, segmentBytes, config["max.message.bytes"]));
+  const retention = config["retention.ms"];
+  const expires =
+    config["cleanup.policy"].includes("delete") && 0 <= retention && retention < NO_LIMIT;
+  const spanMs = expires ? Math.min(retention, LONGEST_SPAN_MS) : WEEK_MS;
+  return Array.from({ length: partitions }, (_, partition) => {
+    const bytes = Math.floor(size / partitions) + Number(partition < size % partitions);
+    const byAge = Math.ceil(bytes / batchBytes) * (config["segment.ms"] / Math.max(spanMs, 1));
+    const batchesPerSegment = Math.max(1, Math.floor(Math.min(segmentBytes / batchBytes, byAge)));
+    return { bytes, batchBytes, spanMs, batchesPerSegment };
+  });
+}
+
+/** The existing data of the topics that a consumer reads. */
+export function sizeReadBy({ topics }: Scenario, consumer: Pick<Consumer, "topics">): number {
+  return topics
+    .filter(({ name }) => consumer.topics?.includes(name) ?? true)
+    .reduce((sum, { size = 0 }) => sum + size, 0);
+}
+
+/** Names what would need the content of the data, or returns null. */
+function realPartOf(scenario: Scenario, isReal: boolean): string | null {
+  if (isReal || scenario.rollout !== undefined) return "real Kafka";
+  if (scenario.clients !== undefined) return "a real client library (clients:)";
+  return scenario.apps.length > 0 ? "applications (apps:)" : null;
+}
+
+export function whyOnlyInModel(part: string): string {
+  return `existing data has no content and exists only in the model, so it cannot be used with ${part}. Set size to 0`;
+}
+
+export function existingDataComplaints(scenario: Scenario, isReal: boolean): Complaint[] {
+  const found: Complaint[] = [];
+  const realPart = realPartOf(scenario, isReal);
+  let segments = 0;
+  for (const [i, topic] of scenario.topics.entries()) {
+    if (!topic.size) continue;
+    const fail = (message: string): number => found.push({ path: ["topics", i, "size"], message });
+    const before = segments;
+    for (const { bytes, batchBytes, batchesPerSegment } of layoutsOf(scenario, topic))
+      segments += topic.replicationFactor * Math.ceil(bytes / batchBytes / batchesPerSegment);
+    if (realPart !== null) fail(whyOnlyInModel(realPart));
+    else if (isInternal(topic.name))
+      fail(`${topic.name} cannot have a size, because its coordinator would have to load the data`);
+    else if (before <= MOST_SEGMENTS && segments > MOST_SEGMENTS)
+      fail(
+        `the existing data needs ${grouped(segments)} segments on all brokers, but the limit is ${grouped(MOST_SEGMENTS)}. Lower size, or raise segment.bytes or segment.ms`,
+      );
+  }
+  for (const [i, consumer] of scenario.consumers.entries()) {
+    const message = whyNotBehind(scenario, consumer);
+    if (message !== null) found.push({ path: ["consumers", i, "behind"], message });
+  }
+  return found;
+}
+
+function whyNotBehind(scenario: Scenario, consumer: Consumer): string | null {
+  const { behind = 0, config } = consumer;
+  if (behind === 0) return null;
+  const size = sizeReadBy(scenario, consumer);
+  if (size === 0)
+    return "none of its topics has existing data. Give one a size, such as size: 100GB";
+  if (behind > size)
+    return `expected at most the size of its topics, which is ${formatSize(size)} (${size} bytes)`;
+  const reset = config["auto.offset.reset"] ?? "earliest";
+  return reset === "earliest" || reset === "latest"
+    ? null
+    : `needs auto.offset.reset=earliest or latest, found ${reset}`;
+}
