@@ -2,6 +2,7 @@
 
 import { type KafkaChanges, ZOOKEEPER_ALONE } from "../../src/cluster/backend.ts";
 import { CannotRunKafka } from "../../src/cluster/errors.ts";
+import { hasExistingData, whyOnlyInModel } from "../../src/scenario/cluster/existing-data.ts";
 import { releaseOfScenario } from "../../src/scenario/cluster/kafka-release.ts";
 import { controllerCount } from "../../src/scenario/rollout/steps.ts";
 import type { Scenario } from "../../src/scenario/scenario.ts";
@@ -52,6 +53,7 @@ export function requireSupported(scenario: Scenario, version: string): void {
     throw new CannotRunKafka("stepCheck: your own property runs only on the model");
   if (scenario.quorumSteps !== undefined)
     throw new CannotRunKafka("quorumSteps: the steps of a quorum run only on the model");
+  if (hasExistingData(scenario)) throw new CannotRunKafka(`size: ${whyOnlyInModel("real Kafka")}`);
   if (combined === true) {
     throw new CannotRunKafka(
       "cluster.combined: on real Kafka, controllers need their own nodes. Use " +

@@ -66,6 +66,19 @@ export interface RecordBatch {
   readonly crc: number;
   /** Null until the cleaner has processed the batch. */
   readonly cleaned: Cleaned | null;
+  /** Set if this stands for a range of a topic's existing data: one batch per offset, and no records. */
+  readonly existing?: ExistingData;
+}
+
+/** The data that one partition has when the load starts. It begins at offset 0. */
+export interface ExistingData {
+  readonly bytes: number;
+  /** The size of every batch but the last, which has the rest. */
+  readonly batchBytes: number;
+  /** The timestamp of the last batch. */
+  readonly newest: number;
+  /** The time over which the timestamps are spread. */
+  readonly spanMs: number;
 }
 
 /** A batch that has not been compacted. */
@@ -162,15 +175,16 @@ export function stampBatch(
 
 /** Returns the batch as read from a corrupted disk: its content no longer matches the checksum. */
 export function damagedBatch(batch: RecordBatch): RecordBatch {
-  return { ...batch, records: [] };
+  const { existing: _, ...fields } = batch;
+  return { ...fields, records: [] };
 }
 
 /**
- * Only damaged batches have no records. A compacted batch keeps them and lists the retained ones in
- * `cleaned`.
+ * Only damaged batches and existing data have no records. A compacted batch keeps them and lists the
+ * retained ones in `cleaned`.
  */
 export function isDamaged(batch: RecordBatch): boolean {
-  return batch.records.length === 0;
+  return batch.records.length === 0 && batch.existing === undefined;
 }
 
 export function lastOffset(batch: RecordBatch): number {

@@ -38,6 +38,7 @@ import { messageShape } from "../util/message-shape.ts";
 import { suggestion } from "../util/nearest.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { SendCounter } from "../workloads/send-counter.ts";
+import { existingReads } from "./existing-data/reader-starts.ts";
 import { type CheckObservers, checkObservers } from "./observation-kinds.ts";
 import type { Contribution, Participant } from "./participant.ts";
 import { RecordedSends } from "./recorded-sends.ts";
@@ -358,6 +359,7 @@ export class OwnRuntime implements Participant {
       consumer: (config = {}) =>
         createConsumer({
           ...common,
+          startOffset: existingReads(this.#surroundings)?.startOffset,
           config: this.#reviewed(clientId, config, CONSUMER_DEFAULTS),
           keyDeserializer: stringDeserializer,
           valueDeserializer: stringDeserializer,

@@ -6,6 +6,7 @@ import { loadProperty, propertyPathOf } from "../../../src/campaign/files/proper
 import { recordedTrial } from "../../../src/campaign/files/recorded-trial.ts";
 import type { Io } from "../../../src/cli/io.ts";
 import { readFailure } from "../../../src/cli/request/named-failure.ts";
+import { hasExistingData } from "../../../src/scenario/cluster/existing-data.ts";
 import { failsRun, type TrialFinding } from "../../../src/trial/failure/trial-finding.ts";
 import type { OwnParts } from "../../../src/trial/own-parts.ts";
 import { describeVariant } from "../../../src/trial/variant/names.ts";
@@ -56,6 +57,7 @@ export function failureToConfirm(
   const obstacles = [
     file.real !== undefined && "already ran on real Kafka",
     file.variant !== null && `has the ${describeVariant(file.variant)}, which real Kafka lacks`,
+    hasExistingData(file.scenario) && "has topics with a size, which exist only in the model",
     file.inputs !== undefined &&
       "has the requests of external clients, which only repeat in the model",
   ];

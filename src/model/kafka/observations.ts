@@ -276,7 +276,7 @@ export interface LogLoaded extends OfReplica {
   readonly prefixHash: number;
   /** Batches dropped at or after a bad checksum. */
   readonly droppedBatches: number;
-  /** The last batches of a real log, if they are not those that it was seen to append. */
+  /** The last batches of a real log, if they are not those that it was seen to append, or a new log's existing data. */
   readonly unseen?: readonly TracedBatch[];
   /** Ranges [from, to) that are missing or torn below the log end. Kafka does not detect them. */
   readonly holes?: readonly LogHole[];
@@ -379,6 +379,7 @@ export interface LogAppended extends OfReplica {
    * The batch as it is stored. Its offsets go from `baseOffset` to `baseOffset + lastOffsetDelta`,
    * and its `partitionLeaderEpoch` is the epoch in which a leader first appended it. It also has
    * `records`, `producerId`, `producerEpoch`, `baseSequence`, `isTransactional` and `isControl`.
+   * If a follower copied a topic's existing data, it has `existing`, a whole range of offsets and no records.
    */
   readonly batch: TracedBatch;
   /** True if the replica appended the batch as the leader, and false if it fetched the batch. */

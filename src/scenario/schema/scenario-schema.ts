@@ -297,6 +297,11 @@ function build(wrap: Wrap, forFile: boolean) {
               .describe(
                 "The IDs of each partition's brokers, with the preferred leader first. By default, Kafka assigns them",
               ),
+            size: wrap(withUnits(z.int().min(0).max(1e15), readSize))
+              .optional()
+              .describe(
+                "The [data that the topic has](existing-data.md) when the load starts, such as `2TB`. It is the size of one copy of all partitions. It works only on the model",
+              ),
             config: configSchema(TOPIC_SETTINGS, wrap)
               .default({})
               .describe("The topic's settings, under Kafka's names"),
@@ -436,6 +441,11 @@ function build(wrap: Wrap, forFile: boolean) {
               .array(z.string())
               .optional()
               .describe("The topics that they read. The default is all topics"),
+            behind: wrap(withUnits(z.int().min(0), readSize))
+              .optional()
+              .describe(
+                "How much of their topics' [existing data](existing-data.md#readers) they have yet to read, such as `10GB`. By default, they start after it",
+              ),
             reassignEvery: wrap(durationSchema())
               .optional()
               .describe(

@@ -48,6 +48,7 @@ import { Processing } from "../../workloads/processing.ts";
 import { OpenSends, produceWorkload, type Schedule } from "../../workloads/produce.ts";
 import type { ReaderProgress } from "../../workloads/reader-progress.ts";
 import type { Resumption } from "../../workloads/resumption.ts";
+import { existingReads, finalReads } from "../existing-data/reader-starts.ts";
 import type { Additions } from "../extension.ts";
 import { consumerDelay, producerDelay } from "../settle/client-delays.ts";
 import type { Members } from "../settle/group-liveness.ts";
@@ -399,6 +400,7 @@ export function addConsumers(parts: ClientParts): ClientGroup {
             load: control,
             readers: parts.readers,
             progress: new Map(),
+            existing: existingReads(parts, group),
           }),
         ),
       );
@@ -463,6 +465,7 @@ function addMember(parts: ClientParts, name: string, index: number, member: Memb
       replaced,
       recorder,
       work,
+      existing: existingReads(parts, member),
       readers: parts.readers,
       load: parts.control,
       control,
@@ -509,6 +512,7 @@ export function addFinalReader(
       progress,
       ...(checks.length === 0 && scenario.effects === undefined ? {} : { keep }),
       countsHidden: transactions,
+      existing: finalReads(parts),
     }),
   });
 }

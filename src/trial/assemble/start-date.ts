@@ -4,7 +4,9 @@
  * Kafka treats a negative timestamp as missing, so no clock may be set back before 1970. Within that rule,
  * early dates are better, because V8 stores their timestamps as small integers.
  */
+
 import { effectsOf, type Fault, type FaultKind, KINDS } from "../../faults/plan.ts";
+import { hasExistingData } from "../../scenario/cluster/existing-data.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, REALISTIC_DATE, SECOND } from "../../sim/index.ts";
 import type { OptionsOf } from "../options.ts";
@@ -26,7 +28,7 @@ export function defaultStartDate({
   const setbacks = [...scenario.faults, ...(plan?.faults ?? [])].map(setbackOf);
   // A custom fault can do anything to a clock.
   const mayGoFarBack = (own?.faults ?? []).length > 0 || setbacks.some((by) => by > SMALL_SETBACK);
-  if (mayGoFarBack || runsPrograms(scenario)) return REALISTIC_DATE;
+  if (mayGoFarBack || runsPrograms(scenario) || hasExistingData(scenario)) return REALISTIC_DATE;
   return setbacks.some((by) => by > 0) || nemesisShiftsClocks(scenario) ? EARLY_DATE : 0;
 }
 

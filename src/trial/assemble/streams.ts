@@ -20,6 +20,7 @@ import {
 } from "../../workloads/streams/application.ts";
 import { ResultSends } from "../../workloads/streams/at-least-once.ts";
 import { OpenRound } from "../../workloads/streams/in-transactions.ts";
+import { existingReads } from "../existing-data/reader-starts.ts";
 import type { Members } from "../settle/group-liveness.ts";
 import type { TransferParts } from "./transfers.ts";
 
@@ -87,6 +88,7 @@ function optionsOf(parts: StreamParts, exactlyOnce: boolean): Common {
   return {
     group: APPLICATION,
     from,
+    startOffset: existingReads(parts)?.startOffset,
     to: {
       name: streams.to,
       partitions: load.find(({ name }) => name === streams.to)?.partitions ?? 1,

@@ -12,6 +12,7 @@ import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { LATE_LOAD_LIMIT } from "../assemble/size.ts";
 import { finishStreams } from "../assemble/streams.ts";
 import type { Assembly } from "../assembly.ts";
+import { runningCopy } from "../existing-data/copies.ts";
 import { Backlogs } from "./backlogs.ts";
 import {
   type BlockingSetting,
@@ -172,7 +173,10 @@ export class Ending {
       // A producer retries an overtaken batch for `delivery.timeout.ms`, which may exceed the limit.
       const isRetrying =
         finding?.detail === "sends" && cluster.waivers?.hasRejectedOvertakenBatch(from);
-      return isRetrying && world.now < until && !isInterrupted() ? wait(until) : finding;
+      const isCopying = finding !== null && runningCopy(world, cluster.view, scenario) !== null;
+      return (isRetrying || isCopying) && world.now < until && !isInterrupted()
+        ? wait(until)
+        : finding;
     };
     let missed = wait();
     while (!reporter.stopped && isInterrupted()) {
@@ -229,8 +233,8 @@ export class Ending {
   }
 
   #reportStall(finding: Finding): void {
-    const { cluster, reporter } = this.#parts;
-    const setting = this.#blockingSetting(finding);
+    const { world, view, scenario, cluster, reporter } = this.#parts;
+    const setting = this.#blockingSetting(finding) ?? runningCopy(world, view, scenario);
     if (setting === null || cluster.waivers?.outside(finding)) reporter.report(finding);
     else this.#reportBlocked(setting, finding);
   }

@@ -262,6 +262,11 @@ export class CatchingUp {
         return `${member.name} ignores metadata from before leader epoch ${awaited}, and the partition is back in epoch ${epoch}`;
     }
     if (reader.lacksPosition(partition)) return reader.patience.whyNoPosition;
+    const existing =
+      cluster.view.existing.of(place)?.endOn(partition.newestLeader?.broker ?? -1) ?? 0;
+    const isAdvancing = cluster.world.now - reader.advancedAt < reader.patience.failing;
+    if (isAdvancing && reader.reachedIn(partition) < existing)
+      return "it was still reading existing data when the trial ended";
     const isWorking = members.some((one) => readers.working.has(one.name));
     if (isWorking || cluster.world.now - reader.polledAt < reader.patience.failing)
       return this.#tooSlow.has(name)
