@@ -14,6 +14,7 @@ import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { namesIn } from "./alike.ts";
 import { durabilitySettings } from "./durability-settings.ts";
+import { formatExistingParts } from "./format-existing.ts";
 import { groupedOutages, groupLines, totalLines } from "./format-outages.ts";
 import { formatCause, listed } from "./format-outcome.ts";
 import { flawPhrases, type SummaryInput } from "./headline.ts";
@@ -98,7 +99,8 @@ function evidenceRows(
   if (finding === undefined || waived === undefined) return [];
   const { waiver, because, observed, bug } = waived;
   // A story tells how records were lost, but not the step in which a bug lies.
-  if (finding.figure === "lost" && bug === undefined && !verbose) return [];
+  if ((finding.figure ?? finding.existing?.figure) === "lost" && bug === undefined && !verbose)
+    return [];
   // The headline of a misconfiguration already has its cause.
   const lines = [waiver === "misconfigured" ? observed : because];
   const isSecondary = finding.figure !== undefined && bug === undefined;
@@ -106,7 +108,8 @@ function evidenceRows(
 }
 
 /** A loss without a figure is one of ZooKeeper's writes. */
-function labelOf({ harm, figure, stuck, amount }: TrialFinding): string | undefined {
+function labelOf({ harm, figure, stuck, amount, existing }: TrialFinding): string | undefined {
+  if (existing !== undefined) return LABELS[existing.figure];
   if (stuck !== undefined) return "Stuck";
   if (figure !== undefined) return LABELS[figure];
   return harm === "loss" && amount ? LABELS.lost : undefined;
@@ -125,7 +128,8 @@ function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow
   const keyOf = ({ figure, cause, records }: TrialFinding): string =>
     `${figure} ${cause?.name} ${printing.verbose && `${cause?.reason} ${records?.partition}`}`;
   const lines = [...groupBy(parts, keyOf).values()].map((same) => {
-    const [{ figure }] = same;
+    const [{ figure, existing }] = same;
+    if (existing) return `${formatExistingParts(same)}: ${formatCauseOf(same[0], printing)}`;
     const place = figure === undefined ? " in ZooKeeper" : formatPlace(same, printing);
     const { main, share } = mainReasonOf(same);
     const cause = formatCauseOf(main, printing, share);

@@ -4,6 +4,11 @@ import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import { healthOf } from "../../trial/failure/health.ts";
 import { latencyAmount, type Percentile } from "../../trial/failure/latency.ts";
+import {
+  addExisting,
+  type ExistingBytes,
+  hasLostExisting,
+} from "../../trial/outcome/existing-outcome.ts";
 import { Latencies } from "../../trial/outcome/health/latencies.ts";
 import type { Load } from "../../trial/outcome/health/load.ts";
 import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
@@ -27,7 +32,9 @@ type Count = (typeof COUNTS)[number];
 
 export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly trials: number;
-  /** Trials in which acknowledged records were lost. */
+  /** The bytes of existing data in all trials. Absent unless a topic has a `size`. */
+  readonly existing?: ExistingBytes;
+  /** Trials in which acknowledged records or existing data were lost. */
   readonly trialsWithLoss: number;
   readonly trialsWithDuplicates: number;
   /** Trials in which a consumer or group read nothing although records waited, or a member could not join. */
@@ -88,6 +95,7 @@ export class OutcomeSum {
   #health: Health | undefined;
   #actualHealth: Health | undefined;
   #topicHealth: TopicHealth | undefined;
+  #existing: ExistingBytes | undefined;
   #lacksTopicHealth = false;
   readonly #absentVoters = new Map<string, AbsentVoter>();
   #trials = 0;
@@ -108,7 +116,8 @@ export class OutcomeSum {
     for (const { records } of outcome.backlogs)
       this.#largestBacklog = Math.max(this.#largestBacklog, records);
     this.#trials++;
-    if (lost > 0) this.#trialsWithLoss++;
+    if (lost > 0 || hasLostExisting(outcome)) this.#trialsWithLoss++;
+    if (outcome.existing) this.#existing = addExisting(outcome.existing, this.#existing);
     if (outcome.duplicated > 0) this.#trialsWithDuplicates++;
     if ((outcome.silent ?? outcome.lockedOut) !== undefined) this.#trialsWithSilentReader++;
     if (outcome.stuck !== undefined) this.#trialsWithStuckClient++;
@@ -140,6 +149,7 @@ export class OutcomeSum {
     return {
       ...(counts as { [count in Count]: number }),
       trials: this.#trials,
+      ...(this.#existing && { existing: this.#existing }),
       trialsWithLoss: this.#trialsWithLoss,
       trialsWithDuplicates: this.#trialsWithDuplicates,
       trialsWithSilentReader: this.#trialsWithSilentReader,

@@ -1,4 +1,5 @@
 /** Presents each harm of a trial as findings, each with an amount, a place and a cause of its own. */
+
 import type { PublicFinding } from "../../checks/finding.ts";
 import { ENSEMBLE } from "../../checks/waivers/groups-of-checks.ts";
 import { groupBy } from "../../util/group-by.ts";
@@ -15,6 +16,7 @@ import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import { formatStuckState } from "../phrases.ts";
 import { REPORTERS } from "../reporters.ts";
+import { existingFindings } from "./existing-findings.ts";
 import { formatRecords, HARMS, kindOf } from "./harms.ts";
 import { outageShares } from "./outage-shares.ts";
 import type { FindingsInput, TrialFinding } from "./trial-finding.ts";
@@ -28,6 +30,7 @@ export function unsortedHarmFindings(harm: HarmName, result: FindingsInput): Tri
   const figures = RECORD_FIGURES.filter((figure) => HARM_OF_FIGURE[figure] === harm);
   const subjects = [
     ...figures.flatMap((figure) => ofRecords(figure, result)),
+    ...(harm === "loss" ? existingFindings(result) : []),
     ...ofClients(harm, result),
   ];
   // An application's repeated inputs are in no figure of the outcome.

@@ -1,8 +1,10 @@
 /** The harms that clients can suffer, and their words. Conditions, findings and screens all use this list. */
+
 import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
 import { covered } from "../../observe/spans.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
+import { existingDamage } from "../outcome/existing-outcome.ts";
 import type { HarmName, RecordFigure } from "../outcome/harm-names.ts";
 import { unsentByUser } from "../outcome/health/load.ts";
 import { OUTAGES_LISTED, ZOOKEEPER } from "../outcome/outages/outages.ts";
@@ -33,9 +35,10 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
   loss: {
     description: "Every acknowledged record can be read at the end.",
     occurs: "at least one acknowledged record is lost",
-    fields: ["lost", "unreadable"],
+    fields: ["lost", "unreadable", "existing"],
     observe: ({ outcome, znodes }) =>
       exceeding(0, "lost", outcome) ??
+      (existingDamage(outcome) || null) ??
       (znodes?.lost || znodes?.unreadable ? formatZnodeWrites(znodes) : null) ??
       exceeding(0, "unreadable", outcome),
   },

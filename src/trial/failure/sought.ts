@@ -132,7 +132,7 @@ function harmCriterion(finding: TrialFinding, { outcome, phases }: TrialResult):
     const loadFrom = phases[0]?.to ?? 0;
     return { kind: harm, of, partition, client, from, to, atLeast, loadFrom, description };
   }
-  if (harm === "loss" && outcome.lost === 0) {
+  if (harm === "loss" && (outcome.lost === 0 || finding.existing !== undefined)) {
     const description = "an acknowledged write is lost, or cannot be read at the end";
     return { kind: "condition", check: "--fail-on loss", demands: { failOn: [harm] }, description };
   }

@@ -88,6 +88,7 @@ function nothingMeasured(condition: FailOn, { outcome, znodes }: Trial): Lack | 
       : { reason: `health was not measured${where}`, remedy: "Remove the condition" };
   const hasZnodes = scope === undefined && (znodes?.acknowledged ?? 0) > 0;
   if (hasZnodes && (of === "loss" || of === "unavailable")) return null;
+  if (of === "loss" && scope === undefined && outcome.existing !== undefined) return null;
   const hasSent = some((own) =>
     of === "latency" ? own.load : own.acknowledged + failedSends(own) + own.longestOutage,
   );

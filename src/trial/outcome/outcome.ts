@@ -8,6 +8,7 @@ import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { NotCounted } from "../../workloads/history-recorder.ts";
+import type { ExistingOutcome } from "./existing-outcome.ts";
 import type { Load, SaturatedNetwork } from "./health/load.ts";
 import type { BlamedFault, RootCause } from "./outages/root-causes.ts";
 import type { Wait } from "./outages/wait-for.ts";
@@ -39,6 +40,8 @@ export interface Outcome {
   readonly isReadBackSkipped?: true;
   /** Acknowledged records removed by retention, compaction or an operator. */
   readonly deleted: number;
+  /** What became of the topics' existing data, in bytes. Absent unless a topic has a `size`. */
+  readonly existing?: ExistingOutcome;
   /** Records that were seen at more than one offset. */
   readonly duplicated: number;
   /**

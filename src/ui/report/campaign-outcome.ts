@@ -25,6 +25,7 @@ import { FATES, failedSends, formatInability, successOf } from "../../trial/fail
 import { formatHealth } from "../../trial/failure/health.ts";
 import { latencyAmount, NEVER } from "../../trial/failure/latency.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
+import { existingDamage, formatExisting } from "../../trial/outcome/existing-outcome.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import { mainWaitOf } from "../../trial/outcome/outages/outages.ts";
@@ -73,7 +74,8 @@ export function decided<Shown extends Summary>(shown: Shown, { decision }: Campa
 /** The part of the headline that no row of harms repeats. */
 export function headlineBesideRows(summary: CampaignSummary): string {
   const sum = summary.outcomes.summary();
-  const intact = sum.lost === 0 && sum.acknowledged > 0 && summary.statuses.inconclusive === 0;
+  const intact =
+    sum.trialsWithLoss === 0 && sum.acknowledged > 0 && summary.statuses.inconclusive === 0;
   return joined([
     statusPhrase(summary),
     summary.followed ? formatFollowed(summary.followed) : intact ? "no records were lost" : "",
@@ -146,6 +148,7 @@ function harmPhrases(summary: CampaignSummary): string[] {
   const failed = failedSends(sum);
   const harms = [
     sum.lost > 0 && lossPhrase(summary),
+    existingDamage(sum) !== "" && existingDamage(sum),
     sum.acknowledged > 0 && znodes !== undefined && znodes.lost > 0 && formatZnodeWrites(znodes),
     ...breakdownPhrases(summary),
     damage.length > 2 && `records ${damage.slice(0, -1).join(", ")} and ${damage.at(-1)}`,
@@ -244,6 +247,7 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
         ? [`${grouped(sum.acknowledged)} ${successOf(sum)}: ${damage.join(", ")}${scope}`]
         : [],
     },
+    { label: "Existing", lines: sum.existing ? [formatExisting(sum.existing)] : [] },
     ...remarkRows(summary, verbose),
     { label: "Seen", lines: (summary.applications ?? []).map(formatWork) },
     { label: "Failed sends", lines: [formatFailedSends(sum)] },

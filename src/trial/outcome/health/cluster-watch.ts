@@ -133,6 +133,7 @@ export class ClusterWatch {
   readonly operator: OperatorLog;
   readonly actions: ActionLog;
   readonly throttles: ThrottleUse;
+  readonly existing: ClusterView["existing"];
   readonly transactions: OpenTransactions;
   readonly groups: GroupReaders;
   readonly freezes: readonly Freeze[];
@@ -146,6 +147,7 @@ export class ClusterWatch {
     const { observers } = world;
     this.transactions = new OpenTransactions(observers);
     this.groups = new GroupReaders(observers, view.groups.members);
+    this.existing = view.existing;
     this.traffic = new Traffic(world);
     this.backoffs = new Backoffs(world);
     this.diskWaits = new DiskWaits(world, this.traffic);

@@ -11,6 +11,7 @@
 import { FunctionCode, type HistoryTable, Type } from "../../../observe/history/table.ts";
 import type { Span } from "../../../observe/spans.ts";
 import { OUTAGE_FROM } from "../../../observe/spans.ts";
+import { existingEnd } from "../../../protocol/existing-data.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { distinctBy } from "../../../util/group-by.ts";
 import { listOf } from "../../../util/maps.ts";
@@ -20,7 +21,7 @@ import type { SilentReader } from "../outcome.ts";
 import { existedUntil } from "../records/lost-lifetimes.ts";
 import { isRead, type Reader, type Readers } from "../records/readers.ts";
 import { type RecordOutcomes, State } from "../records/records.ts";
-import { partitionNameOf } from "../records/topic-incarnations.ts";
+import { partitionNameOf, partitionOfKey, topicOfKey } from "../records/topic-incarnations.ts";
 import { ApplicationShares } from "./application-shares.ts";
 import { BusySpans } from "./busy-spans.ts";
 import { outagesWithin, type Stall } from "./stall.ts";
@@ -57,6 +58,8 @@ interface Cursor extends PartitionLag {
   process: number;
   /** For a reader whose polls show only as positions, the last one. It was reached at `lastGood`. */
   polledTo: number;
+  /** Its last recorded position, or Infinity. */
+  position: number;
   /** When the newest record that it has polled was sent. */
   newestPolled: Micros;
   /**
@@ -125,6 +128,7 @@ export class ReadStalls {
         process: -1,
         stalledUntil: 0,
         polledTo: 0,
+        position: Infinity,
         newestPolled: -1,
         doomed: null,
       };
@@ -152,7 +156,8 @@ export class ReadStalls {
       for (const { key, offset } of ops.extrasAt(position)?.offsets ?? []) {
         const cursor = cursors[ops.keyId(key)];
         if (cursor === undefined) continue;
-        if (isDeferred) this.#progress(cursor, process, at);
+        if (isDeferred || this.#passesExisting(cursor, offset)) this.#progress(cursor, process, at);
+        cursor.position = offset;
         if (isDeferred) cursor.polledTo = offset;
         cursor.waiting.removeBelow(offset);
         this.#passDoomed(
@@ -168,6 +173,14 @@ export class ReadStalls {
         (cursor) => void (cursor && this.#assigned(cursor, keys.has(cursor.key), process, at)),
       );
     }
+  }
+
+  /** A reader that moves through existing data is behind, but has no outage. */
+  #passesExisting({ key, position }: Cursor, offset: number): boolean {
+    const { existing } = this.#parts.watch;
+    if (existing.partitions.length === 0) return false;
+    const known = existing.of({ topic: topicOfKey(key), partition: partitionOfKey(key) });
+    return known !== undefined && position < Math.min(offset, existingEnd(known.data));
   }
 
   #rows(position: number, cursors: readonly (Cursor | undefined)[] | undefined): void {
