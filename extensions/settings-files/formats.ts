@@ -1,4 +1,5 @@
 /** Tells which tool a settings file is written for. */
+
 import { isIniInventory, isYamlInventory } from "./ansible/ansible.ts";
 import { canOverride, isCompose } from "./containers/compose-file.ts";
 import { FileContents, type NamedText, NO_NEIGHBORS } from "./contents.ts";
@@ -8,6 +9,7 @@ import { isOfApplication } from "./names/owners.ts";
 import { isSnapshot } from "./snapshot/snapshot.ts";
 import { readProperties } from "./text/properties.ts";
 import { leavesOf, textAt, yamlTrees } from "./text/tree.ts";
+import { isLogDirsDescription } from "./topics/log-dirs.ts";
 import { isTopicDescription } from "./topics/topic-description.ts";
 import { isZooKeeperConfig } from "./zookeeper-config.ts";
 
@@ -18,6 +20,7 @@ export type Format =
   | "compose override"
   | "helm"
   | "kubernetes"
+  | "log directories"
   | "properties"
   | "snapshot"
   | "terraform"
@@ -45,6 +48,7 @@ export function isYaml({ file, text }: NamedText): boolean {
 /** Throws ScenarioError on malformed YAML. */
 export function formatOf({ file, text }: NamedText): Format {
   if (isSnapshot(text)) return "snapshot";
+  if (isLogDirsDescription(text)) return "log directories";
   if (isYaml({ file, text })) return yamlFormatOf({ file, text });
   if (isTopicDescription(text)) return "topic description";
   if (/\.tf$/i.test(file)) return "terraform";

@@ -1,7 +1,7 @@
 /**
  * Converts a settings file into scenario overrides. It supports `server.properties`, client and
  * Spring properties, `.env` files, several kinds of YAML (`yaml-settings.ts`), Terraform, and the
- * output of `kafka-topics --describe`.
+ * output of `kafka-topics --describe` and `kafka-log-dirs --describe`.
  */
 
 import { distance } from "fastest-levenshtein";
@@ -73,6 +73,7 @@ import { addTerraform } from "./terraform/terraform.ts";
 import { type Entry, readProperties } from "./text/properties.ts";
 import type { Syntaxes } from "./text/syntax.ts";
 import { interpolate, providersIn, type Variables } from "./text/variables.ts";
+import { addLogDirsDescription, isLogDirsDescription } from "./topics/log-dirs.ts";
 import { addTopicDescription } from "./topics/topic-description.ts";
 import { sectionOf, unknownSetting } from "./unknown.ts";
 import { addYaml, treesOf } from "./yaml-settings.ts";
@@ -146,7 +147,8 @@ export function readSettingsFile(
   contents.rejectsMistakes = options.isDeployed !== true || contents.context.isStrict === true;
   addFiles({ file, text }, place, options, contents);
   // A running cluster's own description has nothing to evaluate.
-  const isDescription = isSnapshot(text) || contents.assignments.size > 0;
+  const isDescription =
+    isSnapshot(text) || isLogDirsDescription(text) || contents.assignments.size > 0;
   const isAccounted = options.isDeployed === true && !isDescription;
   if (isAccounted && !file.endsWith(".tf")) retractTemplated(contents);
   if (isAccounted) closeAccount(contents);
@@ -387,6 +389,7 @@ function addContents(
   const [first] = parts;
   const format = parts.length === 1 && isYaml(first) ? "yaml" : formatOf(first);
   if (isSnapshot(first.text)) addSnapshot(first.text, options.isDeployed === true, contents);
+  else if (isLogDirsDescription(first.text)) addLogDirsDescription(first.text, contents);
   else if (format === "application" && place === null) {
     addApplication(parts.flatMap(documentsOf), contents);
   } else if (isYaml(first)) addYaml(parts, place, contents);

@@ -15,6 +15,7 @@ import { UnrelatedFileError } from "../settings-file.ts";
 import { isSnapshot } from "../snapshot/snapshot.ts";
 import { type Disk, namedText, readSource, type Source, servicesOf } from "../sources.ts";
 import { listed } from "../text/listed.ts";
+import { isLogDirsDescription } from "../topics/log-dirs.ts";
 import { MORE_PARTS, unknownNote } from "../unknown.ts";
 import { ActiveProfiles } from "./active-profiles.ts";
 import { chooseCluster, filesOf } from "./choice.ts";
@@ -158,7 +159,11 @@ function ifRelevant(named: NamedText): FoundFile[] {
     (ZOOKEEPER_SETTING.test(text) && !isYaml(named) && formatOf(named) === "zookeeper") ||
     (/^services:/m.test(text) && /image:.*zookeeper/.test(text)) ||
     /\.tf$|values|override|application/.test(baseName(file));
-  const isData = file.endsWith(".json") && text.length > JSON_MAX && !isSnapshot(text);
+  const isData =
+    file.endsWith(".json") &&
+    text.length > JSON_MAX &&
+    !isSnapshot(text) &&
+    !isLogDirsDescription(text);
   const isPlainScript = SCRIPT.test(file) && !isYaml(named);
   if (!mayMatter || isPlainScript || isData || isChartTemplate(named)) return [];
   return [{ ...named, format: formatOf(named) }];

@@ -14,7 +14,8 @@ import type { Reading } from "./readings.ts";
 
 export const ASSUMED_TOPIC = "events";
 /** The fields that cannot change what an incident does, unless their value is small. */
-const HARMLESS = /^(name|partitions|replicas)=|^config\.(?!flush)[\w.]+\.(ms|bytes)=(-1|\d{7,})$/;
+const HARMLESS =
+  /^(name|partitions|replicas|size)=|^config\.(?!flush)[\w.]+\.(ms|bytes)=(-1|\d{7,})$/;
 
 /** The broker settings with which a trial creates Kafka's own topics as they are described. */
 export const INTERNAL: { readonly [key: string]: string } = {
@@ -85,7 +86,7 @@ export function addUpTopics(readings: readonly Reading[], given: readonly Overri
     overrides: [
       ...internal,
       ...(byName.get(undefined) ?? []),
-      ...own.filter((one) => !["replicas", "name"].includes(fieldOf(one))),
+      ...own.filter((one) => !["replicas", "name", "size"].includes(fieldOf(one))),
     ],
     internal: [...assignments].flatMap(([name, states]) =>
       isOfCoordinators({ name })
