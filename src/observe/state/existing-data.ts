@@ -46,6 +46,12 @@ export class ExistingPartition {
     return this.held.get(broker)?.at(-1)?.to ?? 0;
   }
 
+  /** The deletion of its topic does not hide that no replica had some of the data any longer. */
+  deleteTopic(): void {
+    const ends = [...this.held.keys()].map((broker) => this.endOn(broker));
+    this.deletedBelow = Math.max(this.deletedBelow, ...ends);
+  }
+
   remove(broker: number, from: number, to = Infinity): void {
     this.held.set(broker, without(this.held.get(broker) ?? [], from, to));
   }
@@ -114,11 +120,8 @@ export class ExistingDataView {
       const deleted = Math.min(o.logStartOffset, known.endOn(o.broker));
       known.deletedBelow = Math.max(known.deletedBelow, deleted);
     });
-    for (const kind of ["TopicDeletionStarted", "TopicDeleted"] as const) {
-      observers.on(kind, ({ topic }) => {
-        for (const known of this.#topics.get(topic) ?? [])
-          if (known !== undefined) known.deletedBelow = existingEnd(known.data);
-      });
-    }
+    observers.on("TopicDeletionStarted", ({ topic }) => {
+      for (const known of this.#topics.get(topic) ?? []) known?.deleteTopic();
+    });
   }
 }

@@ -65,8 +65,7 @@ export function sizeReadBy({ topics }: Scenario, consumer: Pick<Consumer, "topic
 }
 
 /** Names what would need the content of the data, or returns null. */
-function realPartOf(scenario: Scenario, isReal: boolean): string | null {
-  if (isReal || scenario.rollout !== undefined) return "real Kafka";
+function realPartOf(scenario: Scenario): string | null {
   if (scenario.clients !== undefined) return "a real client library (clients:)";
   return scenario.apps.length > 0 ? "applications (apps:)" : null;
 }
@@ -75,9 +74,15 @@ export function whyOnlyInModel(part: string): string {
   return `existing data has no content and exists only in the model, so it cannot be used with ${part}. Set size to 0`;
 }
 
-export function existingDataComplaints(scenario: Scenario, isReal: boolean): Complaint[] {
+/** For a trial that is about to run on real Kafka. */
+export function realSizeComplaints({ topics }: Scenario): Complaint[] {
+  const message = whyOnlyInModel("real Kafka");
+  return topics.flatMap(({ size }, i) => (size ? { path: ["topics", i, "size"], message } : []));
+}
+
+export function existingDataComplaints(scenario: Scenario): Complaint[] {
   const found: Complaint[] = [];
-  const realPart = realPartOf(scenario, isReal);
+  const realPart = realPartOf(scenario);
   let segments = 0;
   for (const [i, topic] of scenario.topics.entries()) {
     if (!topic.size) continue;

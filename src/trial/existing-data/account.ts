@@ -77,7 +77,7 @@ export class ExistingAccount {
     const leader = newestLeader?.broker ?? -1;
     const owed = without([{ from: 0, to: existingEnd(data) }], 0, deletedBelow);
     // Another replica may yet lead a partition that could not be read.
-    const isRead = final.hasRead(topic, partition);
+    const isRead = !final.stoppedBefore(topic, partition, Math.max(0, known.endOn(leader) - 1));
     const holders = isRead ? [leader] : [leader, ...(assignment?.replicas ?? [])];
     const lost = subtract(
       owed,
