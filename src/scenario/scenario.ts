@@ -16,7 +16,7 @@ import {
 } from "./clients/group-protocol.ts";
 import { forLibrary } from "./clients/library-overrides.ts";
 import { withChangelog } from "./clients/streams.ts";
-import { existingDataComplaints } from "./cluster/existing-data.ts";
+import { realSizeComplaints } from "./cluster/existing-data.ts";
 import { withFeatureLevels } from "./cluster/feature-levels.ts";
 import {
   DEFAULT_KAFKA,
@@ -219,7 +219,7 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   const used = withCommitPolicies(played, changes, left);
   const whole = withChangelog(fitInternalTopics(withFlushIntervals(used), changes, left));
   const wrong = [...contradictions(whole), ...unknownExtras(whole)];
-  if (wrong.length === 0) wrong.push(...existingDataComplaints(whole, isReal));
+  if (isReal) wrong.push(...realSizeComplaints(whole));
   if (wrong.length > 0) throw refuse(wrong);
   const unapplied = unappliedNotes(whole, {
     file: isUsers ? own : null,

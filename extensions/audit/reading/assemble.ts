@@ -72,6 +72,10 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
     );
   }
   warnOfDoubts(parts, readings, remarks);
+  if (topics.described.some(({ origins }) => origins.some(({ key }) => key.endsWith("].size"))))
+    remarks.warn(
+      "the incidents start with empty topics. To use their sizes, pass the same files to a scenario with --config",
+    );
   const origins = [
     ...ofCluster,
     ...topics.overrides.filter(({ key }) => key.startsWith("cluster.")),

@@ -115,7 +115,12 @@ export async function compareRemedy(
   const [ifHelpful, otherwise] =
     after > 0 ? (["reduces", "fails"] as const) : (["prevents", "unclear"] as const);
   const prices = pricesOf(old, fresh);
-  const cost = costOf(lostWork, prices);
+  const { before: lostBefore, after: lostAfter } = medians(
+    old,
+    fresh,
+    ({ outcome }) => outcome.existing?.lost ?? 0,
+  );
+  const cost = lostAfter > lostBefore ? "loses-records" : costOf(lostWork, prices);
   const isRarer = fewer.harmed * more.timings < more.harmed * fewer.timings;
   const doubt = !isChecked || fewer.timings === 0 ? "unchecked" : differs ? "other-cause" : "luck";
   const objection = isLess || isRarer ? (cost ?? (helps ? null : doubt)) : null;

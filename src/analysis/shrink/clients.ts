@@ -1,4 +1,5 @@
 /** Shrinks the clients: consumers, producers, records, keys and irrelevant settings. */
+
 import { ANY_NUMBER_OPEN } from "../../workloads/produce.ts";
 import {
   type Case,
@@ -9,6 +10,7 @@ import {
   withScenario,
   withSends,
 } from "./case.ts";
+import { withoutExistingData } from "./existing-data.ts";
 import { type Best, leaveOut, type Search, tryCase } from "./search.ts";
 import { describeConfig } from "./settings.ts";
 import { renumber } from "./topology.ts";
@@ -120,6 +122,7 @@ export function* plainClients(best: Best): Search {
     const always = consumers.map(({ reassignEvery: _, ...rest }) => rest);
     if (yield* tryCase(withScenario(best.case, { consumers: always }))) changed = true;
   }
+  if (yield* withoutExistingData(best)) changed = true;
   if (sendsOf(best.case).some(({ send }) => send.key !== undefined)) {
     const keyless = mapSends(best.case, ({ at, to }) => ({ at, to }));
     if (yield* tryCase(keyless)) changed = true;

@@ -34,6 +34,7 @@ const OF_TRIALS: Labels = {
     "A fact about the cost of a trial, or about this machine. It does not qualify the result.",
   note: "A remark that cannot change the result, such as a setting that Kafka ignores too, or an expected clause that did not occur.",
   cause: "The waiver or known bug that explains the first line, if that is not about records.",
+  existing: "What became of the data that topics with a size had when the load started.",
   evidence: "The event in this trial that made the waiver apply.",
   "by design": "The documented Kafka behavior behind a waiver.",
   "known bugs": "The known Kafka bugs that a campaign hit, the most frequent first.",

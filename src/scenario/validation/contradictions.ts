@@ -18,6 +18,7 @@ import { impossibleMember } from "../clients/group-members.ts";
 import { APPLICATION, impossibleStreams } from "../clients/streams.ts";
 import { brokerIds, reservedIdIn, unknownBroker } from "../cluster/broker-ids.ts";
 import { ALL_BROKERS } from "../cluster/capacity.ts";
+import { existingDataComplaints } from "../cluster/existing-data.ts";
 import { scaleOf } from "../cluster/timeouts.ts";
 import { applicationNames, streamNames, transferNames, zooKeeperClientNames } from "../facts.ts";
 import { checkProperties } from "../real/real-settings.ts";
@@ -151,6 +152,7 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
   checkRecordSchemas(scenario, fail);
   checkRollout(scenario, fail);
   checkProperties(scenario, fail);
+  found.push(...existingDataComplaints(scenario));
   // Report setting conflicts only if nothing else is wrong, because they may just be a consequence.
   return found.length > 0 ? found : settingConflicts(scenario);
 }

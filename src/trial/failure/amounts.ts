@@ -42,8 +42,10 @@ export function unitOf({
   kind,
   about,
   percentile,
+  isOfExisting,
 }: Sought): "microseconds" | "latency" | "records" | "occurrences" {
   if (percentile !== undefined) return "latency";
+  if (isOfExisting) return "occurrences";
   if (about === undefined || kind === "stuck" || kind === "predicate") return "occurrences";
   return about === "outage" ? "microseconds" : "records";
 }

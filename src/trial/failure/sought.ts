@@ -42,6 +42,8 @@ export type Sought = Criterion & {
   readonly about?: HarmName;
   /** Set if the finding is a condition on latency. It then decides the remedies and the amount. */
   readonly percentile?: Percentile;
+  /** Set if the finding is a loss of existing data, which no count of records measures. */
+  readonly isOfExisting?: true;
   /** The topic or the group that its condition is limited to. */
   readonly scope?: string;
   /** The cause that the finding must keep, and the others that the same harm had in its trial. */
@@ -63,6 +65,7 @@ export function soughtOf(
     ...(harm && { about: harm }),
     ...(percentile && { percentile }),
     ...(scope && { scope }),
+    ...(finding.existing && { isOfExisting: true as const }),
     ...criterionOf(finding, result, expected),
   };
   // Any outage may meet a condition, and the error of a failed send says little about its cause.

@@ -6,6 +6,7 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { plural } from "../../util/numbers.ts";
 import type { TrialFinding } from "../failure/trial-finding.ts";
+import { hasLostExisting } from "../outcome/existing-outcome.ts";
 import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { NarratedEvent, Narration, StoryLine, TrialResult } from "../result.ts";
 import { mostImportant } from "./budget.ts";
@@ -68,7 +69,8 @@ export function narrate(
         ["fault", "operation", "election"].includes(sentence.kind) && isOfSubject(sentence),
     )
     .map(({ at, description }) => ({ at, description }));
-  const hasStory = result.violations.length + result.outcome.lost > 0;
+  const hasStory =
+    result.violations.length + result.outcome.lost > 0 || hasLostExisting(result.outcome);
   return { narrative, timeline, story: hasStory ? storyOf(narrative) : [] };
 }
 

@@ -1,4 +1,5 @@
 /** Records per-record events as integer columns: log changes, sends and polls. */
+
 import type {
   RecordAcknowledged,
   RecordFailed,
@@ -7,8 +8,10 @@ import type {
 } from "../../../model/clients/observations.ts";
 import type { LogAppended } from "../../../model/kafka/observations.ts";
 import { onEmptyRestart } from "../../../observe/wipes.ts";
+import { existingEnd } from "../../../protocol/existing-data.ts";
 import { type RecordBatch, recordAt } from "../../../protocol/records.ts";
 import type { Observers } from "../../../sim/index.ts";
+import { SECOND } from "../../../sim/index.ts";
 import type { LostPlace } from "../../../trial/judge/judge.ts";
 import { listOf } from "../../../util/maps.ts";
 import { DeltaColumn, fromDeltas, StringTable } from "./columns.ts";
@@ -32,6 +35,10 @@ export class LogRecorder {
   readonly #partitions: readonly string[];
   readonly #partitionNumbers = new Map<string, number[]>();
   readonly #batchNumbers = new Map<RecordBatch, number>();
+  /** When each replica's copy of existing data was last recorded. */
+  readonly #copiedAt = new Map<string, number>();
+  /** The last such append, if it was not recorded. Its high watermark is then left out too. */
+  #skipped: { readonly fact: LogAppended; readonly at: number } | null = null;
   readonly #batches = {
     partition: [] as number[],
     baseOffset: new DeltaColumn(),
@@ -77,12 +84,18 @@ export class LogRecorder {
       numbers[Number(name.slice(dash + 1))] = i;
       this.#partitionNumbers.set(topic, numbers);
     });
-    observers.on("LogAppended", (fact, node, at) =>
-      this.#change(at, node, fact, LogChange.Append, this.#batch(fact)),
-    );
-    observers.on("HighWatermarkMoved", (fact, node, at) =>
-      this.#change(at, node, fact, LogChange.HighWatermark, fact.to),
-    );
+    observers.on("LogAppended", (fact, node, at) => {
+      if (fact.batch.existing !== undefined) this.#copied(fact, node, at);
+      else this.#change(at, node, fact, LogChange.Append, this.#batch(fact));
+    });
+    observers.on("HighWatermarkMoved", (fact, node, at) => {
+      const { fact: copy, at: copiedAt } = this.#skipped ?? {};
+      const isSkipped =
+        copiedAt === at &&
+        copy?.broker === fact.broker &&
+        this.partition(copy) === this.partition(fact);
+      if (!isSkipped) this.#change(at, node, fact, LogChange.HighWatermark, fact.to);
+    });
     observers.on("LogTruncated", (fact, node, at) => {
       this.#change(at, node, fact, LogChange.Truncate, fact.to);
       this.#change(at, node, fact, LogChange.HighWatermark, fact.highWatermark);
@@ -112,6 +125,18 @@ export class LogRecorder {
     const partition = this.partition(of);
     if (partition >= 0)
       this.#addChange(at, node * this.#partitions.length + partition, change, value);
+  }
+
+  /** Existing data has no values to show, so a copy only moves the log end, once a second. */
+  #copied(fact: LogAppended, node: number, at: number): void {
+    const { existing, baseOffset, lastOffsetDelta } = fact.batch;
+    const [replica, end] = [`${node} ${this.partition(fact)}`, baseOffset + lastOffsetDelta + 1];
+    const isLast = existing !== undefined && end === existingEnd(existing);
+    const isDue = isLast || at >= (this.#copiedAt.get(replica) ?? -Infinity) + SECOND;
+    this.#skipped = isDue ? null : { fact, at };
+    if (!isDue) return;
+    this.#copiedAt.set(replica, at);
+    this.#change(at, node, fact, LogChange.Load, end);
   }
 
   /** Empties every log that the node has had. */
