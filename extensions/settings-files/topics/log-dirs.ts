@@ -91,7 +91,13 @@ function addTopic(topic: string, { line, partitions }: Sizes, contents: FileCont
   const count = Math.max(...partitions.keys()) + 1;
   contents.set(`topics[${topic}].size`, total, "size", line);
   // A file with the topic's definition knows better, because this one may lack some brokers.
-  contents.setDefaults("kafka-log-dirs", { partitions: count }, `topics[${topic}].`);
+  const origin = { from: contents.file, line, name: "partition" };
+  contents.shape.push({
+    key: `topics[${topic}].partitions`,
+    value: `${count}`,
+    ...origin,
+    isDefault: true,
+  });
   const largest = Math.max(...sizes);
   if (partitions.size < count)
     contents.warn(

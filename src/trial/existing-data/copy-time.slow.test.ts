@@ -60,7 +60,7 @@ function generate(seed: number) {
 describe("the time to copy a replica", () => {
   it.each(seeds(3, 20).map(generate))(
     "is within a tenth of size / rate if the limit is the $limit (seed $seed)",
-    ({ seed, limit, seconds, file }) => {
+    ({ seed, seconds, file }) => {
       const scenario = resolveScenario(
         parseScenarioFile(JSON.stringify(file), "copy.yaml"),
         `${seed}`,
