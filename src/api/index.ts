@@ -178,6 +178,11 @@ export type {
   ActionWait,
   MoveCounts,
 } from "../trial/outcome/actions/action-result.ts";
+export type {
+  ExistingBytes,
+  ExistingLoss,
+  ExistingOutcome,
+} from "../trial/outcome/existing-outcome.ts";
 export type { Load, SaturatedNetwork } from "../trial/outcome/health/load.ts";
 export type {
   BlockingState,

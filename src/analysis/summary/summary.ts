@@ -132,7 +132,9 @@ export function summarize(
   ];
   const bug = findings.find(({ waived }) => waived?.bug)?.waived?.bug;
   const isRestated =
-    about?.kind === "condition" && result.status === "expected" && about.figure !== undefined;
+    about?.kind === "condition" &&
+    result.status === "expected" &&
+    (about.figure ?? about.existing) !== undefined;
   return {
     status: result.status,
     ...(bug !== undefined && isSuspicion(bug) && { isSuspected: true }),

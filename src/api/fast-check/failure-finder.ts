@@ -322,7 +322,7 @@ function unevaluated(error: UnevaluatedCheck, result: TrialResult): Failure {
     };
   }
   const lost = `${plural(result.outcome.lost, `${successOf(result.outcome)} record`)} lost`;
-  const text = `The trial ended with ${harm === "loss" ? lost : HARMS[harm].observe(result, 0)}. ${message}`;
+  const text = `The trial ended with ${harm === "loss" && !result.outcome.existing?.losses.length ? lost : HARMS[harm].observe(result, 0)}. ${message}`;
   return {
     signature: `${check} ${harm}`,
     error: new Error(text),

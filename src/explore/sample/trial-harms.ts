@@ -1,4 +1,5 @@
 /** Finds the harm that a question asks about in the result of an ordinary trial. */
+
 import { isCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { effectsOf, type Fault } from "../../faults/plan.ts";
@@ -8,6 +9,7 @@ import { formatDuration, type Micros, SECOND } from "../../sim/index.ts";
 import { formatInability, formatRecords } from "../../trial/failure/harms.ts";
 import { causeOf } from "../../trial/judge/losses.ts";
 import type { HarmCause, HarmedRecords } from "../../trial/judge/lost-records.ts";
+import { existingDamage } from "../../trial/outcome/existing-outcome.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { ZOOKEEPER } from "../../trial/outcome/outages/outages.ts";
 import type { Outage, StuckClient } from "../../trial/outcome/outcome.ts";
@@ -135,6 +137,11 @@ function harmedRecords(result: TrialResult, sought: Sought): TrialHarm[] {
     };
   });
   if (harm !== "loss" || result.outcome.lost > 0) return harms;
+  const existing = result.outcome.existing?.losses.find(
+    (loss) => loss.figure === "lost" && concerns(sought, result.scenario, loss),
+  );
+  if (existing !== undefined)
+    return [{ description: existingDamage(result.outcome), cause: existing.cause, failOn: [harm] }];
   // A record that a consumer could read is lost too, although it was never acknowledged.
   return findingsOf(result, sought, ["OffsetImmutability"])
     .filter((finding) => causeOf(finding).status !== "expected")
