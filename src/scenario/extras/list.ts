@@ -1,6 +1,8 @@
 /** All extras, in the order in which they are added. Those that change the cluster's shape come first. */
+
 import { CLIENTS } from "./clients.ts";
 import { COORDINATORS } from "./coordinators.ts";
+import { EXISTING_DATA } from "./existing-data.ts";
 import type { Extras } from "./extra.ts";
 import { FAULT_EXTRAS } from "./faults.ts";
 import { LOGS } from "./logs.ts";
@@ -18,6 +20,7 @@ export const EXTRAS: Extras = {
   ...TIMING,
   ...OPERATORS,
   ...FAULT_EXTRAS,
+  ...EXISTING_DATA,
 };
 
 export const FOLLOWER_READS_EXTRA = "follower-reads";
