@@ -1,7 +1,7 @@
 /**
  * The data that a partition has when the load starts.
  *
- * It is a series of batches of one size, each with one offset, written in leader epoch 0 without a producer ID.
+ * It is a series of batches of one size, each with one offset, of leader epoch 0 and without a producer ID.
  * Their content is not simulated. Any range of them is one `RecordBatch` without records, so logs, fetches and
  * checks pay for the number of ranges, and not for the number of bytes.
  */

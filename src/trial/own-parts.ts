@@ -38,9 +38,9 @@ import { messageShape } from "../util/message-shape.ts";
 import { suggestion } from "../util/nearest.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { SendCounter } from "../workloads/send-counter.ts";
-import { existingReads } from "./existing-data/reader-starts.ts";
 import { type CheckObservers, checkObservers } from "./observation-kinds.ts";
 import type { Contribution, Participant } from "./participant.ts";
+import { existingReads } from "./reader-starts.ts";
 import { RecordedSends } from "./recorded-sends.ts";
 import type { TimelineEvent } from "./result.ts";
 

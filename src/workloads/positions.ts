@@ -36,7 +36,7 @@ export class Positions {
     this.#process = process;
   }
 
-  /** True once the consumer has had a position within existing data, which moves although polls are not empty. */
+  /** True once it has had a position within existing data, which also moves in polls that are not empty. */
   get isInExisting(): boolean {
     return this.#recordedAt.size > 0;
   }

@@ -21,7 +21,6 @@ import {
   type SettingsOptions,
 } from "../../../src/cli/request/settings-option.ts";
 import { toWritten } from "../../../src/faults/written.ts";
-import { hasExistingData, whyOnlyInModel } from "../../../src/scenario/cluster/existing-data.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import type { Requirement } from "../../../src/scenario/requirement.ts";
 import { expectedAnywhere } from "../../../src/trial/failure/requirements.ts";
@@ -71,8 +70,6 @@ export async function serveCommandLine(
   const own = argument === undefined ? developmentSettings(overrides, brokerIds) : [];
   const request = { source, variant, overrides: [...own, ...overrides], notes, isServed: true };
   const resolved = prepare({ ...request, extensions: io.extensions }).trialFor(seed).scenario;
-  if (hasExistingData(resolved.scenario))
-    throw new UsageError(`a topic's size: ${whyOnlyInModel("a served cluster")}`);
   const ports = readListeners(options, resolved.scenario.cluster.brokers);
   const controlPort = readCount("--control-port", options.controlPort, 0) as number;
   const { host, advertisedHost } = options;

@@ -11,11 +11,13 @@ import { inKRaft } from "../../../src/faults/kraft-terms.ts";
 import type { Fault } from "../../../src/faults/plan.ts";
 import { namesIn, parseTarget } from "../../../src/faults/targets.ts";
 import { KAFKA_SERVICE } from "../../../src/model/protocol/service.ts";
+import { hasExistingData, whyOnlyInModel } from "../../../src/scenario/cluster/existing-data.ts";
 import type { ResolvedScenario } from "../../../src/scenario/scenario.ts";
 import { formatDuration, type Micros, type SimNode } from "../../../src/sim/index.ts";
 import type { Refusal } from "../../../src/trial/outside-clients.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
 import { suggestion } from "../../../src/util/nearest.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
 import { Trial } from "../../services/trial.ts";
 import { BrokerPort } from "./broker-port.ts";
 import { FaultTextError } from "./fault-text.ts";
@@ -115,6 +117,8 @@ export class ServedCluster {
 
   /** Boots the cluster and starts listening. Throws if it fails to boot or an address is in use. */
   static async start(options: ServeOptions): Promise<ServedCluster> {
+    if (hasExistingData(options.scenario.scenario))
+      throw new UsageError(`a topic's size: ${whyOnlyInModel("a served cluster")}`);
     const served = new ServedCluster(options);
     const { trial } = served;
     if (!trial.start()) throw new Error(trial.finish().why ?? "the cluster did not boot");

@@ -39,6 +39,7 @@ import {
 import { adminSchema, maintenanceSchema } from "./admin-schema.ts";
 import { withUnits } from "./amount-schema.ts";
 import { atomicFilesSchema } from "./atomic-files-schema.ts";
+import { behindSchema, REPLICAS, sizeSchema } from "./data-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema } from "./ending-schema.ts";
 import { generationFields } from "./generation-schema.ts";
@@ -288,20 +289,8 @@ function build(wrap: Wrap, forFile: boolean) {
             replicationFactor: wrap(z.int().min(1))
               .default(3)
               .describe("The number of replicas of each partition"),
-            replicas: z
-              .array(
-                z.array(z.int().min(0)).min(1),
-                "expected lists of broker IDs (a count goes in replicationFactor)",
-              )
-              .optional()
-              .describe(
-                "The IDs of each partition's brokers, with the preferred leader first. By default, Kafka assigns them",
-              ),
-            size: wrap(withUnits(z.int().min(0).max(1e15), readSize))
-              .optional()
-              .describe(
-                "The [data that the topic has](existing-data.md) when the load starts, such as `2TB`. It is the size of one copy of all partitions. It works only on the model",
-              ),
+            replicas: REPLICAS,
+            size: sizeSchema(wrap),
             config: configSchema(TOPIC_SETTINGS, wrap)
               .default({})
               .describe("The topic's settings, under Kafka's names"),
@@ -441,11 +430,7 @@ function build(wrap: Wrap, forFile: boolean) {
               .array(z.string())
               .optional()
               .describe("The topics that they read. The default is all topics"),
-            behind: wrap(withUnits(z.int().min(0), readSize))
-              .optional()
-              .describe(
-                "How much of their topics' [existing data](existing-data.md#readers) they have yet to read, such as `10GB`. By default, they start after it",
-              ),
+            behind: behindSchema(wrap),
             reassignEvery: wrap(durationSchema())
               .optional()
               .describe(

@@ -20,7 +20,7 @@ import {
 } from "../../workloads/streams/application.ts";
 import { ResultSends } from "../../workloads/streams/at-least-once.ts";
 import { OpenRound } from "../../workloads/streams/in-transactions.ts";
-import { existingReads } from "../existing-data/reader-starts.ts";
+import { existingReads } from "../reader-starts.ts";
 import type { Members } from "../settle/group-liveness.ts";
 import type { TransferParts } from "./transfers.ts";
 

@@ -12,7 +12,6 @@ import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { LATE_LOAD_LIMIT } from "../assemble/size.ts";
 import { finishStreams } from "../assemble/streams.ts";
 import type { Assembly } from "../assembly.ts";
-import { runningCopy } from "../existing-data/copies.ts";
 import { Backlogs } from "./backlogs.ts";
 import {
   type BlockingSetting,
@@ -26,6 +25,7 @@ import { retryFailedProducers } from "./producers.ts";
 import { CatchingUp } from "./readers.ts";
 import { checksRecovery, probeRecovery, stalledStreams, unfulfilled } from "./recovery-probe.ts";
 import { ReplicaTour } from "./replica-tour.ts";
+import { runningCopy } from "./running-copy.ts";
 import { CLUSTER_DOWN, longestWait, type Unrecovered } from "./stuck.ts";
 
 /**

@@ -2,7 +2,7 @@
  * Gives a new log the segments of its partition's existing data.
  *
  * A trial cannot write them before the boot, because the controller decides where the replicas are. It leaves
- * a description on the disk of each assigned broker instead, which the broker uses up when it creates the log.
+ * a description on each assigned broker's disk instead, which the broker uses up when it creates the log.
  */
 import { existingEnd, existingRange } from "../../../protocol/existing-data.ts";
 import type { ExistingData } from "../../../protocol/records.ts";

@@ -18,13 +18,13 @@ import { bytesBetween, existingEnd } from "../../protocol/existing-data.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import { formatSize } from "../../util/format-size.ts";
 import type { Assembly } from "../assembly.ts";
-import { causeOf, isLoss } from "../judge/losses.ts";
-import type { HarmCause } from "../judge/lost-records.ts";
 import {
   type ExistingLoss,
   type ExistingOutcome,
   sumOfLosses,
 } from "../outcome/existing-outcome.ts";
+import { causeOf, isLoss } from "./losses.ts";
+import type { HarmCause } from "./lost-records.ts";
 
 type Parts = Pick<Assembly, "cluster" | "final" | "reporter">;
 

@@ -1,10 +1,10 @@
 /** The time to copy a replica, against its bytes divided by the lowest rate on its way. */
 import { describe, expect, it } from "vitest";
-import { resolveScenario } from "../../scenario/scenario.ts";
-import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { RandomStreams, SECOND } from "../../sim/index.ts";
-import { seeds } from "../../util/testing/samples.ts";
-import { Trial } from "../trial.ts";
+import { resolveScenario } from "../scenario/scenario.ts";
+import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { RandomStreams, SECOND } from "../sim/index.ts";
+import { seeds } from "../util/testing/samples.ts";
+import { Trial } from "./trial.ts";
 
 const MB = 1_000_000;
 /**

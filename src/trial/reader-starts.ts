@@ -1,18 +1,18 @@
 /** Where readers begin in a partition with existing data. */
 
-import type { StartOffset } from "../../model/clients/consumer/position-keeper.ts";
-import type { ClusterView } from "../../observe/state/cluster-view.ts";
-import { existingEnd } from "../../protocol/existing-data.ts";
-import { hasExistingData, sizeReadBy } from "../../scenario/cluster/existing-data.ts";
-import type { Scenario } from "../../scenario/scenario.ts";
-import type { ExistingReads } from "../../workloads/positions.ts";
+import type { StartOffset } from "../model/clients/consumer/position-keeper.ts";
+import type { ClusterView } from "../observe/state/cluster-view.ts";
+import { existingEnd } from "../protocol/existing-data.ts";
+import { hasExistingData, sizeReadBy } from "../scenario/cluster/existing-data.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import type { ExistingReads } from "../workloads/positions.ts";
 
 interface Parts {
   readonly cluster: { readonly view: ClusterView };
   readonly scenario: Scenario;
 }
 
-/** The offset after the existing data that the newest leader has. Other records may have replaced the rest. */
+/** The offset after the existing data that the newest leader has. Records may have replaced the rest. */
 function keptEnd(view: ClusterView, topic: string, partition: number): number {
   const leader = view.partition(topic, partition).newestLeader;
   return view.existing.of({ topic, partition })?.endOn(leader?.broker ?? -1) ?? 0;

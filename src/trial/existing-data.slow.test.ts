@@ -1,12 +1,12 @@
 /** Whole trials whose topics have existing data. The expected bytes follow from the sizes, rates and times. */
 import { describe, expect, it } from "vitest";
-import { headlineOf } from "../../analysis/summary/headline.ts";
-import { resolveScenario } from "../../scenario/scenario.ts";
-import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { RandomStreams } from "../../sim/index.ts";
-import { seeds } from "../../util/testing/samples.ts";
-import { brokenBy, parseFailOn } from "../failure/conditions.ts";
-import { Trial } from "../trial.ts";
+import { headlineOf } from "../analysis/summary/headline.ts";
+import { resolveScenario } from "../scenario/scenario.ts";
+import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { RandomStreams } from "../sim/index.ts";
+import { seeds } from "../util/testing/samples.ts";
+import { brokenBy, parseFailOn } from "./failure/conditions.ts";
+import { Trial } from "./trial.ts";
 
 const MB = 1_000_000;
 const LINKS = { brokers: { in: "20MB/s", out: "20MB/s" } };

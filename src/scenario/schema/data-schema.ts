@@ -1,0 +1,33 @@
+/** The fields that say where a topic's data is at the start, how much there is, and who has yet to read it. */
+import * as z from "zod";
+import { readSize } from "../../util/bytes.ts";
+import { withUnits } from "./amount-schema.ts";
+
+export const REPLICAS = z
+  .array(
+    z.array(z.int().min(0)).min(1),
+    "expected lists of broker IDs (a count goes in replicationFactor)",
+  )
+  .optional()
+  .describe(
+    "The IDs of each partition's brokers, with the preferred leader first. By default, Kafka assigns them",
+  );
+
+type Wrap = <T extends z.ZodType>(schema: T) => T;
+type Bytes = z.ZodOptional<z.ZodType<number, number | string>>;
+
+export function sizeSchema(wrap: Wrap): Bytes {
+  return wrap(withUnits(z.int().min(0).max(1e15), readSize))
+    .optional()
+    .describe(
+      "The [data that the topic has](existing-data.md) when the load starts, such as `2TB`. It is the size of one copy of all partitions. It works only on the model",
+    );
+}
+
+export function behindSchema(wrap: Wrap): Bytes {
+  return wrap(withUnits(z.int().min(0), readSize))
+    .optional()
+    .describe(
+      "How much of their topics' [existing data](existing-data.md#readers) they have yet to read, such as `10GB`. By default, they start after it",
+    );
+}
