@@ -40,6 +40,7 @@ import type { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { SendCounter } from "../workloads/send-counter.ts";
 import { type CheckObservers, checkObservers } from "./observation-kinds.ts";
 import type { Contribution, Participant } from "./participant.ts";
+import { existingReads } from "./reader-starts.ts";
 import { RecordedSends } from "./recorded-sends.ts";
 import type { TimelineEvent } from "./result.ts";
 
@@ -358,6 +359,7 @@ export class OwnRuntime implements Participant {
       consumer: (config = {}) =>
         createConsumer({
           ...common,
+          startOffset: existingReads(this.#surroundings)?.startOffset,
           config: this.#reviewed(clientId, config, CONSUMER_DEFAULTS),
           keyDeserializer: stringDeserializer,
           valueDeserializer: stringDeserializer,

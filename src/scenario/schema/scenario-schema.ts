@@ -39,6 +39,7 @@ import {
 import { adminSchema, maintenanceSchema } from "./admin-schema.ts";
 import { withUnits } from "./amount-schema.ts";
 import { atomicFilesSchema } from "./atomic-files-schema.ts";
+import { behindSchema, REPLICAS, sizeSchema } from "./data-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema } from "./ending-schema.ts";
 import { generationFields } from "./generation-schema.ts";
@@ -288,15 +289,8 @@ function build(wrap: Wrap, forFile: boolean) {
             replicationFactor: wrap(z.int().min(1))
               .default(3)
               .describe("The number of replicas of each partition"),
-            replicas: z
-              .array(
-                z.array(z.int().min(0)).min(1),
-                "expected lists of broker IDs (a count goes in replicationFactor)",
-              )
-              .optional()
-              .describe(
-                "The IDs of each partition's brokers, with the preferred leader first. By default, Kafka assigns them",
-              ),
+            replicas: REPLICAS,
+            size: sizeSchema(wrap),
             config: configSchema(TOPIC_SETTINGS, wrap)
               .default({})
               .describe("The topic's settings, under Kafka's names"),
@@ -436,6 +430,7 @@ function build(wrap: Wrap, forFile: boolean) {
               .array(z.string())
               .optional()
               .describe("The topics that they read. The default is all topics"),
+            behind: behindSchema(wrap),
             reassignEvery: wrap(durationSchema())
               .optional()
               .describe(

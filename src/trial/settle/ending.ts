@@ -25,6 +25,7 @@ import { retryFailedProducers } from "./producers.ts";
 import { CatchingUp } from "./readers.ts";
 import { checksRecovery, probeRecovery, stalledStreams, unfulfilled } from "./recovery-probe.ts";
 import { ReplicaTour } from "./replica-tour.ts";
+import { runningCopy } from "./running-copy.ts";
 import { CLUSTER_DOWN, longestWait, type Unrecovered } from "./stuck.ts";
 
 /**
@@ -172,7 +173,10 @@ export class Ending {
       // A producer retries an overtaken batch for `delivery.timeout.ms`, which may exceed the limit.
       const isRetrying =
         finding?.detail === "sends" && cluster.waivers?.hasRejectedOvertakenBatch(from);
-      return isRetrying && world.now < until && !isInterrupted() ? wait(until) : finding;
+      const isCopying = finding !== null && runningCopy(world, cluster.view, scenario) !== null;
+      return (isRetrying || isCopying) && world.now < until && !isInterrupted()
+        ? wait(until)
+        : finding;
     };
     let missed = wait();
     while (!reporter.stopped && isInterrupted()) {
@@ -250,8 +254,8 @@ export class Ending {
   }
 
   #reportStall(finding: Finding): void {
-    const { cluster, reporter } = this.#parts;
-    const setting = this.#blockingSetting(finding);
+    const { world, view, scenario, cluster, reporter } = this.#parts;
+    const setting = this.#blockingSetting(finding) ?? runningCopy(world, view, scenario);
     if (setting === null || cluster.waivers?.outside(finding)) reporter.report(finding);
     else this.#reportBlocked(setting, finding);
   }
