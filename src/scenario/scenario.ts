@@ -16,6 +16,7 @@ import {
 } from "./clients/group-protocol.ts";
 import { forLibrary } from "./clients/library-overrides.ts";
 import { withChangelog } from "./clients/streams.ts";
+import { withRecordSizes } from "./clients/throughput.ts";
 import { withFeatureLevels } from "./cluster/feature-levels.ts";
 import {
   DEFAULT_KAFKA,
@@ -235,7 +236,8 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   const extended = withExtras(whole, { ...origin, ...draw, notes: left });
   const leveled = isReal ? withFeatureLevels(extended, kafka, isWritten) : extended;
   const searched = withCrash(withRolloutFaults(leveled, streams, drawn), seed, drawn);
-  const scenario = withUnknownZones(withMaintenance(underLoad(searched), streams, drawn));
+  const maintained = withMaintenance(underLoad(searched), streams, drawn);
+  const scenario = withUnknownZones(withRecordSizes(maintained, value, refuse));
   const isElsewhere = isShipped && meant !== own;
   const expected = expectationsFor(writtenOf(resolved, scenario.expect), isElsewhere);
   const input = { isShipped, written: writtenInput(parsed, file, drawn, value as Fields) };
@@ -326,7 +328,11 @@ function underLoad({ load, ...scenario }: Scenario): Scenario {
     ...(zookeeperClients && {
       zookeeperClients: { ...zookeeperClients, rate: zookeeperClients.rate * load },
     }),
-    producers: producers.map((group) => ({ ...group, rate: group.rate * load })),
+    producers: producers.map((group) => ({
+      ...group,
+      rate: group.rate * load,
+      ...(group.throughput && { throughput: Math.ceil(group.throughput * load) }),
+    })),
     ...(transfers === undefined
       ? {}
       : { transfers: { ...transfers, rate: transfers.rate * load } }),

@@ -22,7 +22,7 @@ import { recordSchemaFields } from "../applications/record-schemas.ts";
 import { servicesSchema } from "../applications/services-schema.ts";
 import { clientsSchema } from "../clients/clients-schema.ts";
 import { FOR_CONSUMERS, FOR_PRODUCERS } from "../clients/streams-settings.ts";
-import { capacitySchema } from "../cluster/capacity.ts";
+import { byteRateSchema, capacitySchema } from "../cluster/capacity.ts";
 import { TIMEOUT_NAMES } from "../cluster/timeouts.ts";
 import { zonesSchema } from "../cluster/zones.ts";
 import { REAL_CLUSTER_FIELDS, REAL_TOPIC_FIELDS } from "../real/real-schema.ts";
@@ -317,12 +317,19 @@ function build(wrap: Wrap, forFile: boolean) {
             rate: wrap(z.number().positive().max(100_000))
               .default(50)
               .describe("How many records each producer sends per second"),
+            throughput: wrap(byteRateSchema)
+              .optional()
+              .describe(
+                "How many bytes each producer sends per second, such as `50MB/s`. It replaces `rate` with [few, large records](load.md), whose figures are in bytes",
+              ),
             start: wrap(durationSchema())
               .optional()
               .describe("How long the producers wait before they start to send at this rate"),
             keys: wrap(z.int().min(0))
               .default(10)
-              .describe("The number of distinct keys. With 0, records have no key"),
+              .describe(
+                "The number of distinct keys. With 0, records have no key. With `throughput`, the default reaches every partition",
+              ),
             partitioner: wrap(z.enum(PARTITIONERS))
               .optional()
               .describe(
@@ -337,7 +344,7 @@ function build(wrap: Wrap, forFile: boolean) {
             padding: wrap(withUnits(z.int().min(0).max(536_000_000), readSize))
               .prefault(0)
               .describe(
-                "The number of bytes that are added to each value, such as `20000` or `20KB`. A trial with a limited network or a throttle [may put them into a header](capacity.md#limits)",
+                "The number of bytes that are added to each value, such as `20000` or `20KB`. Records [share them](load.md#padding) unless a program reads them. With `throughput`, it fixes the size of the records",
               ),
             key: z
               .string()

@@ -64,7 +64,7 @@ function* ofProducers({
   zookeeperClients,
   load,
 }: ParsedScenario): Iterable<Unapplied> {
-  for (const [i, { sends, key, topics }] of producers.entries()) {
+  for (const [i, { sends, key, topics, rate, throughput, padding }] of producers.entries()) {
     const at = (field: string): Path => ["producers", i, field];
     if (sends !== undefined) {
       const reason = "sends gives each record's time, partition and key";
@@ -75,6 +75,12 @@ function* ofProducers({
       yield* replaced.map((field) => ({ path: at(field), reason, consequence: HARMLESS }));
     } else if (key !== undefined) {
       yield { path: at("keys"), reason: "key gives each record's key", overriddenBy: at("key") };
+    } else if (throughput !== undefined && rate !== throughput / padding) {
+      yield {
+        path: at("rate"),
+        reason: "throughput gives the load",
+        overriddenBy: at("throughput"),
+      };
     }
   }
   if (

@@ -16,6 +16,7 @@ import { RECORD_PARTS } from "../applications/record-schemas.ts";
 import { machineOfService } from "../applications/services-schema.ts";
 import { impossibleMember } from "../clients/group-members.ts";
 import { APPLICATION, impossibleStreams } from "../clients/streams.ts";
+import { throughputComplaints } from "../clients/throughput.ts";
 import { brokerIds, reservedIdIn, unknownBroker } from "../cluster/broker-ids.ts";
 import { ALL_BROKERS } from "../cluster/capacity.ts";
 import { scaleOf } from "../cluster/timeouts.ts";
@@ -67,6 +68,7 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
   }
   found.push(...settingsWithoutLibrary(scenario), ...stepComplaints(scenario));
   found.push(...quorumStepComplaints(scenario), ...internalTopicComplaints(scenario));
+  found.push(...throughputComplaints(scenario));
   const { topic: accounts } = scenario.transfers ?? {};
   if (accounts !== undefined && !names.includes(accounts)) {
     fail(["transfers", "topic"], `no topic "${accounts}".${suggestion(accounts, names)}`);

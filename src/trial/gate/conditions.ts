@@ -12,7 +12,7 @@ import { conditionsIn } from "../failure/requirements.ts";
 import { outcomesIn } from "../failure/scope.ts";
 import { endedBeforeReadBack } from "../judge/status-rules.ts";
 import { unsentByUser } from "../outcome/health/load.ts";
-import type { Outcome } from "../outcome/outcome.ts";
+import type { Outcome, ScopeOutcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
 import { blindSpot, healedWhileUnhealthy, overfullSocket } from "./blind-spots.ts";
 import { type Lack, missingClients } from "./missing-clients.ts";
@@ -41,6 +41,8 @@ export function untestedConditions(
       return { ...(missingClients(condition, result.scenario) ?? empty), isOnceEnough: true };
     if (condition.of === "health") return healedWhileUnhealthy(condition, result);
     if (condition.of === "loss") return unreadRecords(result);
+    if (condition.of === "lag" || condition.of === "reprocessed")
+      return largeRecords(condition, result);
     if (condition.of === "duplicate") return equalRecords(result);
     if (condition.of === "failed-send") return overfullSocket(condition, result);
     if (condition.of === "unavailable")
@@ -138,6 +140,29 @@ function skippedRecords({ scope }: FailOn, { outcome }: Trial): Lack | null {
     reason: `maxOpen skipped ${plural(skipped, "record")}, whose latency is unknown`,
     remedy: "Remove maxOpen",
   };
+}
+
+/** One record of a `throughput` stands for an unknown number of the user's. */
+function largeRecords(
+  { of, scope, moreThan = 0 }: FailOn & { readonly moreThan?: number },
+  { outcome }: Trial,
+): Lack | null {
+  const isCounted = outcomesIn(scope, outcome).some(({ volumes, scopes = [] }) =>
+    of === "reprocessed" ? volumes?.reprocessed : scopes.some((own) => readsVolume(own, outcome)),
+  );
+  if (moreThan === 0 || !isCounted) return null;
+  return {
+    reason: "it counts records, and a producer with a throughput sends few, large ones",
+    remedy: "Limit the condition to a topic whose producers have a rate",
+  };
+}
+
+function readsVolume({ kind, related, figures }: ScopeOutcome, { scopes = [] }: Outcome): boolean {
+  if (kind === "topic") return related.length > 0 && figures.volumes?.acknowledged !== undefined;
+  return scopes.some(
+    (own) =>
+      own.kind === "topic" && related.includes(own.name) && own.figures.volumes?.acknowledged,
+  );
 }
 
 function unreadRecords(trial: Trial): Lack | null {

@@ -11,6 +11,7 @@ import type { NotCounted } from "../../workloads/history-recorder.ts";
 import type { Load, SaturatedNetwork } from "./health/load.ts";
 import type { BlamedFault, RootCause } from "./outages/root-causes.ts";
 import type { Wait } from "./outages/wait-for.ts";
+import type { Volume, Volumes } from "./volume.ts";
 
 /** What happened to the clients' records in a trial, whether or not Kafka guarantees otherwise. */
 export interface Outcome {
@@ -72,6 +73,8 @@ export interface Outcome {
   readonly refused: number;
   /** Non-transactional sends whose result the client never learned. */
   readonly indeterminate: number;
+  /** The part of each count that producers with a `throughput` sent, in bytes. Absent without one. */
+  readonly volumes?: Volumes;
   /** Details for the partitions with lost, unreadable, duplicated, reordered or skipped records. */
   readonly partitions: readonly PartitionOutcome[];
   /** The figures of each topic, in the order of their names. Absent unless clients used several topics. */
@@ -166,6 +169,8 @@ export interface TopicOutcome {
   readonly noReads: Micros;
   /** As `Load.p99`. Absent if none of the scenario's producers wrote to the topic. */
   readonly p99?: Micros | null;
+  /** As in `Outcome`, for this topic. */
+  readonly volumes?: Volumes;
 }
 
 /** The part of a trial's outcome that concerns one consumer group, or one consumer without a group. */
@@ -176,6 +181,8 @@ export interface ReaderOutcome {
   readonly skipped: number;
   /** How many times it processed a record again. */
   readonly reprocessed: number;
+  /** As in `Outcome`, for this reader. */
+  readonly volumes?: Volumes;
   /** Its longest outage in any partition, or 0 if there was none. */
   readonly noReads: Micros;
 }
@@ -200,6 +207,7 @@ export interface ScopeOutcome {
     | "reprocessed"
     | "refused"
     | "indeterminate"
+    | "volumes"
     | "lag"
     | "longestOutage"
     | "load"
@@ -219,6 +227,8 @@ export interface MemberOutage {
 /** Acknowledged records in one partition that a consumer or group had not read yet. */
 export interface Lag {
   readonly records: number;
+  /** The part of `records` that producers with a `throughput` sent. Absent if there is none. */
+  readonly volume?: Volume;
   readonly partition: string;
   /** The consumer's name, or its group's name if it has one. */
   readonly client: string;
@@ -231,6 +241,8 @@ export interface Backlog extends Omit<Lag, "partition"> {
   readonly caughtUpAt: Micros | null;
   /** The lag at the end of the trial. */
   readonly left: number;
+  /** As `volume`, for `left`. */
+  readonly volumeLeft?: Volume;
 }
 
 /** A reader that read nothing at all, although records waited. */
@@ -239,6 +251,8 @@ export interface SilentReader {
   readonly client: string;
   /** The acknowledged records in its partitions. */
   readonly records: number;
+  /** The part of `records` that producers with a `throughput` sent. Absent if there is none. */
+  readonly volume?: Volume;
 }
 
 /** A client that had not recovered after the faults had ended and its own timeouts had passed. */
