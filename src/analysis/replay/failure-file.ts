@@ -37,6 +37,7 @@ import type { OutsideInput } from "../../trial/outside-clients.ts";
 import type { OutsideFinding, TrialResult, Verdict } from "../../trial/result.ts";
 import { STATUSES } from "../../trial/status.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
+import { withShortValues } from "../../util/long-values.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { migrateFailureFile } from "./migration.ts";
 import { inputSchema, toHex } from "./recorded-inputs.ts";
@@ -277,9 +278,10 @@ export function failureFile(
     why: result.why,
     fingerprint: result.fingerprint,
     events: result.events,
-    violations: result.violations,
+    violations: withShortValues(result.violations),
     outside: result.outside.map(
-      ({ kind: _kind, reason: _reason, bug: _bug, since: _since, ...stored }) => stored,
+      ({ kind: _kind, reason: _reason, bug: _bug, since: _since, ...stored }) =>
+        withShortValues(stored),
     ),
     ...(untested.length > 0 && { untested }),
     overrides: overrides.map(({ key, value }) => ({ key, value })),

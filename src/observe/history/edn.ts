@@ -5,6 +5,7 @@
  * Times are in nanoseconds. Keys and values stay strings. A poll's records are grouped by key, each
  * as `[offset value]`.
  */
+import { shortValue } from "../../util/long-values.ts";
 import type { MicroOp, Op, OpFunction, PolledRecord } from "./history.ts";
 
 const NANOS_PER_MICRO = 1000;
@@ -57,7 +58,7 @@ function value(op: Op): string {
 function microOpText(microOp: MicroOp, invoked: boolean): string {
   if (microOp.f === "poll") return invoked ? "[:poll]" : `[:poll ${polled(microOp.records)}]`;
   const { key, offset } = microOp;
-  const sent = text(microOp.value);
+  const sent = text(shortValue(microOp.value));
   const stored = invoked ? sent : `[${offset ?? "nil"} ${sent}]`;
   return `[:send ${text(key)} ${stored}]`;
 }
@@ -65,7 +66,7 @@ function microOpText(microOp: MicroOp, invoked: boolean): string {
 function polled(records: readonly PolledRecord[]): string {
   const byKey = new Map<string, string[]>();
   for (const record of records) {
-    const pair = `[${record.offset} ${text(record.value)}]`;
+    const pair = `[${record.offset} ${text(shortValue(record.value))}]`;
     const pairs = byKey.get(record.key);
     if (pairs === undefined) byKey.set(record.key, [pair]);
     else pairs.push(pair);

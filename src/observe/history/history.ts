@@ -6,6 +6,7 @@
  * A key is a topic partition ("orders-0"), and values are unique per key. Workloads produce
  * histories, checkers analyze them, and callers handle file I/O.
  */
+import { shortValue } from "../../util/long-values.ts";
 
 /** The order matters: HistoryTable stores each type as its index in this list. */
 export const OP_TYPES = ["invoke", "ok", "fail", "info"] as const;
@@ -133,7 +134,7 @@ export class HistoryFormatError extends Error {
 
 /**
  * Formats one op, without a trailing newline. The field order is fixed, so equal ops give equal
- * text.
+ * text. A long value is cut to its start and a digest.
  */
 export function writeOp(op: Op): string {
   return JSON.stringify({
@@ -306,9 +307,19 @@ function readPolledRecord(field: FieldReader): PolledRecord {
 function orderedMicroOp(microOp: MicroOp): MicroOp {
   if (microOp.f === "send") {
     const { key, value, offset, recordKey } = microOp;
-    return { f: "send", key, value, offset, ...(recordKey === undefined ? {} : { recordKey }) };
+    return {
+      f: "send",
+      key,
+      value: shortValue(value),
+      offset,
+      ...(recordKey === undefined ? {} : { recordKey }),
+    };
   }
-  const records = microOp.records.map(({ key, offset, value }) => ({ key, offset, value }));
+  const records = microOp.records.map(({ key, offset, value }) => ({
+    key,
+    offset,
+    value: shortValue(value),
+  }));
   return { f: "poll", records };
 }
 

@@ -1,4 +1,5 @@
 /** Delta encoding for integer columns, which keeps their JSON short and easy to compress. */
+import { shortValue } from "../../../util/long-values.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 
 /** Collects integers. `values` holds the deltas that go into the recording. */
@@ -20,7 +21,7 @@ export function fromDeltas(deltas: readonly number[]): Float64Array {
   return values;
 }
 
-/** Interns strings, numbering them in order of first use. */
+/** Interns strings, numbering them in order of first use. It keeps only the start of a long one. */
 export class StringTable {
   readonly strings: string[] = [];
   readonly #positions = new Map<string, number>();
@@ -28,6 +29,7 @@ export class StringTable {
   /** Returns the string's index, or -1 for null. */
   position(text: string | null): number {
     if (text === null) return -1;
-    return getOrCreate(this.#positions, text, () => this.strings.push(text) - 1);
+    const short = shortValue(text);
+    return getOrCreate(this.#positions, short, () => this.strings.push(short) - 1);
   }
 }

@@ -1,4 +1,5 @@
 /** Records per-record events as integer columns: log changes, sends and polls. */
+
 import type {
   RecordAcknowledged,
   RecordFailed,
@@ -10,6 +11,7 @@ import { onEmptyRestart } from "../../../observe/wipes.ts";
 import { type RecordBatch, recordAt } from "../../../protocol/records.ts";
 import type { Observers } from "../../../sim/index.ts";
 import type { LostPlace } from "../../../trial/judge/judge.ts";
+import { shortValue } from "../../../util/long-values.ts";
 import { listOf } from "../../../util/maps.ts";
 import { DeltaColumn, fromDeltas, StringTable } from "./columns.ts";
 import {
@@ -218,7 +220,9 @@ export class LogRecorder {
     const losses = writes.map(
       ({ at, topic = "", partition: index = 0, offset = -1, record = null }) => {
         const partition = this.partition({ topic, partition: index });
-        const candidates = rows.get(`${partition}=${record}`) ?? rows.get(`${partition}@${offset}`);
+        const candidates =
+          rows.get(`${partition}=${record && shortValue(record)}`) ??
+          rows.get(`${partition}@${offset}`);
         const send = candidates?.findLast((row) => (times[row] as number) <= at) ?? -1;
         return {
           at,
@@ -262,5 +266,5 @@ function keyOf({
   key,
   value,
 }: RecordAcknowledged | RecordFailed | RecordSent) {
-  return `${producer} ${topic} ${partition} ${value ?? key}`;
+  return `${producer} ${topic} ${partition} ${value === null ? key : shortValue(value)}`;
 }

@@ -5,6 +5,7 @@
  * at the end. Messages are matched by identity. If one object is sent twice, arrivals are matched
  * in sending order.
  */
+
 import type { Frame } from "../../../model/protocol/frame.ts";
 import {
   isControlPacket,
@@ -13,6 +14,7 @@ import {
   type Service,
   type World,
 } from "../../../sim/index.ts";
+import { startOf } from "../../../util/long-values.ts";
 import { getOrCreate, listOf } from "../../../util/maps.ts";
 import { formatObservation } from "../log/full-log.ts";
 import type { RecordedMessage, RecordedWindow } from "./format.ts";
@@ -111,7 +113,7 @@ export class WindowRecorder implements MessageTap {
     const observations: RecordedWindow["observations"][number][] = [];
     for (const { at, node, observation, to, service, message, arrivedAt } of items) {
       if (observation !== null) {
-        const words = formatObservation(observation).replace(/ {2,}/g, " ");
+        const words = startOf(formatObservation(observation)).replace(/ {2,}/g, " ");
         observations.push([at, node, plain(observation, 0) as object, words]);
         continue;
       }
@@ -172,8 +174,9 @@ function findPartitions(
 const ITEMS_MAX = 40;
 const DEPTH_MAX = 9;
 
-/** Converts a value to plain data for JSON. Long lists are truncated, with a count of the rest. */
+/** Converts a value to plain data for JSON. Long strings are cut, and so are lists, with a count of the rest. */
 function plain(value: unknown, depth: number): unknown {
+  if (typeof value === "string") return startOf(value);
   if (typeof value !== "object" || value === null) return value;
   if (depth > DEPTH_MAX) return "...";
   if (value instanceof Map) return plain([...value.entries()], depth);
