@@ -5,7 +5,7 @@
  * and byte layout are in record-batch.ts. Keys and values are `Bytes`: strings with one byte per
  * UTF-16 unit, because strings are immutable, hash well and need no copying.
  */
-import { finish, hashString, mix, mixLong } from "../sim/index.ts";
+import { finish, hashPadded, hashString, mix, mixLong } from "../sim/index.ts";
 
 /** Bytes as a string of units 0..255. */
 export type Bytes = string;
@@ -88,11 +88,21 @@ const RECORD_OVERHEAD = 9;
 /** A workload's last header can stand in for a large value. */
 export const PADDING_HEADER = "kafka-trial.padding";
 
+/** A last header with this name stands for the end of the value, in a trial that never encodes its batches. */
+export const IMPLIED_PADDING = "kafka-trial.end-of-value";
+
 /** Returns a record's uncompressed size within a batch. Of its headers, only the padding counts. */
 export function recordSize({ key, value, headers }: Record): number {
   const last = headers.length === 0 ? undefined : headers[headers.length - 1];
-  const padding = last?.[0] === PADDING_HEADER ? last[1].length : 0;
+  const padding =
+    last?.[0] === PADDING_HEADER || last?.[0] === IMPLIED_PADDING ? last[1].length : 0;
   return RECORD_OVERHEAD + (key?.length ?? 0) + (value?.length ?? 0) + padding;
+}
+
+function valueHash({ value, headers }: Record): number {
+  if (value === null) return -1;
+  const last = headers.length === 0 ? undefined : headers[headers.length - 1];
+  return last?.[0] === IMPLIED_PADDING ? hashPadded(value, last[1]) : hashString(value);
 }
 
 /**
@@ -111,7 +121,7 @@ export function newBatch(batch: NewBatch): WholeBatch {
     size += recordSize(record);
     crc = mixLong(crc, record.timestamp);
     crc = mix(crc, record.key === null ? -1 : hashString(record.key));
-    crc = mix(crc, record.value === null ? -1 : hashString(record.value));
+    crc = mix(crc, valueHash(record));
     if (record.timestamp > maxTimestamp) maxTimestamp = record.timestamp;
   }
   const { isTransactional = false, isControl = false } = batch;

@@ -33,3 +33,12 @@ export function hashString(text: string, seed = 0): number {
   for (let i = 0; i < text.length; i++) h = mix(h, text.charCodeAt(i));
   return finish(h ^ text.length);
 }
+
+/** Equals `hashString(text + padding)` if `padding` repeats one character, and reads only the first. */
+export function hashPadded(text: string, padding: string): number {
+  let h = 0;
+  for (let i = 0; i < text.length; i++) h = mix(h, text.charCodeAt(i));
+  const unit = padding.charCodeAt(0);
+  for (let left = padding.length; left > 0; left--) h = mix(h, unit);
+  return finish(h ^ (text.length + padding.length));
+}

@@ -34,7 +34,7 @@ export { EventQueue } from "./event-queue.ts";
 export { Fingerprint } from "./fingerprint.ts";
 export { Completion, type Flow, FlowRun } from "./flow.ts";
 export { deepFreeze } from "./freeze.ts";
-export { finish, hashString, mix, mixLong } from "./hash.ts";
+export { finish, hashPadded, hashString, mix, mixLong } from "./hash.ts";
 export type { HeldMessage } from "./held-messages.ts";
 export { drawLatency, type LatencyProfile } from "./latency.ts";
 export { DEFAULT_LIMITS, LimitReached, type Limits } from "./limits.ts";

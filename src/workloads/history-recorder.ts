@@ -18,6 +18,8 @@ export interface ClientProcesses {
   readonly name: string;
   readonly first: number;
   readonly count: number;
+  /** The size of each record, if the client is a producer with a `throughput`. */
+  readonly recordBytes?: number;
   /** The consumer group, if the client is a group member. */
   readonly group?: string;
   /** The topics that a group member should read, if known. */

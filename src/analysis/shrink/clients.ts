@@ -110,7 +110,7 @@ export function* plainClients(best: Best): Search {
   const { producers, consumers } = best.case.scenario;
   const plain = producers.map((group): Producer => {
     if (group.sends === undefined) return group;
-    const { topics: _, ...rest } = group;
+    const { topics: _, throughput: __, ...rest } = group;
     return { ...rest, rate: 50, keys: 10, maxOpen: ANY_NUMBER_OPEN, padding: 0 };
   });
   const differs = plain.some((group, i) => JSON.stringify(group) !== JSON.stringify(producers[i]));

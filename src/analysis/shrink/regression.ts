@@ -27,6 +27,12 @@ export function writtenScenario(scenario: ShrinkResult["scenario"]): Fields {
 export function scenarioText(scenario: ShrinkResult["scenario"], expected?: Expected): string {
   const document = new Document(withoutDefaults(writtenScenario(scenario), defaults()));
   if (expected !== undefined) document.set("expect", expected);
+  for (const [i, { throughput, keys }] of scenario.producers.entries()) {
+    if (throughput === undefined) continue;
+    // With a throughput, the rate follows from the padding, and the keys have another default.
+    document.deleteIn(["producers", i, "rate"]);
+    document.setIn(["producers", i, "keys"], keys);
+  }
   visit(document, {
     // Use flow style for lists of numbers and for short maps.
     Seq(_, node, path) {

@@ -9,6 +9,7 @@ import { tierOf } from "../../trial/failure/ranking.ts";
 import { knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { NO_ROOT } from "../../trial/outcome/outages/wait-for.ts";
+import { type Amount, briefAmount, sumAmounts } from "../../trial/outcome/volume.ts";
 import { formatOffsets } from "../../trial/phrases.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
@@ -120,7 +121,7 @@ function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow
   if (first.figure === "unreadable" && isReadBackSkipped)
     return {
       label: "Unchecked",
-      lines: [`${grouped(amountOf(parts))}: no final read was completed`],
+      lines: [`${briefAmount(wholeOf(parts))}: no final read was completed`],
     };
   const keyOf = ({ figure, cause, records }: TrialFinding): string =>
     `${figure} ${cause?.name} ${printing.verbose && `${cause?.reason} ${records?.partition}`}`;
@@ -129,7 +130,7 @@ function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow
     const place = figure === undefined ? " in ZooKeeper" : formatPlace(same, printing);
     const { main, share } = mainReasonOf(same);
     const cause = formatCauseOf(main, printing, share);
-    return `${grouped(amountOf(same))}${place}: ${cause}`;
+    return `${briefAmount(wholeOf(same))}${place}: ${cause}`;
   });
   return { label, lines: [...lines, ...remarksOn(parts, printing)] };
 }
@@ -138,8 +139,9 @@ function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow
 function remarksOn(parts: readonly TrialFinding[], { result }: Printing): string[] {
   const figure = parts[0]?.figure;
   const { outOfOrder, outOfOrderPerKey = outOfOrder } = result.outcome;
+  const some = result.outcome.volumes?.outOfOrder ? "Some" : grouped(outOfOrderPerKey);
   if (figure === "outOfOrder" && 0 < outOfOrderPerKey && outOfOrderPerKey < outOfOrder)
-    return [`${grouped(outOfOrderPerKey)} of them came after a later record with the same key.`];
+    return [`${some} of them came after a later record with the same key.`];
   const settings = figure === "lost" ? durabilitySettings(result, parts) : "";
   const written = amountOf(parts) === 1 ? "It was written" : "They were written";
   return settings === "" ? [] : [`${written} with ${settings}.`];
@@ -155,12 +157,16 @@ function mainReasonOf(parts: readonly TrialFinding[]): {
 } {
   const alike = [...groupBy(parts, ({ cause }) => cause?.reason).values()];
   const most = alike.reduce((a, b) => (amountOf(b) > amountOf(a) ? b : a));
-  const share = alike.length === 1 ? "" : `for ${grouped(amountOf(most))} of them, `;
+  const share = alike.length === 1 ? "" : `for ${briefAmount(wholeOf(most))} of them, `;
   return { main: most[0], share };
 }
 
 function amountOf(parts: readonly TrialFinding[]): number {
   return parts.reduce((sum, { amount = 0 }) => sum + amount, 0);
+}
+
+function wholeOf(parts: readonly TrialFinding[]): Amount {
+  return sumAmounts(parts.map(({ records, amount = 0 }) => records ?? { records: amount }));
 }
 
 /** For example ` in orders-0 (offsets 13 to 16)`. */
@@ -240,8 +246,8 @@ function failedSendLines(printing: Printing): string[] {
     `${cause?.name} ${printing.verbose && `${figure} ${cause?.reason}`}`;
   return [...groupBy(parts, keyOf).values()].map((same) => {
     const amounts = FAILED_SENDS.flatMap((figure) => {
-      const amount = amountOf(same.filter((part) => part.figure === figure));
-      return amount === 0 ? [] : `${grouped(amount)} ${FATES[figure]}`;
+      const amount = wholeOf(same.filter((part) => part.figure === figure));
+      return amount.records === 0 ? [] : `${briefAmount(amount)} ${FATES[figure]}`;
     });
     const { main, share } = mainReasonOf(same);
     const { name, reason } = main.cause ?? {};

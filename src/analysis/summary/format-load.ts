@@ -1,7 +1,10 @@
 /** Formats the rates and the latency of a trial's load, and the networks that were saturated. */
+
 import { networkName } from "../../observe/saturation.ts";
 import type { Load, SaturatedNetwork } from "../../trial/outcome/health/load.ts";
+import { formatSends, type Volume } from "../../trial/outcome/volume.ts";
 import { briefly } from "../../trial/phrases.ts";
+import { formatSize } from "../../util/format-size.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 
 /** The last sends are always in flight when the load ends, so a smaller shortfall is no news. */
@@ -13,7 +16,9 @@ const NETWORKS_NAMED = 3;
 /** For example `20 records/s; acknowledged after 15s (median), 45s (p99)`. */
 export function formatLoad(load: Load | undefined): string {
   if (load === undefined) return "";
-  const open = load.open > 0 ? `; ${plural(load.open, "send")} never ended` : "";
+  const volume = load.volumes?.open.records ? load.volumes.open : undefined;
+  const open =
+    load.open > 0 ? `; ${formatSends({ records: load.open, volume }, "never ended")}` : "";
   return `${formatRates(load)}; ${formatAcknowledgments(load)}${open}`;
 }
 
@@ -22,12 +27,24 @@ export function isLoadMet(load: Load | undefined): boolean {
   return load === undefined || (load.open === 0 && !isRateLower(load));
 }
 
-function isRateLower({ offered, achieved }: Load): boolean {
-  return achieved < LOWER_RATE * offered;
+function isRateLower({ offered, achieved, volumes }: Load): boolean {
+  const hasFewerBytes =
+    volumes !== undefined && volumes.achieved.bytes < LOWER_RATE * volumes.offered.bytes;
+  return achieved < LOWER_RATE * offered || hasFewerBytes;
 }
 
 function formatRates(load: Load): string {
-  const { due, offered, achieved } = load;
+  const { due, offered, achieved, volumes } = load;
+  if (volumes !== undefined) {
+    const { records, bytes } = volumes.due;
+    const format = (all: number, large: Volume): string =>
+      `${formatSize(large.bytes)}/s${due > records ? ` and ${formatRate(all - large.records)} records/s` : ""}`;
+    const rate = format(offered, volumes.offered);
+    const rates = isRateLower(load)
+      ? `${rate} offered, ${format(achieved, volumes.achieved)} achieved`
+      : rate;
+    return `${rates} (${due > records ? "the bytes " : ""}as records of ${formatSize(bytes / records)})`;
+  }
   if (due < FEWEST_FOR_A_RATE) return plural(due, "record");
   const rate = `${formatRate(offered)} records/s`;
   return isRateLower(load) ? `${rate} offered, ${formatRate(achieved)} achieved` : rate;

@@ -7,9 +7,10 @@ import { FATES, formatRecords, type RecordCounts } from "../../trial/failure/har
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import type { Backlog, Cause, Outcome, StuckClient } from "../../trial/outcome/outcome.ts";
+import { amountIn, briefAmount, formatAmount } from "../../trial/outcome/volume.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { groupBy } from "../../util/group-by.ts";
-import { grouped, plural } from "../../util/numbers.ts";
+import { plural } from "../../util/numbers.ts";
 
 const HEADLINE_LENGTH = 160;
 
@@ -24,10 +25,12 @@ export function shortened(text: string): string {
 }
 
 /** For example `3 not written, 1 with an unknown result`. Empty if no send failed. */
-export function formatFailedSends(counts: Pick<Outcome, "refused" | "indeterminate">): string {
+export function formatFailedSends(
+  counts: Pick<Outcome, "refused" | "indeterminate" | "volumes">,
+): string {
   return (["refused", "indeterminate"] as const)
     .filter((figure) => counts[figure] > 0)
-    .map((figure) => `${grouped(counts[figure])} ${FATES[figure]}`)
+    .map((figure) => `${briefAmount(amountIn(counts, figure))} ${FATES[figure]}`)
     .join(", ");
 }
 
@@ -87,7 +90,7 @@ export function idleReaderPhrases({ silent = [], lockedOut = [] }: Outcome): str
       )} could not join ${why}`,
   );
   const ofReaders = silent.map(
-    ({ client, records }) => `${client} read none of its ${plural(records, "record")}`,
+    (reader) => `${reader.client} read none of its ${formatAmount(reader)}`,
   );
   return [...ofGroups, ...ofReaders];
 }
@@ -118,10 +121,11 @@ export function formatCause({ error, reason }: Pick<Cause, "error" | "reason">) 
 }
 
 /** For example `billing was 90 records behind at 9.005s, and caught up 1.2s later`. */
-export function formatBacklog({ client, records, at, caughtUpAt, left }: Backlog): string {
-  const peak = `${client} was ${plural(records, "record")} behind at ${formatTime(at)}`;
+export function formatBacklog(backlog: Backlog): string {
+  const { client, at, caughtUpAt, left, volumeLeft } = backlog;
+  const peak = `${client} was ${formatAmount(backlog)} behind at ${formatTime(at)}`;
   if (caughtUpAt !== null) return `${peak}, and caught up ${briefly(caughtUpAt - at)} later`;
-  return `${peak}, and still ${grouped(left)} at the end`;
+  return `${peak}, and still ${briefAmount({ records: left, volume: volumeLeft })} at the end`;
 }
 
 /** For example `writes 89.5%, reads 100% of the time`. */

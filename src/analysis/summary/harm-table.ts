@@ -1,7 +1,9 @@
 /** The table that says which topics and readers were hurt, and how much. */
+
 import { isInternal } from "../../model/protocol/internal-topics.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { topicOfKey } from "../../trial/outcome/records/topic-incarnations.ts";
+import { briefAmount, sumVolumes, type Volume } from "../../trial/outcome/volume.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
@@ -35,7 +37,11 @@ type Figure = keyof typeof COLUMNS;
 const FIGURES = Object.keys(COLUMNS) as Figure[];
 
 /** A topic or a reader, or several that share a row. */
-type Entry = { readonly name: string; readonly isShared?: boolean } & {
+type Entry = {
+  readonly name: string;
+  readonly isShared?: boolean;
+  readonly volumes?: { readonly [Name in Figure]?: Volume | undefined };
+} & {
   readonly [Name in Figure]?: number;
 };
 
@@ -75,12 +81,19 @@ export function hasLatencies(rows: readonly SummaryRow[]): boolean {
 
 function topicEntries({ topics = [], partitions, isReadBackSkipped }: Outcome): Entry[] {
   const damaged = groupBy(partitions, ({ partition }) => topicOfKey(partition));
-  return topics.map(({ topic, p99, ...figures }) => {
+  return topics.map(({ topic, p99, volumes = {}, ...figures }) => {
     const sum = (figure: "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped"): number =>
       (damaged.get(topic) ?? []).reduce((total: number, part) => total + part[figure], 0);
     return {
       name: isInternal(topic) ? `${topic} (internal)` : topic,
       ...figures,
+      volumes: {
+        ...volumes,
+        ...(isReadBackSkipped && { unreadable: undefined }),
+        // The readers' rows have this figure.
+        reprocessed: undefined,
+        failedSends: sumVolumes([volumes.refused, volumes.indeterminate]),
+      },
       lost: sum("lost"),
       unreadable: isReadBackSkipped ? 0 : sum("unreadable"),
       duplicated: sum("duplicated"),
@@ -92,10 +105,11 @@ function topicEntries({ topics = [], partitions, isReadBackSkipped }: Outcome): 
 }
 
 function readerEntries({ readers = [], backlogs }: Outcome): Entry[] {
-  const lags = new Map(backlogs.map(({ client, records }) => [client, records]));
+  const lags = new Map(backlogs.map((backlog) => [backlog.client, backlog]));
   return readers.map(({ client, ...figures }) => {
     const lag = lags.get(client);
-    return { name: client, ...figures, ...(lag !== undefined && { lag }) };
+    const volumes = { ...figures.volumes, lag: lag?.volume };
+    return { name: client, ...figures, volumes, ...(lag !== undefined && { lag: lag.records }) };
   });
 }
 
@@ -130,13 +144,25 @@ function shared(entries: readonly Entry[], noun: string): Entry[] {
 }
 
 function summed(name: string, entries: readonly Entry[]): Entry {
-  const figures = FIGURES.flatMap((figure) => {
+  const figures = FIGURES.flatMap((figure): [Figure, number][] => {
     const values = entries.flatMap((entry) => entry[figure] ?? []);
     const add = (a: number, b: number): number =>
       COLUMNS[figure].unit === "count" ? a + b : Math.max(a, b);
     return values.length === 0 ? [] : [[figure, values.reduce(add)]];
   });
-  return { name, isShared: entries.length > 1, ...Object.fromEntries(figures) };
+  const volumes = figures.map(([figure, value]): [Figure, Volume | undefined] => {
+    const isSum = COLUMNS[figure].unit === "count";
+    const counted = isSum
+      ? entries
+      : entries.filter((entry) => entry[figure] === value).slice(0, 1);
+    return [figure, sumVolumes(counted.map((entry) => entry.volumes?.[figure]))];
+  });
+  return {
+    name,
+    isShared: entries.length > 1,
+    ...Object.fromEntries(figures),
+    volumes: Object.fromEntries(volumes),
+  };
 }
 
 function tableOf(heading: string, entries: readonly Entry[], hasTotal = true): Table {
@@ -156,13 +182,14 @@ function tableOf(heading: string, entries: readonly Entry[], hasTotal = true): T
   };
 }
 
-function formatCell({ isShared, ...figures }: Entry, figure: Figure): string {
+function formatCell({ isShared, volumes, ...figures }: Entry, figure: Figure): string {
   const [value, { unit }] = [figures[figure], COLUMNS[figure]];
   if (value === undefined) return "";
-  if (unit === "count") return grouped(value);
+  const amount = briefAmount({ records: value, volume: volumes?.[figure] });
+  if (unit === "count") return amount;
   if (value === 0) return "-";
   if (value === Infinity) return "never";
-  return `${isShared ? "up to " : ""}${unit === "time" ? briefly(value) : grouped(value)}`;
+  return `${isShared ? "up to " : ""}${unit === "time" ? briefly(value) : amount}`;
 }
 
 function fits(table: Table): boolean {

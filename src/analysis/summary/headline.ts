@@ -9,9 +9,10 @@ import { failedSends, formatRecords, formatWritten, HARMS } from "../../trial/fa
 import { tierOf } from "../../trial/failure/ranking.ts";
 import { endedBeforeReadBack, knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
+import { amountIn, briefAmount, formatAmount, sumAmounts } from "../../trial/outcome/volume.ts";
 import type { OutsideFinding, TrialResult } from "../../trial/result.ts";
 import { distinctBy } from "../../util/group-by.ts";
-import { grouped, plural } from "../../util/numbers.ts";
+import { plural } from "../../util/numbers.ts";
 import { outagePhrase } from "./format-outages.ts";
 import {
   damagePhrases,
@@ -129,9 +130,9 @@ function amountPhrase(
     [...new Set(some.map(({ cause }) => cause?.name))].join(" and ");
   const phrase = formatRecords(figure, outcome);
   if (status === "violated" || status === "known-bug") {
-    const amount = own.reduce((sum, finding) => sum + (finding.amount ?? 0), 0);
-    if (amount > 0 && own.length < parts.length)
-      return `${phrase} (${grouped(amount)} because of ${names(own)})`;
+    const amount = sumAmounts(own.map(({ records, amount = 0 }) => records ?? { records: amount }));
+    if (amount.records > 0 && own.length < parts.length)
+      return `${phrase} (${briefAmount(amount)} because of ${names(own)})`;
     if (parts.every(({ cause }) => cause?.status === "expected"))
       return `${phrase} as expected (${names(parts)})`;
   }
@@ -159,17 +160,21 @@ function intactPhrases(result: SummaryInput, findings: readonly TrialFinding[]):
   if (waived !== undefined) return [`no records were lost, although ${waived.reason}`];
   if (followed !== undefined) return [formatFollowed(followed)];
   if (outcome.acknowledged === 0) return ["no records were written"];
-  const deleted = outcome.deleted === 0 ? "" : `${grouped(outcome.deleted)} deleted as configured`;
+  const deleted =
+    outcome.deleted === 0
+      ? ""
+      : `${briefAmount(amountIn(outcome, "deleted"))} deleted as configured`;
   return [`${formatWritten(outcome)}, ${intactPhrase(outcome)}`, deleted];
 }
 
 /** Names a reader that did not catch up while the load ran. */
 function lagPhrase({ outcome: { backlogs }, phases }: SummaryInput): string {
   const behind = backlogs.find(({ caughtUpAt }) => caughtUpAt === null);
-  if (behind !== undefined) return `${behind.client} ended ${plural(behind.left, "record")} behind`;
+  if (behind !== undefined)
+    return `${behind.client} ended ${formatAmount({ records: behind.left, volume: behind.volumeLeft })} behind`;
   const loadEndedAt = phases.find(({ name }) => name === "heal")?.to ?? Infinity;
   const late = backlogs.find(({ caughtUpAt }) => (caughtUpAt as number) > loadEndedAt);
-  return late === undefined ? "" : `${late.client} fell ${plural(late.records, "record")} behind`;
+  return late === undefined ? "" : `${late.client} fell ${formatAmount(late)} behind`;
 }
 
 /** Requests show neither the order of a client's calls nor why it sent a record again. */

@@ -9,6 +9,7 @@ import type { CheckName } from "../../checks/catalogue.ts";
 import type { Harm } from "../../explore/engine/answer.ts";
 import { formatRecords } from "../../trial/failure/harms.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
+import { type Amount, sumAmounts } from "../../trial/outcome/volume.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { attributeViolation } from "../../trial/variant/attribution.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
@@ -41,7 +42,7 @@ export function breachesIn(result: TrialResult): Breach[] {
   return BREACHES.filter(
     ({ check, figure }) =>
       violations.some((finding) => finding.check === check) &&
-      (figure === null || unexcusedRecords(result, figure) > 0),
+      (figure === null || unexcusedRecords(result, figure).records > 0),
   );
 }
 
@@ -86,8 +87,10 @@ function holdsIn(onKafka: TrialResult, { check }: Breach): boolean {
   return attributeViolation(check, () => onKafka).cause === "variant";
 }
 
-function unexcusedRecords({ harmedRecords }: TrialResult, figure: RecordFigure): number {
-  return harmedRecords
-    .filter((harmed) => harmed.figure === figure && harmed.cause?.status === "violated")
-    .reduce((sum, { records }) => sum + records, 0);
+function unexcusedRecords({ harmedRecords }: TrialResult, figure: RecordFigure): Amount {
+  return sumAmounts(
+    harmedRecords.filter(
+      (harmed) => harmed.figure === figure && harmed.cause?.status === "violated",
+    ),
+  );
 }

@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import type { Requirement } from "../../scenario/requirement.ts";
 import { harmFindings, ofCheck, type TrialFinding } from "../../trial/failure/findings.ts";
-import { HARMS, successOf } from "../../trial/failure/harms.ts";
+import { formatLost, HARMS } from "../../trial/failure/harms.ts";
 import {
   FailedCheck,
   failedInvariant,
@@ -19,7 +19,6 @@ import type { TrialResult } from "../../trial/result.ts";
 import { NOT_COMPARED } from "../../trial/variant/report.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { messageShape } from "../../util/message-shape.ts";
-import { plural } from "../../util/numbers.ts";
 import { UnevaluatedCheck, unevaluatedWith } from "../assert-checks.ts";
 import { DAMAGE, damageOf, ruledOutBy } from "../ruled-out-damage.ts";
 import type { FailedCode } from "./counterexample.ts";
@@ -321,7 +320,7 @@ function unevaluated(error: UnevaluatedCheck, result: TrialResult): Failure {
       ...(result.status === "known-bug" && result.outcome.unreadable > 0 && { isMiss: true }),
     };
   }
-  const lost = `${plural(result.outcome.lost, `${successOf(result.outcome)} record`)} lost`;
+  const lost = formatLost(result.outcome);
   const text = `The trial ended with ${harm === "loss" ? lost : HARMS[harm].observe(result, 0)}. ${message}`;
   return {
     signature: `${check} ${harm}`,

@@ -7,6 +7,7 @@ import { latencyAmount, type Percentile } from "../../trial/failure/latency.ts";
 import { Latencies } from "../../trial/outcome/health/latencies.ts";
 import type { Load } from "../../trial/outcome/health/load.ts";
 import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
+import { type Amount, addVolumes, type Volume, type Volumes } from "../../trial/outcome/volume.ts";
 
 const COUNTS = [
   "acknowledged",
@@ -27,6 +28,10 @@ type Count = (typeof COUNTS)[number];
 
 export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly trials: number;
+  /** The part of each count that producers with a `throughput` sent. Absent without one. */
+  readonly volumes?: Volumes;
+  /** The same for `largestBacklog`, or without that for `largestLag`. */
+  readonly volumeOfLag?: Volume;
   /** Trials in which acknowledged records were lost. */
   readonly trialsWithLoss: number;
   readonly trialsWithDuplicates: number;
@@ -96,17 +101,19 @@ export class OutcomeSum {
   #trialsWithSilentReader = 0;
   #trialsWithStuckClient = 0;
   #longestOutage = 0;
-  #largestLag = 0;
-  #largestBacklog = 0;
+  #volumes: Volumes | undefined;
+  #largestLag: Amount = { records: 0 };
+  #largestBacklog: Amount = { records: 0 };
   #failovers = { count: 0, longest: 0 };
 
   add(outcome: Outcome): void {
     const { lost, longestOutage, failover, latency, available } = outcome;
     for (const name of COUNTS)
       this.#counts.set(name, (this.#counts.get(name) ?? 0) + (outcome[name] ?? 0));
-    this.#largestLag = Math.max(this.#largestLag, outcome.lag?.records ?? 0);
-    for (const { records } of outcome.backlogs)
-      this.#largestBacklog = Math.max(this.#largestBacklog, records);
+    if (outcome.volumes) this.#volumes = addVolumes(outcome.volumes, this.#volumes);
+    if (outcome.lag) this.#largestLag = largerOf(this.#largestLag, outcome.lag);
+    for (const backlog of outcome.backlogs)
+      this.#largestBacklog = largerOf(this.#largestBacklog, backlog);
     this.#trials++;
     if (lost > 0) this.#trialsWithLoss++;
     if (outcome.duplicated > 0) this.#trialsWithDuplicates++;
@@ -137,6 +144,8 @@ export class OutcomeSum {
     const absentVoters = [...this.#absentVoters]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, voter]) => voter);
+    const [lag, backlog] = [this.#largestLag, this.#largestBacklog];
+    const volumeOfLag = (backlog.records > 0 ? backlog : lag).volume;
     return {
       ...(counts as { [count in Count]: number }),
       trials: this.#trials,
@@ -147,8 +156,10 @@ export class OutcomeSum {
       available: this.#available.mean,
       actuallyAvailable: this.#actuallyAvailable.mean,
       longestOutage: this.#longestOutage,
-      largestLag: this.#largestLag,
-      ...(this.#largestBacklog > 0 && { largestBacklog: this.#largestBacklog }),
+      largestLag: lag.records,
+      ...(backlog.records > 0 && { largestBacklog: backlog.records }),
+      ...(this.#volumes && { volumes: this.#volumes }),
+      ...(volumeOfLag && { volumeOfLag }),
       failover: this.#failovers,
       latency: this.#latencies.summary(),
       ...(this.#load && { load: this.#load }),
@@ -158,6 +169,12 @@ export class OutcomeSum {
       ...(absentVoters.length > 0 && { absentVoters }),
     };
   }
+}
+
+/** The bytes decide a tie, so that the order of the trials does not. */
+function largerOf(a: Amount, b: Amount): Amount {
+  const excess = b.records - a.records || (b.volume?.bytes ?? 0) - (a.volume?.bytes ?? 0);
+  return excess > 0 ? b : a;
 }
 
 function slowerOf(load: Pick<Load, Percentile>, other = load): Pick<Load, Percentile> {

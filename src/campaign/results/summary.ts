@@ -14,6 +14,7 @@ import type { Decision } from "../../trial/gate/decide.ts";
 import type { Loss } from "../../trial/judge/losses.ts";
 import { knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { Outage } from "../../trial/outcome/outcome.ts";
+import { sumAmounts } from "../../trial/outcome/volume.ts";
 import type { OutsideFinding } from "../../trial/result.ts";
 import { noStatuses, type Status, type StatusCounts, worstStatus } from "../../trial/status.ts";
 import { NEVER_DIFFERED } from "../../trial/variant/report.ts";
@@ -271,11 +272,16 @@ export class CampaignSummary {
     if (trial.znodes) this.znodes = addZnodeCounts(this.znodes, trial.znodes);
     if (trial.followed) this.followed = addFollowed(this.followed, trial.followed);
     for (const loss of trial.losses) {
-      this.#count(this.losses, loss.cause, { ...loss, records: 0 }, trial).records += loss.records;
+      const { volume: _, ...cause } = loss;
+      const total = this.#count(this.losses, loss.cause, { ...cause, records: 0 }, trial);
+      Object.assign(total, sumAmounts([total, loss]));
     }
     for (const harm of trial.harms ?? []) {
       const key = `${harm.figure} ${harm.cause} ${harm.reason}`;
-      this.harms.set(key, { ...harm, records: harm.records + (this.harms.get(key)?.records ?? 0) });
+      this.harms.set(key, {
+        ...harm,
+        ...sumAmounts([harm, this.harms.get(key) ?? { records: 0 }]),
+      });
     }
     for (const { figure, status } of distinctBy(
       trial.harms ?? [],

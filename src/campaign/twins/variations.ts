@@ -9,6 +9,7 @@ import type { Twin } from "../../analysis/twins/twin.ts";
 import type { Fault, FaultPlan } from "../../faults/plan.ts";
 import { APPLICATION_STEPS } from "../../faults/triggers/applications.ts";
 import { watchTrigger } from "../../faults/triggers/index.ts";
+import { atRate } from "../../scenario/clients/throughput.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatStep, parseStep } from "../../scenario/steps/steps.ts";
 import { MILLISECOND, type Micros, parseDuration, RandomStream, SECOND } from "../../sim/index.ts";
@@ -145,7 +146,7 @@ function withSteadyLoad(scenario: Scenario): Scenario {
   const producers = scenario.producers.map(({ sends, ...producer }) => {
     if (sends === undefined) return producer;
     const topics = [...new Set(sends.map(({ to }) => topicOfKey(to)))];
-    return sends.length === 0 ? { ...producer, sends } : { ...producer, rate, topics };
+    return sends.length === 0 ? { ...producer, sends } : { ...atRate(producer, rate), topics };
   });
   return { ...scenario, producers };
 }

@@ -28,6 +28,7 @@ import { lossesOf, releasedCause } from "../../trial/judge/losses.ts";
 import { possibleBugsOf } from "../../trial/judge/possible-bugs.ts";
 import { RECORD_FIGURES } from "../../trial/outcome/harm-names.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
+import { sumAmounts } from "../../trial/outcome/volume.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
@@ -258,15 +259,15 @@ function harmSharesOf(result: TrialResult): HarmShare[] {
   const figures = RECORD_FIGURES.filter((figure) => figure !== "lost" && figure !== "unsent");
   // Finding the causes takes time.
   if (!figures.some((figure) => result.outcome[figure])) return [];
-  const parts = result.harmedRecords.flatMap(({ figure, cause, records }) =>
+  const parts = result.harmedRecords.flatMap(({ figure, cause, records, volume }) =>
     cause && figures.some((own) => own === figure)
-      ? { figure, ...releasedCause(cause), records }
+      ? { figure, ...releasedCause(cause), records, ...(volume && { volume }) }
       : [],
   );
   const alike = groupBy(parts, ({ figure, cause, reason }) => `${figure} ${cause} ${reason}`);
   return [...alike.values()].map((same) => ({
     ...same[0],
-    records: same.reduce((sum, { records }) => sum + records, 0),
+    ...sumAmounts(same),
   }));
 }
 

@@ -26,6 +26,7 @@ import {
 import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
 import { type Decision, decide } from "../../trial/gate/decide.ts";
 import { aspectsOfQuestion, failedDemand, type Question } from "../../trial/gate/question.ts";
+import { formatAmount } from "../../trial/outcome/volume.ts";
 import { noStatuses, type StatusCounts, worstStatus } from "../../trial/status.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { formatTrials } from "../../ui/report/campaign-outcome.ts";
@@ -58,9 +59,7 @@ const STORED = 10;
 
 /** A campaign keeps too little of each trial for a full headline. */
 function describeBriefly(trial: TrialSummary): string {
-  const losses = trial.losses.map(
-    ({ records, cause }) => `${plural(records, "record")} lost (${cause})`,
-  );
+  const losses = trial.losses.map((loss) => `${formatAmount(loss)} lost (${loss.cause})`);
   const causes = trial.outside.map(causeName);
   const waived = causes.length === 0 ? [] : [`waived: ${[...new Set(causes)].join(", ")}`];
   const remarks = (trial.remarks ?? []).map(({ text }) => text);

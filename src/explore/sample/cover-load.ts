@@ -1,7 +1,9 @@
 /** Builds the scenarios of the cover's trials. They keep every node, topic, setting and operator action. */
+
 import { rackOf } from "../../cluster/backend.ts";
 import type { Fault } from "../../faults/plan.ts";
 import { alternateRacks, assignReplicasToRacks } from "../../model/kafka/controller/assignment.ts";
+import { atRate } from "../../scenario/clients/throughput.ts";
 import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
@@ -89,7 +91,7 @@ function withLowRates(scenario: Scenario, session: Micros): Scenario {
     most: number,
   ): Clients => {
     const rate = (Math.max(most / clients.count, 2) * SECOND) / session;
-    return { ...clients, rate: Math.min(clients.rate, Number(rate.toPrecision(2))) };
+    return atRate(clients, Math.min(clients.rate, Number(rate.toPrecision(2))));
   };
   const partitionsOf = (names: readonly string[] | undefined): number =>
     topics

@@ -6,6 +6,7 @@
 import type { Fault } from "../../faults/plan.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { brokerName } from "../../observe/state/roles.ts";
+import { atRate } from "../../scenario/clients/throughput.ts";
 import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
 import { brokerConfigs, producerNames } from "../../scenario/facts.ts";
@@ -172,9 +173,8 @@ function withLoadOf(
   if (writer === undefined) return user.producers;
   const { sends: _, start: __, ...settings } = writer;
   const [first = writer, ...others] = reproducer.producers.map(({ rate, sends, config }) => ({
-    ...settings,
+    ...atRate(settings, rate / factor),
     ...(!sends && { topics: [site.topic.name] }),
-    rate: rate / factor,
     ...(sends && {
       sends: sends.flatMap((send) => {
         // The faults aim at the time at which the batch leaves.

@@ -1,4 +1,5 @@
 /** Finds the harm that a question asks about in the result of an ordinary trial. */
+
 import { isCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { effectsOf, type Fault } from "../../faults/plan.ts";
@@ -13,11 +14,11 @@ import { ZOOKEEPER } from "../../trial/outcome/outages/outages.ts";
 import type { Outage, StuckClient } from "../../trial/outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../../trial/outcome/records/topic-incarnations.ts";
 import { describeDeleted } from "../../trial/outcome/spans/partition.ts";
+import { briefAmount, sumAmounts } from "../../trial/outcome/volume.ts";
 import { formatStuckState } from "../../trial/phrases.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { CLUSTER_DOWN, NO_PARTITION } from "../../trial/settle/stuck.ts";
 import { groupBy } from "../../util/group-by.ts";
-import { grouped } from "../../util/numbers.ts";
 import { isOutage } from "../engine/answer.ts";
 import { listPhrase } from "../engine/answer-text.ts";
 import type { Sought } from "../engine/sought.ts";
@@ -120,16 +121,18 @@ function harmedRecords(result: TrialResult, sought: Sought): TrialHarm[] {
       concerns(sought, result.scenario, part.first) &&
       isAsDefined(part, result),
   );
-  const total = harmed.reduce((sum, { records }) => sum + records, 0);
+  const total = sumAmounts(harmed);
   const harms = [...groupBy(harmed, ({ cause }) => cause?.name).values()].map((parts) => {
-    const count = parts.reduce((sum, { records }) => sum + records, 0);
+    const count = sumAmounts(parts);
     const all = formatRecords(figure, result.outcome, total);
     const clause =
-      figure === "lost" ? all : all.replace(/records?/, `$& ${total === 1 ? "was" : "were"}`);
+      figure === "lost"
+        ? all
+        : all.replace(/records?/, `$& ${total.records === 1 ? "was" : "were"}`);
     // The name of a known bug follows the clause, and must not get the blame for the others.
-    const isPart = count < total && parts[0].cause?.status === "known-bug";
+    const isPart = count.records < total.records && parts[0].cause?.status === "known-bug";
     return {
-      description: isPart ? `${clause}, ${grouped(count)} of them through a bug` : clause,
+      description: isPart ? `${clause}, ${briefAmount(count)} of them through a bug` : clause,
       cause: parts[0].cause,
       failOn: [harm],
     };

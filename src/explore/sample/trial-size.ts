@@ -1,5 +1,7 @@
 /** Lowers the rates and the duration of a scenario that sets no capacity, and says by how much. */
+
 import type { Fault } from "../../faults/plan.ts";
+import { atRate } from "../../scenario/clients/throughput.ts";
 import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import {
@@ -133,10 +135,11 @@ export function thinned(scenario: Scenario, events: number): Scenario {
   const factor = events / loadEventsOf(scenario);
   if (factor >= 1 || scenario.capacity !== undefined) return scenario;
   const { transfers, zookeeperClients } = scenario;
-  const slower = <Client extends { readonly rate: number }>(client: Client): Client => ({
-    ...client,
-    rate: Math.min(client.rate, Math.max(0.1, Number((client.rate * factor).toPrecision(2)))),
-  });
+  const slower = <Client extends { readonly rate: number }>(client: Client): Client =>
+    atRate(
+      client,
+      Math.min(client.rate, Math.max(0.1, Number((client.rate * factor).toPrecision(2)))),
+    );
   const fewer = (producer: Producer): Producer =>
     producer.sends === undefined
       ? slower(producer)

@@ -52,7 +52,7 @@ import type { Additions } from "../extension.ts";
 import { consumerDelay, producerDelay } from "../settle/client-delays.ts";
 import type { Members } from "../settle/group-liveness.ts";
 import { addClientNode } from "./client-node.ts";
-import { padsHeader } from "./padding.ts";
+import { paddingPlaceOf } from "./padding.ts";
 import { LATE_LOAD_LIMIT } from "./size.ts";
 import { addStreams } from "./streams.ts";
 import { addTransfers, type TransferParts } from "./transfers.ts";
@@ -299,17 +299,24 @@ export interface Producers extends ClientGroup {
   readonly schedules: ReadonlyMap<string, Schedule>;
 }
 
-export function addProducers(parts: ClientParts): Producers {
+/** `hasOutsiders` says that external clients can connect. */
+export function addProducers(parts: ClientParts, hasOutsiders: boolean): Producers {
   const { cluster, scenario, replaced, recorder, control } = parts;
   const nodes: SimNode[] = [];
   const schedules = new Map<string, Schedule>();
   scenario.producers.forEach((group, i) => {
+    const paddingPlace = paddingPlaceOf(
+      scenario,
+      group,
+      hasOutsiders || cluster.real !== undefined,
+    );
+    const size = group.throughput === undefined ? {} : { recordBytes: group.padding };
     for (const name of producerNames(scenario, i)) {
       if (group.sends !== undefined) schedules.set(name, scheduleOf(group.sends));
       const open = new OpenSends(recorder);
       const { first, count } = producerProcesses(nodes.length, group, scenario);
       const delay = producerDelay(group.config as Partial<ProducerConfig>);
-      recorder.clients.push({ name, first, count, ...delay });
+      recorder.clients.push({ name, first, count, ...delay, ...size });
       const node = addClientNode(
         parts,
         name,
@@ -325,7 +332,8 @@ export function addProducers(parts: ClientParts): Producers {
           partitioner: parts.drivers === undefined ? group.partitioner : undefined,
           maxOpen: group.maxOpen,
           padding: group.padding,
-          padsHeader: padsHeader(scenario, group.padding),
+          paddingPlace,
+          ...size,
           template: { key: group.key, value: group.value, headers: group.headers },
           encoders: parts.encodersOf?.(i, topicsOf(parts, group.topics)) ?? {},
           schedule: schedules.get(name) ?? null,

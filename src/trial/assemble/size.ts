@@ -5,7 +5,7 @@ import { hasCapacity } from "../../scenario/cluster/traffic-limits.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { textOfTemplate } from "../../workloads/template.ts";
-import { padsHeader } from "./padding.ts";
+import { paddingPlaceOf } from "./padding.ts";
 
 /**
  * Sizes in bytes, measured on trials with up to 60 brokers, 4,000 partitions and 20,000 records.
@@ -58,11 +58,13 @@ export function sizeOf(scenario: Scenario): TrialSize {
   const seconds = (parseDuration(duration) ?? 0) / 1e6;
   let records = 0;
   let contents = 0;
-  for (const { count, rate, sends, padding, key, value, headers } of producers) {
+  for (const producer of producers) {
+    const { count, rate, sends, padding, key, value, headers } = producer;
     const own = sends?.length ?? count * rate * seconds;
     records += own;
     const given = encodeUtf8([key, value, headers].map(textOfTemplate).join("")).length;
-    contents += own * (given + (padsHeader(scenario, padding) ? 0 : padding));
+    const isShared = paddingPlaceOf(scenario, producer, scenario.fit === "real") !== "value";
+    contents += own * (given + (isShared ? 0 : padding));
   }
   // A group reads each record once. The figures for a record include its first reader.
   const readers = consumers.reduce((sum, { group, count }) => sum + (group ? 1 : count), 0);

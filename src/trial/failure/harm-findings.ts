@@ -1,4 +1,5 @@
 /** Presents each harm of a trial as findings, each with an amount, a place and a cause of its own. */
+
 import type { PublicFinding } from "../../checks/finding.ts";
 import { ENSEMBLE } from "../../checks/waivers/groups-of-checks.ts";
 import { groupBy } from "../../util/group-by.ts";
@@ -13,6 +14,7 @@ import {
 import { mainState, ZOOKEEPER } from "../outcome/outages/outages.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
+import { amountIn, sumAmounts, without } from "../outcome/volume.ts";
 import { formatStuckState } from "../phrases.ts";
 import { REPORTERS } from "../reporters.ts";
 import { formatRecords, HARMS, kindOf } from "./harms.ts";
@@ -61,12 +63,12 @@ function ofRecords(figure: RecordFigure, result: FindingsInput): Subject[] {
       records,
     };
   });
-  const rest = total - parts.reduce((sum, { records }) => sum + records, 0);
-  if (rest > 0) subjects.push({ amount: rest });
+  const remainder = without(amountIn(outcome, figure), sumAmounts(parts));
+  if (remainder.records > 0) subjects.push({ amount: remainder.records });
   return subjects.map((subject) => ({
     ...subject,
     figure,
-    observed: formatRecords(figure, outcome, subject.amount),
+    observed: formatRecords(figure, outcome, subject.records ?? remainder),
   }));
 }
 

@@ -1,4 +1,5 @@
 /** The harms that clients can suffer, and their words. Conditions, findings and screens all use this list. */
+
 import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
 import { covered } from "../../observe/spans.ts";
 import { formatTime } from "../../sim/index.ts";
@@ -7,6 +8,14 @@ import type { HarmName, RecordFigure } from "../outcome/harm-names.ts";
 import { unsentByUser } from "../outcome/health/load.ts";
 import { OUTAGES_LISTED, ZOOKEEPER } from "../outcome/outages/outages.ts";
 import type { Outage, Outcome } from "../outcome/outcome.ts";
+import {
+  type Amount,
+  amountIn,
+  formatAmount,
+  formatQualified,
+  formatSends,
+  sumAmounts,
+} from "../outcome/volume.ts";
 import { briefly, formatStuckState } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
 
@@ -15,7 +24,7 @@ export type HarmInput = Pick<TrialResult, "outcome" | "followed" | "znodes">;
 /** The counts of one trial, or the sums of a campaign. */
 export type RecordCounts = Pick<
   Outcome,
-  RecordFigure | "acknowledged" | "unconfirmed" | "isReadBackSkipped"
+  RecordFigure | "acknowledged" | "unconfirmed" | "isReadBackSkipped" | "volumes"
 >;
 
 interface Harm {
@@ -70,10 +79,9 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     occurs: "at least one send fails",
     fields: ["refused", "indeterminate"],
     observe({ outcome }, limit) {
-      const count = failedSends(outcome);
-      if (count <= limit) return null;
+      if (failedSends(outcome) <= limit) return null;
       const unsent = unsentByUser(outcome) > 0 ? `, and ${formatRecords("unsent", outcome)}` : "";
-      return `${plural(count, "send")} failed${unsent}`;
+      return `${formatFailures(outcome)}${unsent}`;
     },
   },
   outage: {
@@ -102,7 +110,7 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     fields: ["lag", "backlogs"],
     observe({ outcome: { lag } }, limit) {
       if (!lag || lag.records <= limit) return null;
-      return `${lag.client} was ${plural(lag.records, "record")} behind in ${lag.partition} at ${formatTime(lag.at)}`;
+      return `${lag.client} was ${formatAmount(lag)} behind in ${lag.partition} at ${formatTime(lag.at)}`;
     },
   },
 };
@@ -124,11 +132,14 @@ export const FATES: { readonly [Figure in RecordFigure]: string } = {
 export function formatRecords(
   figure: RecordFigure,
   counts: RecordCounts,
-  count = counts[figure] ?? 0,
+  amount: Amount = amountIn(counts, figure),
 ): string {
+  const count = amount.records;
   if (figure === "unreadable" && counts.isReadBackSkipped)
-    return `${plural(count, "record")} not checked because no final read was completed`;
-  if (figure !== "lost") return `${plural(count, "record")} ${FATES[figure]}`;
+    return `${formatAmount(amount)} not checked because no final read was completed`;
+  if (figure !== "lost") return `${formatAmount(amount)} ${FATES[figure]}`;
+  if (counts.volumes?.acknowledged !== undefined)
+    return `${formatAmount(amount)} lost, of ${formatWritten(counts)}`;
   return `${grouped(count)} of ${formatWritten(counts)} ${count === 1 ? "was" : "were"} lost`;
 }
 
@@ -139,7 +150,23 @@ export function successOf({ acknowledged, unconfirmed = 0 }: RecordCounts): stri
 }
 
 export function formatWritten(counts: RecordCounts): string {
-  return plural(counts.acknowledged, `${successOf(counts)} record`);
+  return formatQualified(amountIn(counts, "acknowledged"), successOf(counts));
+}
+
+/** For example `17 acknowledged records lost`. */
+export function formatLost(counts: RecordCounts): string {
+  const lost = amountIn(counts, "lost");
+  return lost.volume === undefined
+    ? `${formatQualified(lost, successOf(counts))} lost`
+    : `${formatQualified(lost, successOf(counts))} and lost`;
+}
+
+/** For example `3 sends failed`. */
+export function formatFailures(
+  counts: Pick<Outcome, "refused" | "indeterminate" | "volumes">,
+): string {
+  const failed = sumAmounts([amountIn(counts, "refused"), amountIn(counts, "indeterminate")]);
+  return formatSends(failed, "failed");
 }
 
 export function formatInability(of: Outage["of"], partitions: string): string {

@@ -1,12 +1,13 @@
 /** Separates the harm that Kafka's known bugs did in a trial from its other harm. */
+
 import { hasHarm } from "../../checks/catalogue.ts";
 import { ENSEMBLE } from "../../checks/waivers/groups-of-checks.ts";
 import { type FailedRequirement, failed } from "../../scenario/requirement.ts";
-import { plural } from "../../util/numbers.ts";
 import type { HarmedRecords } from "../judge/lost-records.ts";
 import { endedBeforeReadBack } from "../judge/status-rules.ts";
 import { HARM_OF_FIGURE, RECORD_FIGURES } from "../outcome/harm-names.ts";
 import type { Outcome } from "../outcome/outcome.ts";
+import { amountIn, formatAmount, sumAmounts, type Volumes, without } from "../outcome/volume.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
 import { NO_LOSS_TO_BUGS } from "./decide.ts";
 
@@ -42,8 +43,9 @@ export function lossToBugs(trial: Harmed, expected: readonly string[] = []): Fai
     .filter(({ figure }) => figure === "lost" || !endedBeforeReadBack(trial));
   const bugs = [...parts.map(({ cause }) => cause?.name), bugOfZnodes(trial)].filter(counts);
   if (bugs.length === 0) return [];
-  const records = parts.reduce((sum, part) => sum + part.records, 0);
-  const what = records === 0 ? "writes to ZooKeeper" : plural(records, "record");
+  const amount = sumAmounts(parts);
+  const { records } = amount;
+  const what = records === 0 ? "writes to ZooKeeper" : formatAmount(amount);
   const isUnreadable = records > 0 && parts.every(({ figure }) => figure === "unreadable");
   const harm = isUnreadable ? `left ${what} unreadable` : `lost ${what}`;
   const reason = `${[...new Set(bugs)].join(" and ")} ${harm}`;
@@ -63,15 +65,23 @@ export function withoutBugHarm<Trial extends Harmed>(trial: Trial): Trial {
 }
 
 function withoutRecords(outcome: Outcome, parts: readonly HarmedRecords[]): Outcome {
-  const less = <Counts extends object>(counts: Counts, own: readonly HarmedRecords[]): Counts => {
-    const figures = RECORD_FIGURES.filter((figure) => figure in counts).map((figure) => {
-      const ofBugs = own.reduce(
-        (sum, part) => sum + (part.figure === figure ? part.records : 0),
-        0,
-      );
-      return [figure, Math.max(0, Number(Reflect.get(counts, figure)) - ofBugs)];
+  const less = <Counts extends Partial<Outcome>>(
+    counts: Counts,
+    own: readonly HarmedRecords[],
+  ): Counts => {
+    const rests = RECORD_FIGURES.filter((figure) => figure in counts).map((figure) => {
+      const ofBugs = sumAmounts(own.filter((part) => part.figure === figure));
+      return { figure, ...without(amountIn(counts, figure), ofBugs) };
     });
-    return { ...counts, ...Object.fromEntries(figures) };
+    const figures = rests.map(({ figure, records }) => [figure, Math.max(0, records)]);
+    const volumes: Volumes = Object.fromEntries(
+      rests.map(({ figure, volume }) => [figure, volume]),
+    );
+    return {
+      ...counts,
+      ...Object.fromEntries(figures),
+      ...(counts.volumes && { volumes: { ...counts.volumes, ...volumes } }),
+    };
   };
   const scopes = outcome.scopes?.map((scope) => {
     const own = parts.filter(({ first }) =>

@@ -33,6 +33,8 @@ interface Row {
   readonly value: number;
   readonly cause: HarmCause | null;
   readonly run?: { readonly from: number; readonly to: number; readonly records: number };
+  /** The records of the run that have a size. */
+  readonly large?: readonly number[];
   /** The reader that skipped or repeated it, and when. */
   readonly reader?: () => { readonly client: string; readonly at: Micros };
 }
@@ -52,11 +54,18 @@ const ROWS: { readonly [Figure in RecordFigure]: (trial: HarmSources) => Row[] }
   outOfOrder: reorderedRows,
   skipped: (trial) => trial.account.rows("skipped").map((row) => skippedRow(row, trial)),
   reprocessed: ({ tally, groups }) =>
-    tally.readers.flatMap(({ name, repeats }) =>
+    tally.readers.flatMap(({ name, repeats, largeRepeats }) =>
       repeats.map((run) => {
         const cause = groups?.explain(name, run).cause ?? null;
         const reader = () => ({ client: name, at: run.at });
-        return { value: run.value, run, reader, cause: cause && { ...cause, status: "expected" } };
+        const large = largeRepeats.get(run) ?? [];
+        return {
+          value: run.value,
+          run,
+          large,
+          reader,
+          cause: cause && { ...cause, status: "expected" },
+        };
       }),
     ),
   refused: (trial) => failedRows(trial.tally.failedSends.refused, trial),
@@ -86,7 +95,17 @@ export function harmedRecords(figure: RecordFigure, trial: HarmSources): HarmedR
         acknowledged = widened(acknowledged, all.endedAt[value] as Micros);
       records += run?.records ?? 1;
     }
-    return { figure, partition: keyOf(value, trial), records, offsets, acknowledged, cause, first };
+    const volume = all.volumeOf(rows.flatMap((row) => row.large ?? row.value));
+    const amount = { records, ...(volume && { volume }) };
+    return {
+      figure,
+      partition: keyOf(value, trial),
+      ...amount,
+      offsets,
+      acknowledged,
+      cause,
+      first,
+    };
   });
 }
 

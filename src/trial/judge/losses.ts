@@ -6,6 +6,7 @@ import { waiversOf } from "../../checks/waivers/table.ts";
 import type { Outside } from "../../checks/waivers/waivers.ts";
 import { groupBy } from "../../util/group-by.ts";
 import type { RecordFigure } from "../outcome/harm-names.ts";
+import { sumAmounts } from "../outcome/volume.ts";
 import type { TrialResult } from "../result.ts";
 import type { HarmCause, HarmedRecords, Loss } from "./lost-records.ts";
 
@@ -40,14 +41,18 @@ export function harmedBy(result: Harmed, figure: RecordFigure): HarmedRecords[] 
 /** Returns one figure by cause, over all partitions. */
 export function lossesOf(result: Harmed, figure: RecordFigure = "lost"): Loss[] {
   return sumByCause(
-    harmedBy(result, figure).map(({ cause, records }) => ({ ...releasedCause(cause), records })),
+    harmedBy(result, figure).map(({ cause, records, volume }) => ({
+      ...releasedCause(cause),
+      records,
+      volume,
+    })),
   );
 }
 
 export function sumByCause(shares: readonly Loss[]): Loss[] {
   return [...groupBy(shares, ({ cause }) => cause).values()].map((parts) => {
     const [{ cause, status, reason }] = parts;
-    return { cause, status, reason, records: parts.reduce((sum, part) => sum + part.records, 0) };
+    return { cause, status, reason, ...sumAmounts(parts) };
   });
 }
 

@@ -2,6 +2,7 @@
 
 import type { Micros } from "../../sim/index.ts";
 import type { HarmedRecord, RecordFigure } from "../outcome/harm-names.ts";
+import type { Volume } from "../outcome/volume.ts";
 import type { Status } from "../status.ts";
 
 /** The records that one cause lost. */
@@ -12,6 +13,8 @@ export interface Loss {
   /** A short explanation of the cause. */
   readonly reason: string;
   readonly records: number;
+  /** The part of `records` that producers with a `throughput` sent. Absent if there is none. */
+  readonly volume?: Volume | undefined;
 }
 
 /** Why some records, or a client, came to harm. */
@@ -25,6 +28,8 @@ export interface HarmedRecords {
   /** The partition's name, such as `orders-0`. */
   readonly partition: string;
   readonly records: number;
+  /** The part of `records` that producers with a `throughput` sent. Absent if there is none. */
+  readonly volume?: Volume | undefined;
   /** The first and last offset, or null if the client never learned the offsets. */
   readonly offsets: readonly [first: number, last: number] | null;
   /** When the first and last of them were acknowledged. */

@@ -1,12 +1,16 @@
 /** Divides a trial's figures among its topics and its readers. */
+
+import { groupBy } from "../../util/group-by.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import type { Load } from "./health/load.ts";
 import { ZOOKEEPER } from "./outages/outages.ts";
 import type { Stall } from "./outages/stall.ts";
 import type { ReaderOutcome, TopicOutcome } from "./outcome.ts";
 import type { Processed } from "./records/processed.ts";
+import { readerVolumes } from "./records/record-volumes.ts";
 import type { RecordOutcomes } from "./records/records.ts";
 import { topicOfKey } from "./records/topic-incarnations.ts";
+import type { Volumes } from "./volume.ts";
 
 interface Sources {
   readonly records: RecordOutcomes;
@@ -18,6 +22,7 @@ interface Sources {
   /** All outages, including those that the outcome does not list. */
   readonly stalls: readonly Stall[];
   readonly loads: ReadonlyMap<string, Load>;
+  volumesOf(values: readonly number[]): Volumes;
 }
 
 type Counts<Figures> = { -readonly [Name in keyof Figures]: Figures[Name] };
@@ -44,6 +49,13 @@ export function topicOutcomes(sources: Sources): TopicOutcome[] {
       if (failedSends.some((failed) => failed.has(value))) counts.failedSends++;
     }
   }
+  if (records.sizes.size > 0) {
+    for (const own of groupBy([...keys.entries()], ([, key]) => topicOfKey(key)).values()) {
+      const values = own.flatMap(([partition]) => records.valuesOf(partition));
+      const large = values.filter((value) => records.sizes.has(value));
+      if (large.length > 0) countsOf(own[0][1]).volumes = sources.volumesOf(large);
+    }
+  }
   for (const { of, partition, from, to } of stalls) {
     if (partition === ZOOKEEPER) continue;
     const [counts, field] = [countsOf(partition), of === "reads" ? "noReads" : "noWrites"] as const;
@@ -52,12 +64,13 @@ export function topicOutcomes(sources: Sources): TopicOutcome[] {
   return [...topics.values()].sort((a, b) => (a.topic < b.topic ? -1 : 1));
 }
 
-export function readerOutcomes({ processed, stalls }: Sources): ReaderOutcome[] {
+export function readerOutcomes({ records, processed, stalls }: Sources): ReaderOutcome[] {
   const readers = new Map<string, Counts<ReaderOutcome>>(
-    processed.map(({ name, skipped, again }) => [
-      name,
-      { client: name, skipped, reprocessed: again, noReads: 0 },
-    ]),
+    processed.map((reader) => {
+      const { name, skipped, again } = reader;
+      const volumes = records.sizes.size > 0 && { volumes: readerVolumes(records, reader) };
+      return [name, { client: name, skipped, reprocessed: again, noReads: 0, ...volumes }];
+    }),
   );
   for (const { of, client, partition, from, to } of stalls) {
     if (of !== "reads" || partition === ZOOKEEPER) continue;

@@ -1,4 +1,5 @@
 /** Computes the figures of each topic and group, for the conditions that are limited to one. */
+
 import type { Health } from "../../observe/state/health.ts";
 import { groupBy } from "../../util/group-by.ts";
 import type { Load } from "./health/load.ts";
@@ -6,9 +7,12 @@ import type { Stall } from "./outages/stall.ts";
 import type { Lag, PartitionOutcome, ScopeOutcome, TopicOutcome } from "./outcome.ts";
 import type { Processed } from "./records/processed.ts";
 import type { Reader } from "./records/readers.ts";
+import { readerVolumes } from "./records/record-volumes.ts";
+import type { RecordOutcomes } from "./records/records.ts";
 import { topicOfKey } from "./records/topic-incarnations.ts";
 
 interface Sources {
+  readonly records: RecordOutcomes;
   /** The topics that clients used. */
   readonly topics: readonly TopicOutcome[];
   readonly partitions: readonly PartitionOutcome[];
@@ -37,7 +41,8 @@ const UNHARMED = {
 };
 
 export function scopeOutcomes(sources: Sources): ScopeOutcome[] {
-  const { keys, processed, loads } = sources;
+  const { records, keys, processed, loads } = sources;
+  const hasVolumes = records.sizes.size > 0;
   const used = new Map(sources.topics.map((own) => [own.topic, own]));
   const readers = sources.readers.map((reader) => ({
     reader,
@@ -69,6 +74,7 @@ export function scopeOutcomes(sources: Sources): ScopeOutcome[] {
         indeterminate: failedSends - refused,
         lag: largest(lags.get(name) ?? []),
         longestOutage: Math.max(noWrites, noReads),
+        ...(hasVolumes && { volumes: used.get(name)?.volumes ?? {} }),
         ...(load && { load }),
         ...(health && { health }),
       },
@@ -86,6 +92,9 @@ export function scopeOutcomes(sources: Sources): ScopeOutcome[] {
           acknowledged: sum([...read].map((topic) => used.get(topic)?.acknowledged ?? 0)),
           skipped: processed.get(reader)?.skipped ?? 0,
           reprocessed: processed.get(reader)?.again ?? 0,
+          ...(hasVolumes && {
+            volumes: readerVolumes(records, processed.get(reader) as Processed),
+          }),
           lag: largest(sources.lags.filter(({ client }) => client === reader.name)),
           longestOutage: sources.stalls
             .filter(({ client }) => client === reader.name)

@@ -20,7 +20,7 @@ import { readerOutcomes, topicOutcomes } from "./breakdown.ts";
 import { hiddenStates } from "./health/hidden-health.ts";
 import type { LagChange } from "./health/lags.ts";
 import { Latencies } from "./health/latencies.ts";
-import { type Load, loadOf, topicLoads } from "./health/load.ts";
+import { type Load, loadOf, topicLoads, unsentVolume } from "./health/load.ts";
 import { actuallyAvailable, available } from "./outages/availability.ts";
 import type { Backoffs } from "./outages/backoffs.ts";
 import { errorsDuring } from "./outages/causes.ts";
@@ -37,12 +37,14 @@ import type { Deletions } from "./records/deletions.ts";
 import { type KeyOrder, keyOrderOf } from "./records/key-order.ts";
 import { Processed } from "./records/processed.ts";
 import { type Reader, Readers } from "./records/readers.ts";
+import { recordVolumes } from "./records/record-volumes.ts";
 import { RecordOutcomes } from "./records/records.ts";
 import { partitionNameOf, partitionOfKey, topicOfKey } from "./records/topic-incarnations.ts";
 import { wireOnlyOf } from "./records/wire-only.ts";
 import { scopeOutcomes } from "./scopes.ts";
 import type { Evidence } from "./spans/instant.ts";
 import { divideOutage, explainedSpans } from "./spans/outage-spans.ts";
+import type { Volumes } from "./volume.ts";
 import { type Circumstances, type ClientWait, explainWait } from "./waits/explain-wait.ts";
 
 export interface TallyParts
@@ -281,6 +283,7 @@ export class Tally {
       unsent: recorder.unsent,
       refused: this.#counts.refused,
       indeterminate: this.#counts.indeterminate,
+      ...(records.sizes.size > 0 && { volumes: this.#volumes() }),
       partitions,
       ...this.#breakdown([...noWrites, ...noReads], partitions, reads),
       ...this.#memberOutages(),
@@ -306,6 +309,11 @@ export class Tally {
     };
   }
 
+  #volumes(): Volumes {
+    const unsent = unsentVolume(this.#parts.recorder.load);
+    return { ...recordVolumes(this, [...this.records.sizes.keys()]), ...(unsent && { unsent }) };
+  }
+
   #breakdown(
     stalls: readonly Stall[],
     partitions: Outcome["partitions"],
@@ -318,6 +326,7 @@ export class Tally {
       keys: this.#ops.keys,
       stalls,
       loads: this.#topicLoads,
+      volumesOf: (values: readonly number[]): Volumes => recordVolumes(this, values),
     };
     const [topics, readers] = [topicOutcomes(sources), readerOutcomes(sources)];
     const { keys, values } = this.#ops;
@@ -450,6 +459,8 @@ export class Tally {
         this.#producerOf(client, process),
         this.#openedAt[process] as number,
       );
+      const bytes = this.#parts.recorder.clients[client]?.recordBytes;
+      if (bytes !== undefined) records.sizes.set(value, bytes);
       writes?.sent(client, partition, at);
     }
     if (type === Type.Invoke) return;

@@ -1,10 +1,11 @@
 /** Follows lost records from their acknowledgment to the election or restart that left them out. */
+
 import { brokerName } from "../../observe/state/roles.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
-import { plural } from "../../util/numbers.ts";
 import { joinRoots, rankOf } from "../outcome/outages/root-causes.ts";
 import type { AcceptedWrites, LogEvent } from "../outcome/records/log-events.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
+import { formatAmount, volumeOf } from "../outcome/volume.ts";
 import { formatOffsets } from "../phrases.ts";
 import type { PartitionPast, Step } from "./partition-past.ts";
 
@@ -14,6 +15,8 @@ export interface LostWrite {
   readonly acknowledgedAt: Micros;
   /** Undefined if no client learned it. */
   readonly offset: number | undefined;
+  /** Its size, if its producer has a `throughput`. */
+  readonly bytes?: number | undefined;
 }
 
 /** The records that one leader accepted and that went missing together. */
@@ -66,6 +69,11 @@ function ends(writes: readonly LostWrite[]): [first: LostWrite, last: LostWrite]
   return [writes[0] as LostWrite, writes.at(-1) as LostWrite];
 }
 
+function formatWrites(writes: readonly LostWrite[]): string {
+  const volume = volumeOf(writes.map(({ bytes = 0 }) => bytes));
+  return formatAmount({ records: writes.length, volume });
+}
+
 function until(from: Micros, to: Micros): string {
   return formatTime(from) === formatTime(to) ? "" : `, until ${formatTime(to)}`;
 }
@@ -96,7 +104,7 @@ function acknowledged(
     (one) => one.kind === "leads" && (one.broker !== broker || one.at > latest.sentAt),
   );
   const isStale = successor !== undefined && successor.at < latest.sentAt;
-  const records = `${plural(writes.length, "record")} (${formatOffsets(first, last)})`;
+  const records = `${formatWrites(writes)} (${formatOffsets(first, last)})`;
   const verb = isStale && successor.at < began ? "still acknowledges" : "acknowledges";
   const ending = until(began, respondedAt(run, highest));
   const step = {
@@ -140,7 +148,7 @@ function acknowledged(
 /** With acks=0, a send succeeds whether or not a broker receives it. */
 function unconfirmed(writes: readonly LostWrite[], past: PartitionPast): Step[] {
   const [{ acknowledgedAt: at, sentAt, producer }, latest] = ends(writes);
-  const records = `${plural(writes.length, "record")} for ${past.name}`;
+  const records = `${formatWrites(writes)} for ${past.name}`;
   const description = `${producer} counts ${records} as written without a broker's response${until(at, latest.acknowledgedAt)}`;
   // The producer may not have learned of an election yet.
   const states = past.states.filter((one) => one.at <= at && one.leader >= 0);

@@ -21,13 +21,21 @@ import { isCustomCheck } from "../../checks/catalogue.ts";
 import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
 import { formatFollowed } from "../../trial/applications/followed.ts";
 import { formatWork } from "../../trial/applications/work.ts";
-import { FATES, failedSends, formatInability, successOf } from "../../trial/failure/harms.ts";
+import {
+  FATES,
+  failedSends,
+  formatFailures,
+  formatInability,
+  formatLost,
+  successOf,
+} from "../../trial/failure/harms.ts";
 import { formatHealth } from "../../trial/failure/health.ts";
 import { latencyAmount, NEVER } from "../../trial/failure/latency.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import { mainWaitOf } from "../../trial/outcome/outages/outages.ts";
+import { amountIn, briefAmount, formatAmount, sumAmounts } from "../../trial/outcome/volume.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { grouped, plural } from "../../util/numbers.ts";
@@ -153,7 +161,7 @@ function harmPhrases(summary: CampaignSummary): string[] {
     ...stuckPhrases(sum),
   ].filter((phrase) => phrase !== false);
   const delays = [
-    failed > 0 ? `${plural(failed, "send")} failed` : "",
+    failed > 0 ? formatFailures(sum) : "",
     longestOutage > 0 ? `outages of up to ${briefly(longestOutage)}` : "",
     lagPhrase(sum),
   ];
@@ -192,15 +200,14 @@ function stuckPhrases(sum: OutcomeSummary): string[] {
 /** A loss must not seem to be the work of a violation or a bug that did not cause it. */
 function lossPhrase({ outcomes, status, losses }: CampaignSummary): string {
   const sum = outcomes.summary();
-  const lost = `${plural(sum.lost, `${successOf(sum)} record`)} lost`;
+  const lost = formatLost(sum);
   const where = `in ${plural(sum.trialsWithLoss, "trial")}`;
-  const records = [...losses.values()]
-    .filter((loss) => loss.status === status)
-    .reduce((all, loss) => all + loss.records, 0);
+  const own = sumAmounts([...losses.values()].filter((loss) => loss.status === status));
+  const { records } = own;
   if (status === "expected") return `${lost} ${where}, as these settings and faults allow`;
   if (records === sum.lost || status === "inconclusive") return `${lost} ${where}`;
   const cause = status === "violated" ? "a violation" : "a bug";
-  return `${lost}, ${records === 0 ? "none" : grouped(records)} to ${cause}`;
+  return `${lost}, ${records === 0 ? "none" : briefAmount(own)} to ${cause}`;
 }
 
 function briefFate(figure: RecordFigure): string {
@@ -225,10 +232,11 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
   );
   const internal = errors === 0 ? "" : ` (${plural(errors, "internal error")})`;
   const damage = [
-    `${grouped(sum.lost)} lost`,
+    `${briefAmount(amountIn(sum, "lost"))} lost`,
     ...damagePhrases(
       sum,
-      (figure) => `${grouped(sum[figure])} ${verbose ? FATES[figure] : briefFate(figure)}`,
+      (figure) =>
+        `${briefAmount(amountIn(sum, figure))} ${verbose ? FATES[figure] : briefFate(figure)}`,
     ),
   ];
   const counted = coverage.trials === 0 ? "not recorded" : formatCoverage(coverage.coverage());
@@ -241,7 +249,9 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
     {
       label: "Records",
       lines: hasRecords
-        ? [`${grouped(sum.acknowledged)} ${successOf(sum)}: ${damage.join(", ")}${scope}`]
+        ? [
+            `${briefAmount(amountIn(sum, "acknowledged"))} ${successOf(sum)}: ${damage.join(", ")}${scope}`,
+          ]
         : [],
     },
     ...remarkRows(summary, verbose),
@@ -273,7 +283,7 @@ function unsentPhrase(sum: OutcomeSummary): string {
   const unsent = unsentByUser(sum);
   return unsent === 0
     ? ""
-    : `${plural(unsent, "record")} due but never sent (the scenario's maxOpen)`;
+    : `${formatAmount({ records: unsent, volume: sum.volumes?.unsent })} due but never sent (the scenario's maxOpen)`;
 }
 
 function outagePhrase({ outcomes, worstOutage }: CampaignSummary): string {
@@ -288,9 +298,14 @@ function outagePhrase({ outcomes, worstOutage }: CampaignSummary): string {
 }
 
 /** Without an outage, a lag is only that of the records in flight. */
-function lagPhrase({ longestOutage, largestLag, largestBacklog }: OutcomeSummary): string {
+function lagPhrase({
+  longestOutage,
+  largestLag,
+  largestBacklog,
+  volumeOfLag,
+}: OutcomeSummary): string {
   if (longestOutage === 0 || largestLag === 0) return "";
-  const lag = `lag of up to ${plural(largestBacklog ?? largestLag, "record")}`;
+  const lag = `lag of up to ${formatAmount({ records: largestBacklog ?? largestLag, volume: volumeOfLag })}`;
   return largestBacklog === undefined ? `${lag} in one partition` : lag;
 }
 

@@ -14,6 +14,7 @@ import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import type { Latency, Outage } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status, type StatusCounts } from "../../trial/status.ts";
+import { formatSize } from "../../util/format-size.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { runCommand } from "./terminal/commands.ts";
 import { formatCluster } from "./terminal/setup-lines.ts";
@@ -322,12 +323,17 @@ function experimentRows(resolved: readonly ResolvedScenario[], seeds: number): S
   };
   const isGenerated = resolved.some(({ drawn }) => drawn.length > 0);
   const loadOf = ({ producers, consumers, duration }: Scenario) => {
-    const rate = producers.reduce((sum, { count, rate }) => sum + count * rate, 0);
+    const rate = producers.reduce(
+      (sum, one) => sum + (one.throughput ? 0 : one.count * one.rate),
+      0,
+    );
+    const bytes = producers.reduce((sum, { count, throughput = 0 }) => sum + count * throughput, 0);
+    const load = [bytes > 0 && formatSize(bytes), rate > 0 && `${rate} records`].filter(Boolean);
     const readers = consumers.reduce((sum, { count }) => sum + count, 0);
-    return rate === 0
+    return load.length === 0
       ? []
       : [
-          `${rate} records a second for ${formatDuration(parseDuration(duration) ?? 0)}, ${plural(readers, "consumer")}`,
+          `${load.join(" and ")} a second for ${formatDuration(parseDuration(duration) ?? 0)}, ${plural(readers, "consumer")}`,
         ];
   };
   const faultsOf = ({ faults, nemesis }: Scenario) => [

@@ -21,6 +21,7 @@ import { existedUntil } from "../records/lost-lifetimes.ts";
 import { isRead, type Reader, type Readers } from "../records/readers.ts";
 import { type RecordOutcomes, State } from "../records/records.ts";
 import { partitionNameOf } from "../records/topic-incarnations.ts";
+import { NO_VOLUME } from "../volume.ts";
 import { ApplicationShares } from "./application-shares.ts";
 import { BusySpans } from "./busy-spans.ts";
 import { outagesWithin, type Stall } from "./stall.ts";
@@ -118,7 +119,8 @@ export class ReadStalls {
         total,
         key: ops.keys[partition] as string,
         lag: 0,
-        waiting: new WaitingRecords(states, records.offset),
+        volume: NO_VOLUME,
+        waiting: new WaitingRecords(states, records.offset, records.sizes),
         isResponsible: reader.kind === "group" && isLate,
         since: -1,
         lastGood: load.from,
@@ -287,7 +289,7 @@ export class ReadStalls {
   #update(cursor: Cursor, at: Micros): void {
     const lag = cursor.isResponsible ? cursor.waiting.count : 0;
     this.#expire(cursor, at);
-    this.lags.set(cursor, lag, at);
+    this.lags.set(cursor, lag, at, lag === 0 ? NO_VOLUME : cursor.waiting.volume);
     if (lag === 0 && (cursor.doomed === null || !cursor.isResponsible)) this.#endStall(cursor, at);
     else if (cursor.since < 0) cursor.since = at;
   }
@@ -380,12 +382,9 @@ export class ReadStalls {
       if (cursors.every(({ waiting }) => waiting.count === 0)) return [];
       const { records } = this.#parts;
       const values = cursors.flatMap(({ partition }) => records.valuesOf(partition));
-      return [
-        {
-          client: reader.name,
-          records: values.filter((value) => records.isAcknowledged(value)).length,
-        },
-      ];
+      const acknowledged = values.filter((value) => records.isAcknowledged(value));
+      const volume = records.volumeOf(acknowledged);
+      return [{ client: reader.name, records: acknowledged.length, ...(volume && { volume }) }];
     });
   }
 }

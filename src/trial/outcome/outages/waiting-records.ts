@@ -1,4 +1,5 @@
 /** The acknowledged records of one partition that one reader has neither read nor moved past. */
+import { NO_VOLUME, type Volume } from "../volume.ts";
 
 /** The state of a record for one reader. */
 const WAITING = 1;
@@ -6,6 +7,9 @@ const DONE = 2;
 
 export class WaitingRecords {
   count = 0;
+  /** The part of `count` that has a size. */
+  volume: Volume = NO_VOLUME;
+  readonly #sizes: ReadonlyMap<number, number>;
   /** Indexed by value ID. The partitions of one reader share it. */
   readonly #states: Uint8Array;
   readonly #offsets: Float64Array;
@@ -13,8 +17,9 @@ export class WaitingRecords {
   readonly #queue: number[] = [];
   #head = 0;
 
-  /** Both arrays are indexed by value ID. */
-  constructor(states: Uint8Array, offsets: Float64Array) {
+  /** All three are indexed by value ID. */
+  constructor(states: Uint8Array, offsets: Float64Array, sizes: ReadonlyMap<number, number>) {
+    this.#sizes = sizes;
     this.#states = states;
     this.#offsets = offsets;
   }
@@ -23,7 +28,7 @@ export class WaitingRecords {
   add(value: number): void {
     if (this.#states[value] !== 0) return;
     this.#states[value] = WAITING;
-    this.count++;
+    this.#change(value, 1);
     const queue = this.#queue;
     const offset = this.#offsets[value] as number;
     let place = queue.length;
@@ -34,8 +39,15 @@ export class WaitingRecords {
   }
 
   remove(value: number): void {
-    if (this.#states[value] === WAITING) this.count--;
+    if (this.#states[value] === WAITING) this.#change(value, -1);
     this.#states[value] = DONE;
+  }
+
+  #change(value: number, by: 1 | -1): void {
+    this.count += by;
+    const size = this.#sizes.size === 0 ? undefined : this.#sizes.get(value);
+    if (size === undefined) return;
+    this.volume = { records: this.volume.records + by, bytes: this.volume.bytes + by * size };
   }
 
   removeBelow(offset: number): void {

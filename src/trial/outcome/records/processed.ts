@@ -4,9 +4,11 @@
  * A record is skipped if the reader never processed it, but moved past it after its send had ended. The
  * reader shows that by processing a later record, by its position, or by committing a record that it polled.
  */
+
 import type { GroupProcessing, Repeat, Skip } from "../../../checks/group-accounts.ts";
 import { FunctionCode, type HistoryTable, Type } from "../../../observe/history/table.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { listOf } from "../../../util/maps.ts";
 import { TRIAL_ENDED } from "../../../workloads/processing.ts";
 import type { Reader, Readers } from "./readers.ts";
 import { type RecordOutcomes, State } from "./records.ts";
@@ -46,6 +48,8 @@ export class Processed implements GroupProcessing {
   readonly againIn = new Map<string, number>();
   skipped = 0;
   readonly repeats: Repeat[] = [];
+  /** The records in each of `repeats` that have a size. */
+  readonly largeRepeats = new Map<Repeat, number[]>();
   readonly skips: Skip[] = [];
   /** The records that it skipped. Those of a group have their range. */
   readonly skipOf = new Map<number, Skip | null>();
@@ -127,7 +131,10 @@ export class Processed implements GroupProcessing {
       if (isFirst) this.processed++;
       if (isFirst && this.again > 0) this.#lastRepeat.delete(values.keys[value] as number);
       if (isFirst && this.#records.isDuplicated(value)) this.#firstCopy.set(value, offset);
-      if (isGroup && !isFirst) this.#repeated(value, offset, poll);
+      if (isGroup && !isFirst) {
+        const repeat = this.#repeated(value, offset, poll);
+        if (this.#records.sizes.has(value)) listOf(this.largeRepeats, repeat).push(value);
+      }
       // The offset of a lost record says nothing about the records that replaced it.
       if (this.#records.state[value] === State.Lost) continue;
       (this.#reached[values.keys[value] as number] ??= new Progress()).add(
@@ -137,7 +144,7 @@ export class Processed implements GroupProcessing {
     }
   }
 
-  #repeated(value: number, offset: number, poll: number): void {
+  #repeated(value: number, offset: number, poll: number): Repeat {
     this.again++;
     const { values, time, keys } = this.#ops;
     const partition = values.keys[value] as number;
@@ -160,12 +167,13 @@ export class Processed implements GroupProcessing {
     if (isAlike && last.to < offset) {
       last.to = offset;
       last.records++;
-      return;
+      return last;
     }
     const range = { ...placeOf(keys[partition] as string), from: offset, to: offset, records: 1 };
     const repeat = { ...range, ...facts, value, at: time[second] as number };
     this.repeats.push(repeat);
     this.#lastRepeat.set(partition, repeat);
+    return repeat;
   }
 
   #nameOf(position: number): string {

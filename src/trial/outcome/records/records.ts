@@ -1,7 +1,9 @@
 /** Works out what happened to each record of a history. Records are identified by value, not by offset. */
+
 import type { HistoryTable } from "../../../observe/history/table.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { PartitionOutcome } from "../outcome.ts";
+import { type Volume, volumeOf } from "../volume.ts";
 import type { Deletions } from "./deletions.ts";
 
 /** What became of a record. A record that no client saw in a log is `Unseen`. */
@@ -48,6 +50,8 @@ export class RecordOutcomes {
   readonly lateForKey = new Set<number>();
   /** Each record that clients saw at several offsets, with the highest one. */
   readonly lastCopies = new Map<number, number>();
+  /** The size of each record that a producer with a `throughput` sent. */
+  readonly sizes = new Map<number, number>();
   readonly #marks: Uint8Array;
   /** The lowest offset at which a client saw it. */
   readonly #lowest: Float64Array;
@@ -125,6 +129,11 @@ export class RecordOutcomes {
       } else this.state[value] = readWhole(key) ? State.Lost : State.Unreadable;
     }
     for (const [partition] of keys.entries()) this.#findReordered(partition, deletions);
+  }
+
+  volumeOf(values: readonly number[]): Volume | undefined {
+    if (this.sizes.size === 0) return undefined;
+    return volumeOf(values.map((value) => this.sizes.get(value) ?? 0));
   }
 
   isAcknowledged(value: number): boolean {

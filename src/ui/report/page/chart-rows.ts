@@ -2,6 +2,7 @@
 
 import { formatPercentiles, formatRate } from "../../../analysis/summary/format-load.ts";
 import { SECOND } from "../../../sim/index.ts";
+import { formatSize } from "../../../util/format-size.ts";
 import type {
   IntervalLatency,
   RecordedCharts,
@@ -21,12 +22,12 @@ const LOAD_HEIGHT = 104;
 const LAG_HEIGHT = 76;
 
 /** Returns the charts from top to bottom, starting at `top`. */
-export function chartRows({ load, lags }: RecordedCharts, top: number): ChartRow[] {
+export function chartRows({ load, lags, isInBytes }: RecordedCharts, top: number): ChartRow[] {
   const rows: ChartRow[] = [];
   let y = top;
   for (const kind of ["throughput", "latency"] as const) {
     if (load === undefined) break;
-    const label = kind === "throughput" ? "records/s" : "latency";
+    const label = kind === "throughput" ? `${isInBytes ? "bytes" : "records"}/s` : "latency";
     rows.push({ kind, y, height: LOAD_HEIGHT, label, load });
     y += LOAD_HEIGHT;
   }
@@ -43,7 +44,11 @@ export function totalAt(series: readonly (readonly number[])[], interval: number
 }
 
 /** Describes the interval that contains `at`: the total in the first line, and then each series. */
-export function formatChart({ step, series }: RecordedCharts, row: ChartRow, at: number): string {
+export function formatChart(
+  { step, series, isInBytes }: RecordedCharts,
+  row: ChartRow,
+  at: number,
+): string {
   const interval = Math.floor(at / step);
   const lines = (total: string, partOf: (index: number) => string): string => {
     const parts = series.length > 1 ? series.map((name, i) => `${name}: ${partOf(i)}`) : [];
@@ -51,19 +56,23 @@ export function formatChart({ step, series }: RecordedCharts, row: ChartRow, at:
   };
   if (row.kind === "lag") {
     const { client, records } = row.lag;
-    const total = `${client} is up to ${plural(totalAt(records, interval), "record")} behind`;
-    return lines(total, (index) => grouped(records[index]?.[interval] ?? 0));
+    const lag = totalAt(records, interval);
+    const total = `${client} is up to ${isInBytes ? formatSize(lag) : plural(lag, "record")} behind`;
+    const format = isInBytes ? formatSize : grouped;
+    return lines(total, (index) => format(records[index]?.[interval] ?? 0));
   }
   const { due, acknowledged, failed, latency, latencyBySeries } = row.load;
   if (row.kind === "latency") {
     const partOf = (index: number): string => formatLatency(latencyBySeries[index]?.[interval]);
     return lines(formatLatency(latency[interval]), partOf);
   }
-  const rate = (count = 0): string => formatRate((count * SECOND) / step);
+  const rate = (count = 0): string =>
+    (isInBytes ? formatSize : formatRate)((count * SECOND) / step);
   const failures = failed[interval] ? `, ${rate(failed[interval])} failed` : "";
   const achieved = `${rate(totalAt(acknowledged, interval))} acknowledged${failures}`;
-  return lines(`${rate(due[interval])} records/s offered, ${achieved}`, (index) =>
-    rate(acknowledged[index]?.[interval]),
+  return lines(
+    `${rate(due[interval])}${isInBytes ? "" : " records"}/s offered, ${achieved}`,
+    (index) => rate(acknowledged[index]?.[interval]),
   );
 }
 

@@ -1,8 +1,10 @@
 /** Draws throughput, latency and lag over time, each as a step per interval. */
+
 import { type ScaleLinear, scaleLinear, scaleLog } from "d3-scale";
 import { formatRate } from "../../../analysis/summary/format-load.ts";
 import { SECOND } from "../../../sim/index.ts";
 import { briefly } from "../../../trial/phrases.ts";
+import { formatSize } from "../../../util/format-size.ts";
 import type { RecordedCharts, RecordedLag, RecordedLoad } from "../recording/format.ts";
 import type { Canvas } from "./canvas.ts";
 import { type ChartRow, totalAt } from "./chart-rows.ts";
@@ -29,7 +31,7 @@ type Tick = readonly [y: number, label: string];
 
 export function drawChart(
   canvas: Canvas,
-  { step }: RecordedCharts,
+  { step, isInBytes }: RecordedCharts,
   row: ChartRow,
   time: ScaleLinear<number, number>,
 ): void {
@@ -42,10 +44,10 @@ export function drawChart(
   context.clip();
   const ticks =
     row.kind === "lag"
-      ? drawLag(plot, row.lag)
+      ? drawLag(plot, row.lag, isInBytes ? formatSize : grouped)
       : row.kind === "latency"
         ? drawLatency(plot, row.load)
-        : drawThroughput(plot, row.load, SECOND / step);
+        : drawThroughput(plot, row.load, SECOND / step, isInBytes ? formatSize : formatRate);
   context.restore();
   context.textAlign = "right";
   for (const [y, label] of ticks) {
@@ -62,10 +64,12 @@ export function drawChart(
   context.textAlign = "left";
 }
 
+type Format = (amount: number) => string;
+
 /** A backlog is acknowledged in a burst, which is cut off at this multiple of the highest offered rate. */
 const HIGHEST_RATE = 3;
 
-function drawThroughput(plot: Plot, load: RecordedLoad, perSecond: number): Tick[] {
+function drawThroughput(plot: Plot, load: RecordedLoad, perSecond: number, format: Format): Tick[] {
   const { context, palette, width } = plot.canvas;
   const layers = [...load.acknowledged, load.failed];
   const totals = load.due.map((_, interval) => totalAt(layers, interval));
@@ -85,14 +89,14 @@ function drawThroughput(plot: Plot, load: RecordedLoad, perSecond: number): Tick
   const labeled: number[] = [];
   context.fillStyle = palette.text;
   for (const [interval, total] of [...totals.entries()].sort((a, b) => b[1] - a[1])) {
-    const [at, label] = [plot.x(interval), `▲ ${formatRate(total * perSecond)}`];
+    const [at, label] = [plot.x(interval), `▲ ${format(total * perSecond)}`];
     if (total <= most || at > width || labeled.some((other) => Math.abs(other - at) < 60)) continue;
     labeled.push(at);
     context.fillText(label, at - 3, plot.range[1] - 8);
   }
   return scaleLinear([0, most * perSecond], plot.range)
     .ticks(2)
-    .map((rate) => [y(rate / perSecond), formatRate(rate)]);
+    .map((rate) => [y(rate / perSecond), format(rate)]);
 }
 
 function drawLatency(plot: Plot, { latency, latencyBySeries }: RecordedLoad): Tick[] {
@@ -139,7 +143,7 @@ function drawLatency(plot: Plot, { latency, latencyBySeries }: RecordedLoad): Ti
   return ticks;
 }
 
-function drawLag(plot: Plot, { peak, records }: RecordedLag): Tick[] {
+function drawLag(plot: Plot, { peak, records }: RecordedLag, format: Format): Tick[] {
   const y = scaleLinear([0, peak], plot.range);
   drawStack(
     plot,
@@ -147,7 +151,7 @@ function drawLag(plot: Plot, { peak, records }: RecordedLag): Tick[] {
     y,
     records.map((_, series) => epochColor(series)),
   );
-  return [0, peak].map((count) => [y(count), grouped(count)]);
+  return [0, peak].map((count) => [y(count), format(count)]);
 }
 
 /** Draws each layer on top of those before it. */

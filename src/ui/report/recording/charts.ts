@@ -25,6 +25,7 @@ interface Series {
 interface Grid extends Series {
   readonly step: Micros;
   readonly intervals: number;
+  readonly isInBytes: boolean;
 }
 
 /** `end` is when the trial ended. Returns null if there is nothing to draw. */
@@ -37,11 +38,23 @@ export function chartsOf(
   if (!hasLoad && lagChanges.length === 0) return null;
   const times = hasLoad ? meter.dueAt : lagChanges.filter(({ by }) => by > 0).map(({ at }) => at);
   const step = stepOf(times, end);
-  const grid = { ...seriesOf(meter, lagChanges), step, intervals: Math.floor(end / step) + 1 };
+  const isInBytes = hasLoad && meter.sizes.size === meter.dueAt.length;
+  const grid = {
+    ...seriesOf(meter, lagChanges),
+    isInBytes,
+    step,
+    intervals: Math.floor(end / step) + 1,
+  };
   const lags = [...groupBy(lagChanges, ({ client }) => client)]
     .map(([client, changes]) => ({ client, ...lagOver(changes, grid) }))
     .sort((a, b) => b.peak - a.peak);
-  return { step, series: grid.names, ...(hasLoad && { load: loadOver(meter, grid) }), lags };
+  return {
+    step,
+    series: grid.names,
+    ...(isInBytes && { isInBytes }),
+    ...(hasLoad && { load: loadOver(meter, grid) }),
+    lags,
+  };
 }
 
 /** Returns a round length for an interval. `times` has the time of each record. */
@@ -102,7 +115,10 @@ function loadOver(meter: LoadMeter, grid: Grid): RecordedLoad {
     Math.floor((times[index] as Micros) / grid.step);
   const count = (records: readonly number[], times: readonly Micros[]): number[] => {
     const counts = zeros(grid);
-    for (const index of records) (counts[intervalOf(times, index)] as number)++;
+    for (const index of records) {
+      const weight = grid.isInBytes ? (meter.sizes.get(index) as number) : 1;
+      (counts[intervalOf(times, index)] as number) += weight;
+    }
     return counts;
   };
   const ended = (records: readonly number[], result: SendResult): number[] =>
@@ -147,7 +163,8 @@ function lagOver(changes: readonly LagChange[], grid: Grid): Omit<RecordedLag, "
       for (const [series, own] of records.entries()) own[interval] = lags[series] as number;
     };
     keepIfHighest();
-    for (const { partition, by } of byInterval.get(interval) ?? []) {
+    for (const { partition, by: byRecords, byBytes } of byInterval.get(interval) ?? []) {
+      const by = grid.isInBytes ? byBytes : byRecords;
       (lags[grid.ofPartition.get(partition) as number] as number) += by;
       total += by;
       keepIfHighest();

@@ -188,6 +188,8 @@ export interface RecordedCharts {
   readonly step: number;
   /** The names of the series: partitions or, if there are many, topics. The last may sum several topics. */
   readonly series: readonly string[];
+  /** Present if every producer has a `throughput`. The load and the lags are then bytes, and not records. */
+  readonly isInBytes?: true;
   /** Absent if no record was due. */
   readonly load?: RecordedLoad;
   /** The highest peak first. */

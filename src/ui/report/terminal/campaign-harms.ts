@@ -7,10 +7,11 @@ import type { HarmShare } from "../../../campaign/workers/task.ts";
 import { waiversOf } from "../../../checks/waivers/table.ts";
 import { FATES } from "../../../trial/failure/harms.ts";
 import type { RecordFigure } from "../../../trial/outcome/harm-names.ts";
+import { amountIn, briefAmount, sumAmounts } from "../../../trial/outcome/volume.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import type { CampaignOutcome } from "../campaign-outcome.ts";
 import { describedBugs, formatOccurrences } from "./campaign-findings.ts";
-import { grouped, plural } from "./text.ts";
+import { plural } from "./text.ts";
 
 /** Without `--verbose`, further causes of a loss share a sentence, and a longer list of waivers has only names. */
 const DESCRIBED = { losses: 2, waivers: 2 };
@@ -83,21 +84,19 @@ function breakdownRows({ breakdowns }: CampaignOutcome): SummaryRow[] {
 function briefLossLines({ losses }: CampaignOutcome): string[] {
   const [main, ...others] = losses;
   if (main === undefined) return [];
-  const share = others.length === 0 ? "" : `for ${grouped(main.records)} of them, `;
+  const share = others.length === 0 ? "" : `for ${briefAmount(main)} of them, `;
   const also = others.length === 0 ? "" : `; also ${others.map(({ cause }) => cause).join(", ")}`;
-  return [`${grouped(recordsOf(losses))}: ${share}${formatCause(main, false)}${also}`];
+  return [`${briefAmount(sumAmounts(losses))}: ${share}${formatCause(main, false)}${also}`];
 }
 
 function briefDamageLines(summary: CampaignSummary, figures: readonly RecordFigure[]): string[] {
   const sum = summary.outcomes.summary();
-  const total = figures.reduce((all, figure) => all + (sum[figure] ?? 0), 0);
+  const total = sumAmounts(figures.map((figure) => amountIn(sum, figure)));
   const shares = [...summary.harms.values()].filter(({ figure }) => figures.includes(figure));
   const names = summedBy(shares, ({ cause }) => cause).map(({ cause }) => cause);
-  return total === 0 ? [] : [`${grouped(total)}: ${names.join(", ") || "the cause is unknown"}`];
-}
-
-function recordsOf(causes: readonly Cause[]): number {
-  return causes.reduce((sum, { records }) => sum + records, 0);
+  return total.records === 0
+    ? []
+    : [`${briefAmount(total)}: ${names.join(", ") || "the cause is unknown"}`];
 }
 
 /** Without `isNamed`, a waiver has only its reason. */
@@ -114,7 +113,7 @@ function formatShares(causes: readonly Cause[]): string {
     return `because ${waiversOf(cause)[0]?.reason ?? reason}`;
   };
   return [...groupBy(causes, shareOf)]
-    .map(([words, same]) => `${grouped(recordsOf(same))}\u00a0${words}`)
+    .map(([words, same]) => `${briefAmount(sumAmounts(same))}\u00a0${words}`)
     .join("; ");
 }
 
@@ -127,7 +126,7 @@ function lossLines(outcome: CampaignOutcome, verbose: boolean): string[] {
       const isTold = describedBugs(outcome, verbose).some(({ name }) => name === loss.cause);
       const cause = isTold ? `the known bug ${loss.cause}` : formatCause(loss, true);
       const example = verbose ? `, as in ${loss.scenario} seed ${loss.seed}` : "";
-      return `${grouped(loss.records)} in ${plural(loss.trials, "trial")}: ${cause}${example}`;
+      return `${briefAmount(loss)} in ${plural(loss.trials, "trial")}: ${cause}${example}`;
     }),
     ...(others.length === 0 ? [] : [`also ${formatShares(others)}`]),
   ];
@@ -144,7 +143,10 @@ function damageLines(
   if (total === 0) return [];
   const amounts = figures
     .filter((figure) => sum[figure] > 0)
-    .map((figure) => `${grouped(sum[figure])}${figures.length > 1 ? ` ${FATES[figure]}` : ""}`)
+    .map(
+      (figure) =>
+        `${briefAmount(amountIn(sum, figure))}${figures.length > 1 ? ` ${FATES[figure]}` : ""}`,
+    )
     .join(" and ");
   const shares = [...summary.harms.values()].filter(({ figure }) =>
     figures.some((own) => own === figure),
@@ -161,7 +163,7 @@ function damageLines(
   );
   if (main === undefined) return [`${amounts}: the cause is unknown`];
   const explained = (cause: Cause, isNamed: boolean): string =>
-    `${cause.records < total ? `for ${grouped(cause.records)} of them, ` : ""}${formatCause(cause, isNamed)}`;
+    `${cause.records < total ? `for ${briefAmount(cause)} of them, ` : ""}${formatCause(cause, isNamed)}`;
   const isWhole = main.records === causes[0]?.records;
   const rest = isWhole
     ? `also ${formatShares(causes.slice(1))}`
@@ -180,7 +182,7 @@ function damageLines(
 /** Returns the largest first. */
 function summedBy(shares: readonly Cause[], keyOf: (share: Cause) => string): Cause[] {
   return [...groupBy(shares, keyOf).values()]
-    .map((same) => ({ ...same[0], records: recordsOf(same) }))
+    .map((same) => ({ ...same[0], ...sumAmounts(same) }))
     .sort((a, b) => b.records - a.records || (keyOf(a) < keyOf(b) ? -1 : 1));
 }
 

@@ -1,0 +1,103 @@
+/**
+ * Gives figures in bytes for the producers that have a `throughput`. Every count includes their large records,
+ * and a volume says which part of the count they are.
+ */
+import { formatSize } from "../../util/format-size.ts";
+import { grouped, plural } from "../../util/numbers.ts";
+import type { RecordFigure } from "./harm-names.ts";
+
+/** The part of a count of records that producers with a `throughput` sent. */
+export interface Volume {
+  /** How many of the counted records they are. */
+  readonly records: number;
+  /** The size of those records. */
+  readonly bytes: number;
+}
+
+/** The volume of each figure. A figure that counts no such record is absent. */
+export type Volumes = {
+  readonly [Figure in RecordFigure | "acknowledged" | "deleted"]?: Volume;
+};
+
+/** A count of records with its volume. */
+export interface Amount {
+  readonly records: number;
+  /** The part that producers with a `throughput` sent. Absent if there is none. */
+  readonly volume?: Volume | undefined;
+}
+
+export const NO_VOLUME: Volume = { records: 0, bytes: 0 };
+
+/** `sizes` has 0 for each ordinary record. */
+export function volumeOf(sizes: Iterable<number>): Volume | undefined {
+  const volume = { records: 0, bytes: 0 };
+  for (const size of sizes) {
+    if (size > 0) volume.records++;
+    volume.bytes += size;
+  }
+  return volume.records === 0 ? undefined : volume;
+}
+
+export function sumVolumes(volumes: readonly (Volume | undefined)[]): Volume | undefined {
+  return volumes.reduce(
+    (sum, own) =>
+      sum && own
+        ? { records: sum.records + own.records, bytes: sum.bytes + own.bytes }
+        : (sum ?? own),
+    undefined,
+  );
+}
+
+export function sumAmounts(amounts: readonly Amount[]): Amount {
+  const volume = sumVolumes(amounts.map((amount) => amount.volume));
+  const records = amounts.reduce((sum, amount) => sum + amount.records, 0);
+  return { records, ...(volume && { volume }) };
+}
+
+/** Returns what is left of an amount without one of its parts. */
+export function without(whole: Amount, part: Amount): Amount {
+  const [all, some] = [whole.volume ?? NO_VOLUME, part.volume ?? NO_VOLUME];
+  const volume = { records: all.records - some.records, bytes: all.bytes - some.bytes };
+  return { records: whole.records - part.records, ...(volume.records > 0 && { volume }) };
+}
+
+/** Adds up each figure. */
+export function addVolumes(a: Volumes, b: Volumes = {}): Volumes {
+  const figures = Object.keys({ ...a, ...b }) as (keyof Volumes)[];
+  return Object.fromEntries(figures.map((figure) => [figure, sumVolumes([a[figure], b[figure]])]));
+}
+
+/** Returns one figure of a trial, a topic or a campaign. */
+export function amountIn<Figure extends keyof Volumes>(
+  counts: { readonly [Name in Figure]?: number } & { readonly volumes?: Volumes | undefined },
+  figure: Figure,
+): Amount {
+  const records: number | undefined = counts[figure];
+  return { records: records ?? 0, volume: counts.volumes?.[figure] };
+}
+
+/** For example `12 records`, `1.5 GB` or `1.5 GB and 12 records`. */
+export function formatAmount({ records, volume }: Amount, noun = "record"): string {
+  if (volume === undefined) return plural(records, noun);
+  const others = records - volume.records;
+  return `${formatSize(volume.bytes)}${others > 0 ? ` and ${plural(others, noun)}` : ""}`;
+}
+
+/** Like `formatAmount`, but a count of ordinary records alone has no noun. */
+export function briefAmount(amount: Amount): string {
+  return amount.volume === undefined ? grouped(amount.records) : formatAmount(amount);
+}
+
+/** For example `12 acknowledged records`, or `1.5 GB and 12 records acknowledged`. */
+export function formatQualified(amount: Amount, participle: string): string {
+  return amount.volume === undefined
+    ? plural(amount.records, `${participle} record`)
+    : `${formatAmount(amount)} ${participle}`;
+}
+
+/** For example `3 sends failed`, or `sends of 1.5 GB failed`. */
+export function formatSends(amount: Amount, verb: string): string {
+  return amount.volume === undefined
+    ? `${plural(amount.records, "send")} ${verb}`
+    : `sends of ${formatAmount(amount)} ${verb}`;
+}
