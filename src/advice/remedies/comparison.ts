@@ -13,6 +13,7 @@ import { unitOf, type Work } from "../../trial/failure/amounts.ts";
 import { formatLatencyAmount } from "../../trial/failure/latency.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
+import { recordBytesOf } from "../../trial/outcome/volume.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { isDuration, MEASURES, type Measure } from "../measures.ts";
 import { type Escape, escapesOf } from "./escape.ts";
@@ -70,6 +71,8 @@ export interface RemedyComparison {
     readonly unit: ReturnType<typeof unitOf>;
     /** The smallest amount with the change. */
     readonly least: number;
+    /** The size of a record, if all come from producers with a `throughput`. It is the mean if they differ. */
+    readonly recordBytes?: number;
   };
   readonly lostWork: readonly LostWork[];
   readonly prices: readonly Price[];
@@ -119,6 +122,7 @@ export async function compareRemedy(
   const isRarer = fewer.harmed * more.timings < more.harmed * fewer.timings;
   const doubt = !isChecked || fewer.timings === 0 ? "unchecked" : differs ? "other-cause" : "luck";
   const objection = isLess || isRarer ? (cost ?? (helps ? null : doubt)) : null;
+  const recordBytes = unit === "records" ? recordBytesOf(old[0]?.outcome) : undefined;
   const hit = fresh.flatMap(({ targets = [] }) => targets);
   const escapes = escapesOf(base.twin.scenario, changed.twin.scenario, hit);
   return {
@@ -126,7 +130,13 @@ export async function compareRemedy(
     ...(objection && { objection }),
     with: fewer,
     without: more,
-    harm: { unit, before, after, least: Math.min(...fresh.map(amount)) },
+    harm: {
+      unit,
+      before,
+      after,
+      least: Math.min(...fresh.map(amount)),
+      ...(recordBytes && { recordBytes }),
+    },
     lostWork,
     prices,
     measured: {

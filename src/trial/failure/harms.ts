@@ -153,12 +153,12 @@ export function formatWritten(counts: RecordCounts): string {
   return formatQualified(amountIn(counts, "acknowledged"), successOf(counts));
 }
 
-/** For example `17 acknowledged records lost`. */
+/** For example `17 acknowledged records lost`, or `1.5 GB lost`. */
 export function formatLost(counts: RecordCounts): string {
   const lost = amountIn(counts, "lost");
   return lost.volume === undefined
     ? `${formatQualified(lost, successOf(counts))} lost`
-    : `${formatQualified(lost, successOf(counts))} and lost`;
+    : `${formatAmount(lost)} lost`;
 }
 
 /** For example `3 sends failed`. */

@@ -76,6 +76,16 @@ export function amountIn<Figure extends keyof Volumes>(
   return { records: records ?? 0, volume: counts.volumes?.[figure] };
 }
 
+/** Returns the mean size of the acknowledged records, unless some of them are ordinary ones. */
+export function recordBytesOf(
+  counts: { readonly acknowledged: number; readonly volumes?: Volumes } | undefined,
+): number | undefined {
+  const volume = counts?.volumes?.acknowledged;
+  return volume && volume.records === counts.acknowledged
+    ? volume.bytes / volume.records
+    : undefined;
+}
+
 /** For example `12 records`, `1.5 GB` or `1.5 GB and 12 records`. */
 export function formatAmount({ records, volume }: Amount, noun = "record"): string {
   if (volume === undefined) return plural(records, noun);

@@ -8,10 +8,12 @@ import type { Alternative, AlternativeSum, SweepSums } from "../../campaign/swee
 import { formatFault } from "../../faults/written.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, parseDuration } from "../../sim/index.ts";
+import { formatLost } from "../../trial/failure/harms.ts";
 import { HEALTH_MEASURES, healthOf, isOfPartitions } from "../../trial/failure/health.ts";
 import { formatLatencyAmount, latencyAmount } from "../../trial/failure/latency.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import type { Latency, Outage } from "../../trial/outcome/outcome.ts";
+import { amountIn, briefAmount, type Volumes } from "../../trial/outcome/volume.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status, type StatusCounts } from "../../trial/status.ts";
 import { formatSize } from "../../util/format-size.ts";
@@ -73,7 +75,7 @@ interface Measure {
   readonly amount: (sum: Sum) => number;
   /** For a harm other than a loss, its words in the headline. */
   readonly harm?: (words: string) => string;
-  readonly words: (amount: number) => string;
+  readonly words: (amount: number, sum: Sum) => string;
   /** Omit the row if it is zero in every column. */
   readonly rare?: true;
 }
@@ -81,40 +83,35 @@ interface Measure {
 const OUTAGE_KINDS: readonly Outage["of"][] = ["writes", "reads"];
 
 const MEASURES: readonly Measure[] = [
-  { name: "acknowledged records lost", amount: ({ lost }) => lost, words: grouped },
+  { name: "acknowledged records lost", ...ofRecords("lost") },
   { name: "trials with a loss", amount: (sum) => sum.trialsWithLoss, words: grouped, rare: true },
   {
     name: "unreadable at the end",
     harm: (n) => `${n} unreadable`,
-    amount: (sum) => sum.unreadable,
-    words: grouped,
+    ...ofRecords("unreadable"),
     rare: true,
   },
   {
     name: "duplicated",
     harm: (n) => `${n} duplicated`,
-    amount: ({ duplicated }) => duplicated,
-    words: grouped,
+    ...ofRecords("duplicated"),
   },
   {
     name: "out of order",
     harm: (n) => `${n} out of order`,
-    amount: ({ outOfOrder }) => outOfOrder,
-    words: grouped,
+    ...ofRecords("outOfOrder"),
     rare: true,
   },
   {
     name: "skipped by consumers",
     harm: (n) => `${n} skipped`,
-    amount: ({ skipped }) => skipped,
-    words: grouped,
+    ...ofRecords("skipped"),
     rare: true,
   },
   {
     name: "reprocessed",
     harm: (n) => `${n} reprocessed`,
-    amount: (sum) => sum.reprocessed,
-    words: grouped,
+    ...ofRecords("reprocessed"),
     rare: true,
   },
   {
@@ -127,14 +124,12 @@ const MEASURES: readonly Measure[] = [
   {
     name: "sends not written",
     harm: (n) => `${n} not written`,
-    amount: ({ refused }) => refused,
-    words: grouped,
+    ...ofRecords("refused"),
   },
   {
     name: "sends with unknown result",
     harm: (n) => `${n} with an unknown result`,
-    amount: (sum) => sum.indeterminate,
-    words: grouped,
+    ...ofRecords("indeterminate"),
     rare: true,
   },
   { name: "load not generated (maxOpen)", amount: unsentByUser, words: grouped, rare: true },
@@ -191,6 +186,10 @@ const MEASURES: readonly Measure[] = [
   }),
 ];
 
+function ofRecords(figure: keyof Volumes): Pick<Measure, "amount" | "words"> {
+  return { amount: (sum) => sum[figure], words: (_, sum) => briefAmount(amountIn(sum, figure)) };
+}
+
 function unavailableShare(available: number | null): number {
   return available === null ? 0 : 1 - available;
 }
@@ -230,7 +229,7 @@ function sweepTable(
     return { ...outcomes.summary(), longestOutages };
   });
   const rows = MEASURES.map(({ name, amount, words, rare }) => {
-    const cells = summaries.map((sum) => ({ words: words(amount(sum)), amount: amount(sum) }));
+    const cells = summaries.map((sum) => ({ words: words(amount(sum), sum), amount: amount(sum) }));
     return { name, cells, isShown: rare !== true || cells.some((cell) => cell.amount > 0) };
   });
   const seeds = sums.seeds.get(scenario) ?? 0;
@@ -364,14 +363,16 @@ function headline(names: readonly string[], sums: readonly Sum[], status: Status
   const harms = MEASURES.flatMap(({ harm, amount, words }) => {
     const { worst, best } = extremes(names, sums, amount);
     if (harm === undefined || worst.amount === 0) return [];
-    const [most, least] = [words(worst.amount), words(best.amount)];
+    const [most, least] = [words(worst.amount, worst.sum), words(best.amount, best.sum)];
     if (most === least) return `${harm(most)} with each setting`;
     return `${harm(most)} with ${worst.name}${best.amount === 0 ? "" : ` (${least} with ${best.name})`}`;
   });
-  const lost = `${plural(worst.amount, "acknowledged record")} lost`;
+  const lost = worst.sum.volumes?.lost
+    ? formatLost(worst.sum)
+    : `${plural(worst.amount, "acknowledged record")} lost`;
   if (worst.amount > best.amount) {
     const trials = `in ${grouped(worst.sum.trialsWithLoss)} of ${plural(worst.sum.trials, "trial")}`;
-    const least = best.amount === 0 ? "none" : grouped(best.amount);
+    const least = best.amount === 0 ? "none" : briefAmount(amountIn(best.sum, "lost"));
     return joined([
       `${lost} with ${worst.name}, ${trials}`,
       `${least} with ${best.name}`,

@@ -15,6 +15,7 @@ import { tableRow } from "../../../analysis/summary/table.ts";
 import type { Count } from "../../../campaign/twins/counts.ts";
 import { formatLatencyAmount } from "../../../trial/failure/latency.ts";
 import { briefly } from "../../../trial/phrases.ts";
+import { formatSize } from "../../../util/format-size.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { grouped, plural } from "./text.ts";
 
@@ -145,9 +146,11 @@ function formatAmount(unit: Remedy["harm"]["unit"], amount: number): string {
   return unit === "microseconds" ? duration(amount) : grouped(amount);
 }
 
-function formatHarm({ harm: { unit, before, after }, ...counts }: Remedy): string {
+function formatHarm({ harm: { unit, before, after, recordBytes }, ...counts }: Remedy): string {
   const timings = `in ${formatCount(counts.without)} -> ${formatCount(counts.with)} timings`;
   if (unit === "occurrences") return timings;
+  if (recordBytes !== undefined)
+    return `${formatSize(before * recordBytes)} -> ${formatSize(after * recordBytes)}; this finding ${timings}`;
   if (unit === "records")
     return `${grouped(before)} -> ${plural(after, "record")}; this finding ${timings}`;
   const amounts = `${formatAmount(unit, before)} -> ${formatAmount(unit, after)}`;
