@@ -192,6 +192,7 @@ export type {
   ScopeOutcome,
   TopicOutcome,
 } from "../trial/outcome/outcome.ts";
+export type { Volume, Volumes } from "../trial/outcome/volume.ts";
 export type {
   CheckFail,
   OwnCheck,

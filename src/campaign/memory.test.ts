@@ -69,6 +69,15 @@ test.each([
   expect(sizeWarnings(scenarioOf(text), limit)).toEqual([expect.stringMatching(warning)]);
 });
 
+test("the warning about a large rate offers the same load as a throughput", () => {
+  const text = "duration: 1h\ntopics: [{ name: a }]\nproducers: [{}, { rate: 5000, padding: 2KB }]";
+  expect(sizeWarnings(scenarioOf(text), 16e9).join()).toContain(
+    'replace the rate and padding of producers[1] with "throughput: 10MB/s"',
+  );
+  const offered = text.replace("rate: 5000, padding: 2KB", "throughput: 10MB/s");
+  expect(sizeWarnings(scenarioOf(offered), 16e9)).toEqual([]);
+});
+
 test("a value that no string can hold is rejected", () => {
   expect(() => scenarioOf("topics: [{ name: a }]\nproducers: [{ padding: 2000000000 }]")).toThrow(
     /large.yaml:4.*padding/,

@@ -1,11 +1,9 @@
 /** Estimates a trial's memory and events from its scenario, before anything is built. */
 
-import { encodeUtf8 } from "../../model/clients/serializers.ts";
 import { hasCapacity } from "../../scenario/cluster/traffic-limits.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
-import { textOfTemplate } from "../../workloads/template.ts";
-import { paddingPlaceOf } from "./padding.ts";
+import { paddingPlaceOf, templateBytesOf } from "./padding.ts";
 
 /**
  * Sizes in bytes, measured on trials with up to 60 brokers, 4,000 partitions and 20,000 records.
@@ -59,12 +57,11 @@ export function sizeOf(scenario: Scenario): TrialSize {
   let records = 0;
   let contents = 0;
   for (const producer of producers) {
-    const { count, rate, sends, padding, key, value, headers } = producer;
+    const { count, rate, sends, padding } = producer;
     const own = sends?.length ?? count * rate * seconds;
     records += own;
-    const given = encodeUtf8([key, value, headers].map(textOfTemplate).join("")).length;
     const isShared = paddingPlaceOf(scenario, producer, scenario.fit === "real") !== "value";
-    contents += own * (given + (isShared ? 0 : padding));
+    contents += own * (templateBytesOf(producer) + (isShared ? 0 : padding));
   }
   // A group reads each record once. The figures for a record include its first reader.
   const readers = consumers.reduce((sum, { group, count }) => sum + (group ? 1 : count), 0);
