@@ -39,7 +39,7 @@ test("every shipped scenario fits into 200 MB", () => {
 test.each([
   ["topics: [{ name: a, partitions: 6000 }]", 300e6, /up to 0.7 GB .*size=800$/],
   [
-    "duration: 30s\ntopics: [{ name: a }]\nproducers: [{ rate: 500, padding: 20KB }]",
+    "fit: real\nduration: 30s\ntopics: [{ name: a }]\nproducers: [{ rate: 500, padding: 20KB }]",
     300e6,
     /up to 0.7 GB/,
   ],

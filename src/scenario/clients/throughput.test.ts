@@ -96,7 +96,7 @@ describe("a throughput", () => {
     [{ producer: { throughput: "50MB" } }, /write 50MB\/s/],
     [{ producer: { value: "{{id}}" } }, /producers\[0\].value.*expected no value/],
     [{ producer: { sends: [] } }, /either throughput or sends/],
-    [{ clients: "kafkajs" }, /real client library/],
+    [{ clients: "java" }, /real client library/],
     [{ topic: { properties: { "compression.type": "lz4" } } }, /would compress/],
     [{ topic: { config: { "max.message.bytes": 150 } } }, /max.message.bytes of logs to allow/],
     [
