@@ -7,6 +7,7 @@ import { LOGS } from "./logs.ts";
 import { OPERATORS } from "./operators.ts";
 import { REPLICATION } from "./replication.ts";
 import { SHAPES } from "./shapes.ts";
+import { THROUGHPUT } from "./throughput.ts";
 import { TIMING } from "./timing.ts";
 
 export const EXTRAS: Extras = {
@@ -18,6 +19,7 @@ export const EXTRAS: Extras = {
   ...TIMING,
   ...OPERATORS,
   ...FAULT_EXTRAS,
+  ...THROUGHPUT,
 };
 
 export const FOLLOWER_READS_EXTRA = "follower-reads";
