@@ -264,6 +264,8 @@ export interface StuckClient {
   readonly partition: string;
   /** The acknowledged records that a group or consumer never got to. */
   readonly unread?: number;
+  /** The part of `unread` that producers with a `throughput` sent. Absent if there is none. */
+  readonly volume?: Volume;
   /** The last error that the client reported, or null if it was just waiting. */
   readonly error: string | null;
   /** Why it is stuck, or null if the trial does not show that. */
