@@ -1,8 +1,8 @@
 /** The phrases that checks, stories and screens share. */
 
 import { type Micros, SECOND } from "../sim/index.ts";
-import { plural } from "../util/numbers.ts";
 import type { MemberOutage, StuckClient } from "./outcome/outcome.ts";
+import { formatAmount } from "./outcome/volume.ts";
 
 /** Formats a duration to two or three digits: `1.5ms`, `2.6s`, `131s`. */
 export function briefly(duration: Micros): string {
@@ -17,12 +17,20 @@ export function formatOffsets(first: number, last: number): string {
 }
 
 /** For example `p1 cannot write orders-0`. */
-export function formatStuckState({ client, of, partition, unread = 0 }: StuckClient): string {
+export function formatStuckState({
+  client,
+  of,
+  partition,
+  unread = 0,
+  volume,
+}: StuckClient): string {
   if (of === "transactions") return `${client} cannot complete a transaction`;
   if (of === "commits") return `${client} cannot commit its offsets`;
   if (of === "writes") return `${client} cannot write ${partition}`;
   const left =
-    unread === 0 ? "" : `, and left ${plural(unread, "record")} unread in all its partitions`;
+    unread === 0
+      ? ""
+      : `, and left ${formatAmount({ records: unread, volume })} unread in all its partitions`;
   return `${client} did not finish reading ${partition}${left}`;
 }
 

@@ -122,7 +122,7 @@ export async function compareRemedy(
   const isRarer = fewer.harmed * more.timings < more.harmed * fewer.timings;
   const doubt = !isChecked || fewer.timings === 0 ? "unchecked" : differs ? "other-cause" : "luck";
   const objection = isLess || isRarer ? (cost ?? (helps ? null : doubt)) : null;
-  const recordBytes = unit === "records" ? recordBytesOf(old[0]?.outcome) : undefined;
+  const recordBytes = recordBytesOf(old[0]?.outcome);
   const hit = fresh.flatMap(({ targets = [] }) => targets);
   const escapes = escapesOf(base.twin.scenario, changed.twin.scenario, hit);
   return {

@@ -30,8 +30,10 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly trials: number;
   /** The part of each count that producers with a `throughput` sent. Absent without one. */
   readonly volumes?: Volumes;
-  /** The same for `largestBacklog`, or without that for `largestLag`. */
+  /** The same for `largestLag`. */
   readonly volumeOfLag?: Volume;
+  /** The same for `largestBacklog`. */
+  readonly volumeOfBacklog?: Volume;
   /** Trials in which acknowledged records were lost. */
   readonly trialsWithLoss: number;
   readonly trialsWithDuplicates: number;
@@ -145,7 +147,6 @@ export class OutcomeSum {
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, voter]) => voter);
     const [lag, backlog] = [this.#largestLag, this.#largestBacklog];
-    const volumeOfLag = (backlog.records > 0 ? backlog : lag).volume;
     return {
       ...(counts as { [count in Count]: number }),
       trials: this.#trials,
@@ -159,7 +160,8 @@ export class OutcomeSum {
       largestLag: lag.records,
       ...(backlog.records > 0 && { largestBacklog: backlog.records }),
       ...(this.#volumes && { volumes: this.#volumes }),
-      ...(volumeOfLag && { volumeOfLag }),
+      ...(lag.volume && { volumeOfLag: lag.volume }),
+      ...(backlog.volume && { volumeOfBacklog: backlog.volume }),
       failover: this.#failovers,
       latency: this.#latencies.summary(),
       ...(this.#load && { load: this.#load }),

@@ -2,6 +2,7 @@
  * Decides what the clients that did not recover mean for a trial. One whose own error or settings explain
  * it is expected damage. So is one whose stall a waiver covers. Any other leaves the trial inconclusive.
  */
+
 import type { Finding } from "../../checks/finding.ts";
 import { openBatches } from "../../checks/invariants/transactions/hanging-transactions.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
@@ -11,6 +12,7 @@ import { formatChain, isUnknown } from "../outcome/outages/wait-for.ts";
 import type { StuckClient } from "../outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { Tally } from "../outcome/tally.ts";
+import { sumVolumes } from "../outcome/volume.ts";
 import { formatStuckState } from "../phrases.ts";
 import { stallOf } from "../settle/blocking-transactions.ts";
 import { type BlockingTransaction, CLUSTER_DOWN, type Unrecovered } from "../settle/stuck.ts";
@@ -37,8 +39,13 @@ export function judgeStuckClients(
     const partition = partitionName(place.topic, place.partition);
     const unread = state.of === "reads" ? tally().unreadBy(state.client, partition) : undefined;
     // What it has not reached holds no acknowledged record, such as an open transaction.
-    if (unread === 0 && state.error === null) continue;
-    const own = { ...state, partition, ...(unread !== undefined && { unread }) };
+    if (unread?.records === 0 && state.error === null) continue;
+    const own = {
+      ...state,
+      partition,
+      ...(unread && { unread: unread.records }),
+      ...(unread?.volume && { volume: unread.volume }),
+    };
     const waived = (where: Position | null): string | null =>
       where && waivedReason(own, where, transactions ?? [], trial);
     const reason =
@@ -52,7 +59,8 @@ export function judgeStuckClients(
     // One partition can block a client's others, so its cause stands for them.
     const main = all.find(({ reason }) => reason !== null) ?? (all[0] as StuckClient);
     const unread = all.reduce((sum, one) => sum + (one.unread ?? 0), 0);
-    return main.unread === undefined ? main : { ...main, unread };
+    const volume = sumVolumes(all.map((one) => one.volume));
+    return main.unread === undefined ? main : { ...main, unread, ...(volume && { volume }) };
   });
   // That the cluster did not recover says nothing about why.
   for (const client of stuck) if (client.reason !== CLUSTER_DOWN) tally().stuck.push(client);

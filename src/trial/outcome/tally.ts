@@ -44,7 +44,7 @@ import { wireOnlyOf } from "./records/wire-only.ts";
 import { scopeOutcomes } from "./scopes.ts";
 import type { Evidence } from "./spans/instant.ts";
 import { divideOutage, explainedSpans } from "./spans/outage-spans.ts";
-import type { Volumes } from "./volume.ts";
+import type { Amount, Volumes } from "./volume.ts";
 import { type Circumstances, type ClientWait, explainWait } from "./waits/explain-wait.ts";
 
 export interface TallyParts
@@ -150,7 +150,7 @@ export class Tally {
   }
 
   /** Counts the records of a partition that a group or consumer never got to. */
-  unreadBy(reader: string, partition: string): number | undefined {
+  unreadBy(reader: string, partition: string): Amount | undefined {
     return [...this.#processed].find(([{ name }]) => name === reader)?.[1].unread(partition);
   }
 

@@ -298,14 +298,11 @@ function outagePhrase({ outcomes, worstOutage }: CampaignSummary): string {
 }
 
 /** Without an outage, a lag is only that of the records in flight. */
-function lagPhrase({
-  longestOutage,
-  largestLag,
-  largestBacklog,
-  volumeOfLag,
-}: OutcomeSummary): string {
+function lagPhrase(sum: OutcomeSummary): string {
+  const { longestOutage, largestLag, largestBacklog } = sum;
   if (longestOutage === 0 || largestLag === 0) return "";
-  const lag = `lag of up to ${formatAmount({ records: largestBacklog ?? largestLag, volume: volumeOfLag })}`;
+  const volume = largestBacklog === undefined ? sum.volumeOfLag : sum.volumeOfBacklog;
+  const lag = `lag of up to ${formatAmount({ records: largestBacklog ?? largestLag, volume })}`;
   return largestBacklog === undefined ? `${lag} in one partition` : lag;
 }
 

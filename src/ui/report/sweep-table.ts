@@ -75,7 +75,7 @@ interface Measure {
   readonly amount: (sum: Sum) => number;
   /** For a harm other than a loss, its words in the headline. */
   readonly harm?: (words: string) => string;
-  readonly words: (amount: number, sum: Sum) => string;
+  readonly words: (amount: number, sum: OutcomeSummary) => string;
   /** Omit the row if it is zero in every column. */
   readonly rare?: true;
 }
@@ -156,7 +156,7 @@ const MEASURES: readonly Measure[] = [
   {
     name: "largest lag in a partition",
     amount: ({ largestLag }) => largestLag,
-    words: grouped,
+    words: (records, { volumeOfLag }) => briefAmount({ records, volume: volumeOfLag }),
     rare: true,
   },
   { name: "longest failover", amount: ({ failover }) => failover.longest, words: duration },

@@ -10,6 +10,7 @@ import { FunctionCode, type HistoryTable, Type } from "../../../observe/history/
 import type { Micros } from "../../../sim/index.ts";
 import { listOf } from "../../../util/maps.ts";
 import { TRIAL_ENDED } from "../../../workloads/processing.ts";
+import type { Amount } from "../volume.ts";
 import type { Reader, Readers } from "./readers.ts";
 import { type RecordOutcomes, State } from "./records.ts";
 import {
@@ -240,7 +241,7 @@ export class Processed implements GroupProcessing {
   }
 
   /** Counts a partition's acknowledged records that the reader has neither processed nor skipped. */
-  unread(name: string): number {
+  unread(name: string): Amount {
     const records = this.#records;
     const partition = this.#ops.keys.findLastIndex((key) => partitionNameOf(key) === name);
     const isUnread = (value: number): boolean =>
@@ -249,7 +250,8 @@ export class Processed implements GroupProcessing {
       records.state[value] !== State.Compacted &&
       ((this.#marks[value] as number) & Mark.Processed) === 0 &&
       !this.#isSkipped(value, partition);
-    return records.valuesOf(partition).filter(isUnread).length;
+    const values = records.valuesOf(partition).filter(isUnread);
+    return { records: values.length, volume: records.volumeOf(values) };
   }
 
   #isSkipped(value: number, partition: number): boolean {

@@ -52,6 +52,21 @@ const PRICES: {
 /** The most changes that fit beside each other in a table, and the most names in a list. */
 const BRIEF = { columns: 4, names: 3 };
 
+function formatRecords(count: number, { harm: { recordBytes } }: Remedy): string {
+  return recordBytes === undefined || count === 0
+    ? grouped(count)
+    : formatSize(count * recordBytes);
+}
+
+function formatWork(measure: LostWork["measure"], count: number, remedy: Remedy): string {
+  return measure === "failures" ? grouped(count) : formatRecords(count, remedy);
+}
+
+function priceOf(measure: Price["measure"], remedy: Remedy): (typeof PRICES)[Price["measure"]] {
+  const [name, format] = PRICES[measure];
+  return [name, format === grouped ? (count) => formatRecords(count, remedy) : format];
+}
+
 function duration(time: number): string {
   return time === 0 ? "0" : briefly(time);
 }
@@ -119,12 +134,12 @@ function caveatsOf({ escapes = [], longerFaults }: Remedy): string[] {
 export function remedyDetails(remedy: Remedy): (readonly [label: string, text: string])[] {
   const { prices, lostWork, risks, objection } = remedy;
   const costs = prices.map(({ measure, before, after }) => {
-    const [name, format] = PRICES[measure];
+    const [name, format] = priceOf(measure, remedy);
     return `${name} ${format(before)} -> ${format(after)}`;
   });
   const work = lostWork.map(
     ({ measure, before, after, hasFaults }) =>
-      `${WORK[measure]} ${grouped(before)} -> ${grouped(after)}${hasFaults ? "" : " without faults"}`,
+      `${WORK[measure]} ${formatWork(measure, before, remedy)} -> ${formatWork(measure, after, remedy)}${hasFaults ? "" : " without faults"}`,
   );
   return [
     ["Harm", formatHarm(remedy)],
@@ -149,7 +164,7 @@ function formatAmount(unit: Remedy["harm"]["unit"], amount: number): string {
 function formatHarm({ harm: { unit, before, after, recordBytes }, ...counts }: Remedy): string {
   const timings = `in ${formatCount(counts.without)} -> ${formatCount(counts.with)} timings`;
   if (unit === "occurrences") return timings;
-  if (recordBytes !== undefined)
+  if (unit === "records" && recordBytes !== undefined)
     return `${formatSize(before * recordBytes)} -> ${formatSize(after * recordBytes)}; this finding ${timings}`;
   if (unit === "records")
     return `${grouped(before)} -> ${plural(after, "record")}; this finding ${timings}`;
@@ -264,7 +279,10 @@ function comparisonRow(remedies: readonly Remedy[]): SummaryRow {
 
 function figuresOf(remedy: Remedy, work: readonly LostWork[], costs: readonly Price[]): Figure[] {
   const { unit, before, after } = remedy.harm;
-  const amount = (value: number): string => formatAmount(unit, value).replace("within the", "in");
+  const amount = (value: number): string =>
+    unit === "records"
+      ? formatRecords(value, remedy)
+      : formatAmount(unit, value).replace("within the", "in");
   const count = (own: Count): string => formatCount(own).replace(/ \((\d+).*/, "\n$1 unknown");
   return [
     ...(unit === "occurrences"
@@ -273,10 +291,14 @@ function figuresOf(remedy: Remedy, work: readonly LostWork[], costs: readonly Pr
     ["reruns with this harm", count(remedy.without), count(remedy.with)],
     ...work.map((one) => {
       const name = `${WORK[one.measure]}${one.hasFaults ? "" : "\n without faults"}`;
-      return [name, grouped(one.before), grouped(one.after)] as const;
+      return [
+        name,
+        formatWork(one.measure, one.before, remedy),
+        formatWork(one.measure, one.after, remedy),
+      ] as const;
     }),
     ...costs.map((price) => {
-      const [name, format] = PRICES[price.measure];
+      const [name, format] = priceOf(price.measure, remedy);
       return [name, format(price.before), format(price.after)] as const;
     }),
   ].map(([name, before, after]) => ({ name, before, after }));
