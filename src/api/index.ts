@@ -192,7 +192,6 @@ export type {
   ScopeOutcome,
   TopicOutcome,
 } from "../trial/outcome/outcome.ts";
-export type { Volume, Volumes } from "../trial/outcome/volume.ts";
 export type {
   CheckFail,
   OwnCheck,
@@ -211,6 +210,7 @@ export { STATUSES, type Status } from "../trial/status.ts";
 export { runTrial, Trial, type TrialOptions } from "../trial/trial.ts";
 export type { VariantReport } from "../trial/variant/report.ts";
 export { defineVariant, type Variant } from "../trial/variant/variant.ts";
+export type { Volume, Volumes } from "../trial/volume.ts";
 
 /** The known-wrong behaviors that can be planted in the model, by id. */
 export const VARIANTS: { readonly [Id in VariantId]: VariantEntry } = ENTRIES;

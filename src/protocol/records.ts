@@ -88,7 +88,7 @@ const RECORD_OVERHEAD = 9;
 /** A workload's last header can stand in for a large value. */
 export const PADDING_HEADER = "kafka-trial.padding";
 
-/** A last header with this name stands for the end of the value, in a trial that never encodes its batches. */
+/** As a last header, this stands for the end of the value. Such a batch is never encoded. */
 export const IMPLIED_PADDING = "kafka-trial.end-of-value";
 
 /** Returns a record's uncompressed size within a batch. Of its headers, only the padding counts. */

@@ -2,7 +2,7 @@
 
 import { type Micros, SECOND } from "../sim/index.ts";
 import type { MemberOutage, StuckClient } from "./outcome/outcome.ts";
-import { formatAmount } from "./outcome/volume.ts";
+import { formatAmount } from "./volume.ts";
 
 /** Formats a duration to two or three digits: `1.5ms`, `2.6s`, `131s`. */
 export function briefly(duration: Micros): string {

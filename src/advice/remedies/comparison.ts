@@ -13,8 +13,8 @@ import { unitOf, type Work } from "../../trial/failure/amounts.ts";
 import { formatLatencyAmount } from "../../trial/failure/latency.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
-import { recordBytesOf } from "../../trial/outcome/volume.ts";
 import { briefly } from "../../trial/phrases.ts";
+import { recordBytesOf } from "../../trial/volume.ts";
 import { isDuration, MEASURES, type Measure } from "../measures.ts";
 import { type Escape, escapesOf } from "./escape.ts";
 

@@ -2,8 +2,8 @@
 
 import { networkName } from "../../observe/saturation.ts";
 import type { Load, SaturatedNetwork } from "../../trial/outcome/health/load.ts";
-import { formatSends, type Volume } from "../../trial/outcome/volume.ts";
 import { briefly } from "../../trial/phrases.ts";
+import { formatSends, type Volume } from "../../trial/volume.ts";
 import { formatSize } from "../../util/format-size.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 

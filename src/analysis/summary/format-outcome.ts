@@ -7,8 +7,8 @@ import { FATES, formatRecords, type RecordCounts } from "../../trial/failure/har
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import type { Backlog, Cause, Outcome, StuckClient } from "../../trial/outcome/outcome.ts";
-import { amountIn, briefAmount, formatAmount } from "../../trial/outcome/volume.ts";
 import { briefly } from "../../trial/phrases.ts";
+import { amountIn, briefAmount, formatAmount } from "../../trial/volume.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 

@@ -3,8 +3,8 @@
 import { isInternal } from "../../model/protocol/internal-topics.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { topicOfKey } from "../../trial/outcome/records/topic-incarnations.ts";
-import { briefAmount, sumVolumes, type Volume } from "../../trial/outcome/volume.ts";
 import { briefly } from "../../trial/phrases.ts";
+import { briefAmount, sumVolumes, type Volume } from "../../trial/volume.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import type { SummaryRow } from "./row.ts";

@@ -9,8 +9,8 @@ import { failedSends, formatRecords, formatWritten, HARMS } from "../../trial/fa
 import { tierOf } from "../../trial/failure/ranking.ts";
 import { endedBeforeReadBack, knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
-import { amountIn, briefAmount, formatAmount, sumAmounts } from "../../trial/outcome/volume.ts";
 import type { OutsideFinding, TrialResult } from "../../trial/result.ts";
+import { amountIn, briefAmount, formatAmount, sumAmounts } from "../../trial/volume.ts";
 import { distinctBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import { outagePhrase } from "./format-outages.ts";

@@ -9,11 +9,11 @@ import type { CheckName } from "../../checks/catalogue.ts";
 import type { Harm } from "../../explore/engine/answer.ts";
 import { formatRecords } from "../../trial/failure/harms.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
-import { type Amount, sumAmounts } from "../../trial/outcome/volume.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { attributeViolation } from "../../trial/variant/attribution.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
 import { partingTime } from "../../trial/variant/twins.ts";
+import { type Amount, sumAmounts } from "../../trial/volume.ts";
 import type { SampleRunner, Sampling } from "./sample-runner.ts";
 
 /** A broken guarantee. */

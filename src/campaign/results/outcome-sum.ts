@@ -7,7 +7,7 @@ import { latencyAmount, type Percentile } from "../../trial/failure/latency.ts";
 import { Latencies } from "../../trial/outcome/health/latencies.ts";
 import type { Load } from "../../trial/outcome/health/load.ts";
 import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
-import { type Amount, addVolumes, type Volume, type Volumes } from "../../trial/outcome/volume.ts";
+import { type Amount, addVolumes, type Volume, type Volumes } from "../../trial/volume.ts";
 
 const COUNTS = [
   "acknowledged",

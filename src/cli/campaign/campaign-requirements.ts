@@ -26,9 +26,9 @@ import {
 import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
 import { type Decision, decide } from "../../trial/gate/decide.ts";
 import { aspectsOfQuestion, failedDemand, type Question } from "../../trial/gate/question.ts";
-import { formatAmount } from "../../trial/outcome/volume.ts";
 import { noStatuses, type StatusCounts, worstStatus } from "../../trial/status.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
+import { formatAmount } from "../../trial/volume.ts";
 import { formatTrials } from "../../ui/report/campaign-outcome.ts";
 import { type Commands, replayCommand, runCommand } from "../../ui/report/terminal/commands.ts";
 import { getOrCreate } from "../../util/maps.ts";

@@ -1,4 +1,4 @@
-/** The extra that adds a load in bytes. It comes last, because its records must fit the limits of the others. */
+/** The extra that adds a load in bytes. It comes last, so that its records fit the others' limits. */
 import { sizeBoundOf } from "../clients/record-size.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import type { Extras } from "./extra.ts";

@@ -12,7 +12,6 @@ import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config
 import { STRATEGY_NAMES } from "../../model/clients/consumer/group/strategies.ts";
 import { CONTROL_PLANES } from "../../model/variants/registry.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
-import { readSize } from "../../util/bytes.ts";
 import { COMMIT_POLICIES, SUBSCRIPTIONS } from "../../workloads/consume-in-group.ts";
 import { ANY_NUMBER_OPEN, PARTITIONERS } from "../../workloads/produce.ts";
 import { appsSchema, checksSchema, hostViewSchema } from "../applications/apps-schema.ts";
@@ -22,7 +21,7 @@ import { recordSchemaFields } from "../applications/record-schemas.ts";
 import { servicesSchema } from "../applications/services-schema.ts";
 import { clientsSchema } from "../clients/clients-schema.ts";
 import { FOR_CONSUMERS, FOR_PRODUCERS } from "../clients/streams-settings.ts";
-import { byteRateSchema, capacitySchema } from "../cluster/capacity.ts";
+import { capacitySchema } from "../cluster/capacity.ts";
 import { TIMEOUT_NAMES } from "../cluster/timeouts.ts";
 import { zonesSchema } from "../cluster/zones.ts";
 import { REAL_CLUSTER_FIELDS, REAL_TOPIC_FIELDS } from "../real/real-schema.ts";
@@ -37,13 +36,13 @@ import {
   stepsSchema,
 } from "../steps/steps-schema.ts";
 import { adminSchema, maintenanceSchema } from "./admin-schema.ts";
-import { withUnits } from "./amount-schema.ts";
 import { atomicFilesSchema } from "./atomic-files-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema } from "./ending-schema.ts";
 import { generationFields } from "./generation-schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { owedSchema } from "./owed-schema.ts";
+import { producerByteFields } from "./producer-bytes-schema.ts";
 import {
   BROKER_SETTINGS,
   type SettingSchemas,
@@ -317,11 +316,6 @@ function build(wrap: Wrap, forFile: boolean) {
             rate: wrap(z.number().positive().max(100_000))
               .default(50)
               .describe("How many records each producer sends per second"),
-            throughput: wrap(byteRateSchema)
-              .optional()
-              .describe(
-                "How many bytes each producer sends per second, such as `50MB/s`. It replaces `rate` with [few, large records](load.md), whose figures are in bytes",
-              ),
             start: wrap(durationSchema())
               .optional()
               .describe("How long the producers wait before they start to send at this rate"),
@@ -340,12 +334,7 @@ function build(wrap: Wrap, forFile: boolean) {
               .describe(
                 "The most sends that a producer has in flight. While it has that many, it skips the records that are due. No trial reaches the default, so only Kafka's own limits stop a producer",
               ),
-            // V8 cannot hold a longer string.
-            padding: wrap(withUnits(z.int().min(0).max(536_000_000), readSize))
-              .prefault(0)
-              .describe(
-                "The number of bytes that are added to each value, such as `20000` or `20KB`. Records [share them](load.md#padding) unless a program reads them. With `throughput`, it fixes the size of the records",
-              ),
+            ...producerByteFields(wrap),
             key: z
               .string()
               .optional()

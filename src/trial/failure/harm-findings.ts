@@ -14,9 +14,9 @@ import {
 import { mainState, ZOOKEEPER } from "../outcome/outages/outages.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
-import { amountIn, sumAmounts, without } from "../outcome/volume.ts";
 import { formatStuckState } from "../phrases.ts";
 import { REPORTERS } from "../reporters.ts";
+import { amountIn, sumAmounts, without } from "../volume.ts";
 import { formatRecords, HARMS, kindOf } from "./harms.ts";
 import { outageShares } from "./outage-shares.ts";
 import type { FindingsInput, TrialFinding } from "./trial-finding.ts";

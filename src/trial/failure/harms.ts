@@ -8,6 +8,8 @@ import type { HarmName, RecordFigure } from "../outcome/harm-names.ts";
 import { unsentByUser } from "../outcome/health/load.ts";
 import { OUTAGES_LISTED, ZOOKEEPER } from "../outcome/outages/outages.ts";
 import type { Outage, Outcome } from "../outcome/outcome.ts";
+import { briefly, formatStuckState } from "../phrases.ts";
+import type { TrialResult } from "../result.ts";
 import {
   type Amount,
   amountIn,
@@ -15,9 +17,7 @@ import {
   formatQualified,
   formatSends,
   sumAmounts,
-} from "../outcome/volume.ts";
-import { briefly, formatStuckState } from "../phrases.ts";
-import type { TrialResult } from "../result.ts";
+} from "../volume.ts";
 
 export type HarmInput = Pick<TrialResult, "outcome" | "followed" | "znodes">;
 

@@ -7,8 +7,8 @@ import type { HarmedRecords } from "../judge/lost-records.ts";
 import { endedBeforeReadBack } from "../judge/status-rules.ts";
 import { HARM_OF_FIGURE, RECORD_FIGURES } from "../outcome/harm-names.ts";
 import type { Outcome } from "../outcome/outcome.ts";
-import { amountIn, formatAmount, sumAmounts, type Volumes, without } from "../outcome/volume.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
+import { amountIn, formatAmount, sumAmounts, type Volumes, without } from "../volume.ts";
 import { NO_LOSS_TO_BUGS } from "./decide.ts";
 
 type Harmed = Pick<TrialResult, "verdict" | "outcome" | "outside" | "harmedRecords" | "znodes">;

@@ -6,8 +6,8 @@ import { waiversOf } from "../../checks/waivers/table.ts";
 import type { Outside } from "../../checks/waivers/waivers.ts";
 import { groupBy } from "../../util/group-by.ts";
 import type { RecordFigure } from "../outcome/harm-names.ts";
-import { sumAmounts } from "../outcome/volume.ts";
 import type { TrialResult } from "../result.ts";
+import { sumAmounts } from "../volume.ts";
 import type { HarmCause, HarmedRecords, Loss } from "./lost-records.ts";
 
 /** True if the finding reports missing records. */

@@ -2,8 +2,8 @@
 
 import type { Micros } from "../../sim/index.ts";
 import type { HarmedRecord, RecordFigure } from "../outcome/harm-names.ts";
-import type { Volume } from "../outcome/volume.ts";
 import type { Status } from "../status.ts";
+import type { Volume } from "../volume.ts";
 
 /** The records that one cause lost. */
 export interface Loss {

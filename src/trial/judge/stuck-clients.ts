@@ -12,10 +12,10 @@ import { formatChain, isUnknown } from "../outcome/outages/wait-for.ts";
 import type { StuckClient } from "../outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { Tally } from "../outcome/tally.ts";
-import { sumVolumes } from "../outcome/volume.ts";
 import { formatStuckState } from "../phrases.ts";
 import { stallOf } from "../settle/blocking-transactions.ts";
 import { type BlockingTransaction, CLUSTER_DOWN, type Unrecovered } from "../settle/stuck.ts";
+import { sumVolumes } from "../volume.ts";
 import type { Reporter } from "./reporter.ts";
 
 interface Judging {

@@ -2,6 +2,7 @@
 
 import { groupBy } from "../../util/group-by.ts";
 import { getOrCreate } from "../../util/maps.ts";
+import type { Volumes } from "../volume.ts";
 import type { Load } from "./health/load.ts";
 import { ZOOKEEPER } from "./outages/outages.ts";
 import type { Stall } from "./outages/stall.ts";
@@ -10,7 +11,6 @@ import type { Processed } from "./records/processed.ts";
 import { readerVolumes } from "./records/record-volumes.ts";
 import type { RecordOutcomes } from "./records/records.ts";
 import { topicOfKey } from "./records/topic-incarnations.ts";
-import type { Volumes } from "./volume.ts";
 
 interface Sources {
   readonly records: RecordOutcomes;

@@ -29,6 +29,7 @@ export const HARM_OF_FIGURE = {
   unsent: "failed-send",
 } as const;
 
+/** The name of a figure of an outcome that counts harmed records, such as `lost`. */
 export type RecordFigure = keyof typeof HARM_OF_FIGURE;
 export const RECORD_FIGURES = Object.keys(HARM_OF_FIGURE) as RecordFigure[];
 

@@ -8,10 +8,10 @@ import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { NotCounted } from "../../workloads/history-recorder.ts";
+import type { Volume, Volumes } from "../volume.ts";
 import type { Load, SaturatedNetwork } from "./health/load.ts";
 import type { BlamedFault, RootCause } from "./outages/root-causes.ts";
 import type { Wait } from "./outages/wait-for.ts";
-import type { Volume, Volumes } from "./volume.ts";
 
 /** What happened to the clients' records in a trial, whether or not Kafka guarantees otherwise. */
 export interface Outcome {

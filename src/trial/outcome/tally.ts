@@ -14,6 +14,7 @@ import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import type { TrialPhase } from "../result.ts";
 import type { FinalReads } from "../settle/final-reads.ts";
+import type { Amount, Volumes } from "../volume.ts";
 import type { ActionResult } from "./actions/action-result.ts";
 import { actionResults } from "./actions/action-results.ts";
 import { readerOutcomes, topicOutcomes } from "./breakdown.ts";
@@ -44,7 +45,6 @@ import { wireOnlyOf } from "./records/wire-only.ts";
 import { scopeOutcomes } from "./scopes.ts";
 import type { Evidence } from "./spans/instant.ts";
 import { divideOutage, explainedSpans } from "./spans/outage-spans.ts";
-import type { Amount, Volumes } from "./volume.ts";
 import { type Circumstances, type ClientWait, explainWait } from "./waits/explain-wait.ts";
 
 export interface TallyParts

@@ -5,8 +5,8 @@ import { formatTime, type Micros } from "../../sim/index.ts";
 import { joinRoots, rankOf } from "../outcome/outages/root-causes.ts";
 import type { AcceptedWrites, LogEvent } from "../outcome/records/log-events.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
-import { formatAmount, volumeOf } from "../outcome/volume.ts";
 import { formatOffsets } from "../phrases.ts";
+import { formatAmount, volumeOf } from "../volume.ts";
 import type { PartitionPast, Step } from "./partition-past.ts";
 
 export interface LostWrite {

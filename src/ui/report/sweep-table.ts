@@ -13,9 +13,9 @@ import { HEALTH_MEASURES, healthOf, isOfPartitions } from "../../trial/failure/h
 import { formatLatencyAmount, latencyAmount } from "../../trial/failure/latency.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import type { Latency, Outage } from "../../trial/outcome/outcome.ts";
-import { amountIn, briefAmount, type Volumes } from "../../trial/outcome/volume.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status, type StatusCounts } from "../../trial/status.ts";
+import { amountIn, briefAmount, type Volumes } from "../../trial/volume.ts";
 import { formatSize } from "../../util/format-size.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { runCommand } from "./terminal/commands.ts";

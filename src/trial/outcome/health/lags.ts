@@ -1,9 +1,9 @@
 /** Keeps the peaks of the readers' lag. `read-stalls.ts` counts the records that wait. */
 
 import { type Micros, SECOND } from "../../../sim/index.ts";
+import { NO_VOLUME, type Volume } from "../../volume.ts";
 import type { Backlog, Lag } from "../outcome.ts";
 import { partitionNameOf } from "../records/topic-incarnations.ts";
-import { NO_VOLUME, type Volume } from "../volume.ts";
 
 /** A reader's lag over all of its partitions. */
 export interface Total {

@@ -1,5 +1,5 @@
 /** The acknowledged records of one partition that one reader has neither read nor moved past. */
-import { NO_VOLUME, type Volume } from "../volume.ts";
+import { NO_VOLUME, type Volume } from "../../volume.ts";
 
 /** The state of a record for one reader. */
 const WAITING = 1;

@@ -10,7 +10,7 @@ import { FunctionCode, type HistoryTable, Type } from "../../../observe/history/
 import type { Micros } from "../../../sim/index.ts";
 import { listOf } from "../../../util/maps.ts";
 import { TRIAL_ENDED } from "../../../workloads/processing.ts";
-import type { Amount } from "../volume.ts";
+import type { Amount } from "../../volume.ts";
 import type { Reader, Readers } from "./readers.ts";
 import { type RecordOutcomes, State } from "./records.ts";
 import {

@@ -1,5 +1,5 @@
 /** Sums the sizes of the records that producers with a `throughput` sent, for each figure of an outcome. */
-import type { Volume, Volumes } from "../volume.ts";
+import type { Volume, Volumes } from "../../volume.ts";
 import type { Processed } from "./processed.ts";
 import { type RecordOutcomes, State } from "./records.ts";
 

@@ -2,8 +2,8 @@
 
 import type { HistoryTable } from "../../../observe/history/table.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { type Volume, volumeOf } from "../../volume.ts";
 import type { PartitionOutcome } from "../outcome.ts";
-import { type Volume, volumeOf } from "../volume.ts";
 import type { Deletions } from "./deletions.ts";
 
 /** What became of a record. A record that no client saw in a log is `Unseen`. */

@@ -174,7 +174,7 @@ function findPartitions(
 const ITEMS_MAX = 40;
 const DEPTH_MAX = 9;
 
-/** Converts a value to plain data for JSON. Long strings are cut, and so are lists, with a count of the rest. */
+/** Converts a value to plain data for JSON. Long strings and lists are cut short. */
 function plain(value: unknown, depth: number): unknown {
   if (typeof value === "string") return startOf(value);
   if (typeof value !== "object" || value === null) return value;

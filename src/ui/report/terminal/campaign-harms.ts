@@ -7,7 +7,7 @@ import type { HarmShare } from "../../../campaign/workers/task.ts";
 import { waiversOf } from "../../../checks/waivers/table.ts";
 import { FATES } from "../../../trial/failure/harms.ts";
 import type { RecordFigure } from "../../../trial/outcome/harm-names.ts";
-import { amountIn, briefAmount, sumAmounts } from "../../../trial/outcome/volume.ts";
+import { amountIn, briefAmount, sumAmounts } from "../../../trial/volume.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import type { CampaignOutcome } from "../campaign-outcome.ts";
 import { describedBugs, formatOccurrences } from "./campaign-findings.ts";

@@ -2,9 +2,9 @@
  * Gives figures in bytes for the producers that have a `throughput`. Every count includes their large records,
  * and a volume says which part of the count they are.
  */
-import { formatSize } from "../../util/format-size.ts";
-import { grouped, plural } from "../../util/numbers.ts";
-import type { RecordFigure } from "./harm-names.ts";
+import { formatSize } from "../util/format-size.ts";
+import { grouped, plural } from "../util/numbers.ts";
+import type { RecordFigure } from "./outcome/harm-names.ts";
 
 /** The part of a count of records that producers with a `throughput` sent. */
 export interface Volume {
