@@ -39,11 +39,6 @@ test("every shipped scenario fits into 200 MB", () => {
 test.each([
   ["topics: [{ name: a, partitions: 6000 }]", 300e6, /up to 0.7 GB .*size=800$/],
   [
-    "fit: real\nduration: 30s\ntopics: [{ name: a }]\nproducers: [{ rate: 500, padding: 20KB }]",
-    300e6,
-    /up to 0.7 GB/,
-  ],
-  [
     "duration: 1h\ntopics: [{ name: a }]\nproducers: [{ rate: 100 }]\nconsumers: [{ count: 90 }]",
     16e9,
     /50,000,000 events/,
@@ -67,6 +62,12 @@ test.each([
 ])("a scenario that may not finish is accepted with a warning (%#)", (text, limit, warning) => {
   expect(memoryError(scenarioOf(text), "large.yaml", limit)).toBeNull();
   expect(sizeWarnings(scenarioOf(text), limit)).toEqual([expect.stringMatching(warning)]);
+});
+
+test("padding takes memory only if real brokers get it", () => {
+  const text = "duration: 30s\ntopics: [{ name: a }]\nproducers: [{ rate: 500, padding: 20KB }]";
+  expect(sizeWarnings(scenarioOf(text), 300e6)).toEqual([]);
+  expect(sizeWarnings(scenarioOf(text), 300e6, true).join()).toMatch(/up to 0.7 GB/);
 });
 
 test("the warning about a large rate offers the same load as a throughput", () => {

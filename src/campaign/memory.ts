@@ -36,8 +36,9 @@ export function memoryError(
 export function sizeWarnings(
   scenario: Scenario,
   limit = getHeapStatistics().heap_size_limit,
+  isReal = false,
 ): string[] {
-  const { peakBytes, events } = sizeOf(scenario);
+  const { peakBytes, events } = sizeOf(scenario, isReal);
   const { maxEvents } = DEFAULT_LIMITS;
   const ofMemory = `${scenario.name} may need up to ${gigabytes(peakBytes)} of memory, and Node may use ${gigabytes(limit)}. ${offerOf(scenario)}To raise the limit: ${heapOption(peakBytes)}`;
   const ofEvents = `${scenario.name} may need more than the ${grouped(maxEvents)} events at which a trial stops as inconclusive. ${offerOf(scenario)}Lower its duration or its rates`;

@@ -48,6 +48,7 @@ import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { isGrid } from "../../scenario/overlaps/index.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import { isFitReal } from "../../scenario/real/fit.ts";
 import { type UntestedRequirement, untested } from "../../scenario/requirement.ts";
 import {
   type Expected,
@@ -343,7 +344,8 @@ function load(
     if (scenarios.some((other) => other.name === name)) {
       throw new UsageError(`two scenarios are named "${name}": the second is ${source.file}`);
     }
-    if (under.isNew) printWarnings(sizeWarnings(scenario), io);
+    if (under.isNew)
+      printWarnings(sizeWarnings(scenario, undefined, overrides.some(isFitReal)), io);
     // Another seed of a scenario with random choices may have other clients.
     const seeds = drawn.length > 0 && under.failOn?.length ? SAMPLED_SEEDS : 1;
     const samples = Array.from({ length: seeds }, (_, i) =>

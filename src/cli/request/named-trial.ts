@@ -21,6 +21,7 @@ import type { SeededTrial, TrialRequest } from "../../campaign/trial-request.ts"
 import { prepare } from "../../campaign/trial-request.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import { isFitReal } from "../../scenario/real/fit.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { rejectIgnoredInput } from "../../scenario/settings/setting-requirements.ts";
 import { whyFaultsNeedReal } from "../../trial/assemble/real-only.ts";
@@ -109,7 +110,8 @@ export async function trialOfRequest(
   const { file, trialFor } = prepare({ ...request, extensions: io.extensions });
   const trial = trialFor(seed);
   rejectIgnoredInput([trial.scenario]);
-  printWarnings(sizeWarnings(trial.scenario.scenario), io);
+  const isReal = request.overrides.some(isFitReal);
+  printWarnings(sizeWarnings(trial.scenario.scenario, undefined, isReal), io);
   const { backend, kafka } = await backendFor(request.kafka, io, logs);
   const overrides = [...request.given, ...realOverrides(kafka)];
   const name = {

@@ -45,7 +45,8 @@ export interface TrialSize {
   readonly records: number;
 }
 
-export function sizeOf(scenario: Scenario): TrialSize {
+/** `isReal` says that real brokers get the records. */
+export function sizeOf(scenario: Scenario, isReal = false): TrialSize {
   const { cluster, topics, producers, consumers, faults, nemesis, duration } = scenario;
   let partitions = 0;
   let replicas = 0;
@@ -60,7 +61,7 @@ export function sizeOf(scenario: Scenario): TrialSize {
     const { count, rate, sends, padding } = producer;
     const own = sends?.length ?? count * rate * seconds;
     records += own;
-    const isShared = paddingPlaceOf(scenario, producer, scenario.fit === "real") !== "value";
+    const isShared = paddingPlaceOf(scenario, producer, isReal) !== "value";
     contents += own * (templateBytesOf(producer) + (isShared ? 0 : padding));
   }
   // A group reads each record once. The figures for a record include its first reader.
