@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import type { Requirement } from "../../scenario/requirement.ts";
 import { harmFindings, ofCheck, type TrialFinding } from "../../trial/failure/findings.ts";
-import { HARMS, successOf } from "../../trial/failure/harms.ts";
+import { formatLost, HARMS } from "../../trial/failure/harms.ts";
 import {
   FailedCheck,
   failedInvariant,
@@ -19,7 +19,6 @@ import type { TrialResult } from "../../trial/result.ts";
 import { NOT_COMPARED } from "../../trial/variant/report.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { messageShape } from "../../util/message-shape.ts";
-import { plural } from "../../util/numbers.ts";
 import { UnevaluatedCheck, unevaluatedWith } from "../assert-checks.ts";
 import { DAMAGE, damageOf, ruledOutBy } from "../ruled-out-damage.ts";
 import type { FailedCode } from "./counterexample.ts";
@@ -321,8 +320,9 @@ function unevaluated(error: UnevaluatedCheck, result: TrialResult): Failure {
       ...(result.status === "known-bug" && result.outcome.unreadable > 0 && { isMiss: true }),
     };
   }
-  const lost = `${plural(result.outcome.lost, `${successOf(result.outcome)} record`)} lost`;
-  const text = `The trial ended with ${harm === "loss" && !result.outcome.existing?.losses.length ? lost : HARMS[harm].observe(result, 0)}. ${message}`;
+  const isOfRecords = harm === "loss" && !result.outcome.existing?.losses.length;
+  const what = isOfRecords ? formatLost(result.outcome) : HARMS[harm].observe(result, 0);
+  const text = `The trial ended with ${what}. ${message}`;
   return {
     signature: `${check} ${harm}`,
     error: new Error(text),

@@ -12,6 +12,7 @@ import {
 import { Latencies } from "../../trial/outcome/health/latencies.ts";
 import type { Load } from "../../trial/outcome/health/load.ts";
 import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
+import { type Amount, addVolumes, type Volume, type Volumes } from "../../trial/volume.ts";
 
 const COUNTS = [
   "acknowledged",
@@ -34,6 +35,12 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly trials: number;
   /** The bytes of existing data in all trials. Absent unless a topic has a `size`. */
   readonly existing?: ExistingBytes;
+  /** The part of each count that producers with a `throughput` sent. Absent without one. */
+  readonly volumes?: Volumes;
+  /** The same for `largestLag`. */
+  readonly volumeOfLag?: Volume;
+  /** The same for `largestBacklog`. */
+  readonly volumeOfBacklog?: Volume;
   /** Trials in which acknowledged records or existing data were lost. */
   readonly trialsWithLoss: number;
   readonly trialsWithDuplicates: number;
@@ -104,17 +111,19 @@ export class OutcomeSum {
   #trialsWithSilentReader = 0;
   #trialsWithStuckClient = 0;
   #longestOutage = 0;
-  #largestLag = 0;
-  #largestBacklog = 0;
+  #volumes: Volumes | undefined;
+  #largestLag: Amount = { records: 0 };
+  #largestBacklog: Amount = { records: 0 };
   #failovers = { count: 0, longest: 0 };
 
   add(outcome: Outcome): void {
     const { lost, longestOutage, failover, latency, available } = outcome;
     for (const name of COUNTS)
       this.#counts.set(name, (this.#counts.get(name) ?? 0) + (outcome[name] ?? 0));
-    this.#largestLag = Math.max(this.#largestLag, outcome.lag?.records ?? 0);
-    for (const { records } of outcome.backlogs)
-      this.#largestBacklog = Math.max(this.#largestBacklog, records);
+    if (outcome.volumes) this.#volumes = addVolumes(outcome.volumes, this.#volumes);
+    if (outcome.lag) this.#largestLag = largerOf(this.#largestLag, outcome.lag);
+    for (const backlog of outcome.backlogs)
+      this.#largestBacklog = largerOf(this.#largestBacklog, backlog);
     this.#trials++;
     if (lost > 0 || hasLostExisting(outcome)) this.#trialsWithLoss++;
     if (outcome.existing) this.#existing = addExisting(outcome.existing, this.#existing);
@@ -146,6 +155,7 @@ export class OutcomeSum {
     const absentVoters = [...this.#absentVoters]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, voter]) => voter);
+    const [lag, backlog] = [this.#largestLag, this.#largestBacklog];
     return {
       ...(counts as { [count in Count]: number }),
       trials: this.#trials,
@@ -157,8 +167,11 @@ export class OutcomeSum {
       available: this.#available.mean,
       actuallyAvailable: this.#actuallyAvailable.mean,
       longestOutage: this.#longestOutage,
-      largestLag: this.#largestLag,
-      ...(this.#largestBacklog > 0 && { largestBacklog: this.#largestBacklog }),
+      largestLag: lag.records,
+      ...(backlog.records > 0 && { largestBacklog: backlog.records }),
+      ...(this.#volumes && { volumes: this.#volumes }),
+      ...(lag.volume && { volumeOfLag: lag.volume }),
+      ...(backlog.volume && { volumeOfBacklog: backlog.volume }),
       failover: this.#failovers,
       latency: this.#latencies.summary(),
       ...(this.#load && { load: this.#load }),
@@ -168,6 +181,12 @@ export class OutcomeSum {
       ...(absentVoters.length > 0 && { absentVoters }),
     };
   }
+}
+
+/** The bytes decide a tie, so that the order of the trials does not. */
+function largerOf(a: Amount, b: Amount): Amount {
+  const excess = b.records - a.records || (b.volume?.bytes ?? 0) - (a.volume?.bytes ?? 0);
+  return excess > 0 ? b : a;
 }
 
 function slowerOf(load: Pick<Load, Percentile>, other = load): Pick<Load, Percentile> {

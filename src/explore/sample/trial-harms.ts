@@ -18,8 +18,8 @@ import { describeDeleted } from "../../trial/outcome/spans/partition.ts";
 import { formatStuckState } from "../../trial/phrases.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { CLUSTER_DOWN, NO_PARTITION } from "../../trial/settle/stuck.ts";
+import { briefAmount, sumAmounts } from "../../trial/volume.ts";
 import { groupBy } from "../../util/group-by.ts";
-import { grouped } from "../../util/numbers.ts";
 import { isOutage } from "../engine/answer.ts";
 import { listPhrase } from "../engine/answer-text.ts";
 import type { Sought } from "../engine/sought.ts";
@@ -122,16 +122,18 @@ function harmedRecords(result: TrialResult, sought: Sought): TrialHarm[] {
       concerns(sought, result.scenario, part.first) &&
       isAsDefined(part, result),
   );
-  const total = harmed.reduce((sum, { records }) => sum + records, 0);
+  const total = sumAmounts(harmed);
   const harms = [...groupBy(harmed, ({ cause }) => cause?.name).values()].map((parts) => {
-    const count = parts.reduce((sum, { records }) => sum + records, 0);
+    const count = sumAmounts(parts);
     const all = formatRecords(figure, result.outcome, total);
     const clause =
-      figure === "lost" ? all : all.replace(/records?/, `$& ${total === 1 ? "was" : "were"}`);
+      figure === "lost"
+        ? all
+        : all.replace(/records?/, `$& ${total.records === 1 ? "was" : "were"}`);
     // The name of a known bug follows the clause, and must not get the blame for the others.
-    const isPart = count < total && parts[0].cause?.status === "known-bug";
+    const isPart = count.records < total.records && parts[0].cause?.status === "known-bug";
     return {
-      description: isPart ? `${clause}, ${grouped(count)} of them through a bug` : clause,
+      description: isPart ? `${clause}, ${briefAmount(count)} of them through a bug` : clause,
       cause: parts[0].cause,
       failOn: [harm],
     };

@@ -9,6 +9,7 @@ import { LOGS } from "./logs.ts";
 import { OPERATORS } from "./operators.ts";
 import { REPLICATION } from "./replication.ts";
 import { SHAPES } from "./shapes.ts";
+import { THROUGHPUT } from "./throughput.ts";
 import { TIMING } from "./timing.ts";
 
 export const EXTRAS: Extras = {
@@ -20,6 +21,7 @@ export const EXTRAS: Extras = {
   ...TIMING,
   ...OPERATORS,
   ...FAULT_EXTRAS,
+  ...THROUGHPUT,
   ...EXISTING_DATA,
 };
 

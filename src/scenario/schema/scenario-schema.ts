@@ -12,7 +12,6 @@ import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config
 import { STRATEGY_NAMES } from "../../model/clients/consumer/group/strategies.ts";
 import { CONTROL_PLANES } from "../../model/variants/registry.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
-import { readSize } from "../../util/bytes.ts";
 import { COMMIT_POLICIES, SUBSCRIPTIONS } from "../../workloads/consume-in-group.ts";
 import { ANY_NUMBER_OPEN, PARTITIONERS } from "../../workloads/produce.ts";
 import { appsSchema, checksSchema, hostViewSchema } from "../applications/apps-schema.ts";
@@ -37,7 +36,6 @@ import {
   stepsSchema,
 } from "../steps/steps-schema.ts";
 import { adminSchema, maintenanceSchema } from "./admin-schema.ts";
-import { withUnits } from "./amount-schema.ts";
 import { atomicFilesSchema } from "./atomic-files-schema.ts";
 import { behindSchema, REPLICAS, sizeSchema } from "./data-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
@@ -45,6 +43,7 @@ import { endingFields, expectSchema } from "./ending-schema.ts";
 import { generationFields } from "./generation-schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { owedSchema } from "./owed-schema.ts";
+import { producerByteFields } from "./producer-bytes-schema.ts";
 import {
   BROKER_SETTINGS,
   type SettingSchemas,
@@ -316,7 +315,9 @@ function build(wrap: Wrap, forFile: boolean) {
               .describe("How long the producers wait before they start to send at this rate"),
             keys: wrap(z.int().min(0))
               .default(10)
-              .describe("The number of distinct keys. With 0, records have no key"),
+              .describe(
+                "The number of distinct keys. With 0, records have no key. With `throughput`, the default reaches every partition",
+              ),
             partitioner: wrap(z.enum(PARTITIONERS))
               .optional()
               .describe(
@@ -327,12 +328,7 @@ function build(wrap: Wrap, forFile: boolean) {
               .describe(
                 "The most sends that a producer has in flight. While it has that many, it skips the records that are due. No trial reaches the default, so only Kafka's own limits stop a producer",
               ),
-            // V8 cannot hold a longer string.
-            padding: wrap(withUnits(z.int().min(0).max(536_000_000), readSize))
-              .prefault(0)
-              .describe(
-                "The number of bytes that are added to each value, such as `20000` or `20KB`. A trial with a limited network or a throttle [may put them into a header](capacity.md#limits)",
-              ),
+            ...producerByteFields(wrap),
             key: z
               .string()
               .optional()

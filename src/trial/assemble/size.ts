@@ -1,11 +1,9 @@
 /** Estimates a trial's memory and events from its scenario, before anything is built. */
 
-import { encodeUtf8 } from "../../model/clients/serializers.ts";
 import { hasCapacity } from "../../scenario/cluster/traffic-limits.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
-import { textOfTemplate } from "../../workloads/template.ts";
-import { padsHeader } from "./padding.ts";
+import { paddingPlaceOf, templateBytesOf } from "./padding.ts";
 
 /**
  * Sizes in bytes, measured on trials with up to 60 brokers, 4,000 partitions and 20,000 records.
@@ -47,7 +45,8 @@ export interface TrialSize {
   readonly records: number;
 }
 
-export function sizeOf(scenario: Scenario): TrialSize {
+/** `isReal` says that real brokers get the records. */
+export function sizeOf(scenario: Scenario, isReal = false): TrialSize {
   const { cluster, topics, producers, consumers, faults, nemesis, duration } = scenario;
   let partitions = 0;
   let replicas = 0;
@@ -58,11 +57,12 @@ export function sizeOf(scenario: Scenario): TrialSize {
   const seconds = (parseDuration(duration) ?? 0) / 1e6;
   let records = 0;
   let contents = 0;
-  for (const { count, rate, sends, padding, key, value, headers } of producers) {
+  for (const producer of producers) {
+    const { count, rate, sends, padding } = producer;
     const own = sends?.length ?? count * rate * seconds;
     records += own;
-    const given = encodeUtf8([key, value, headers].map(textOfTemplate).join("")).length;
-    contents += own * (given + (padsHeader(scenario, padding) ? 0 : padding));
+    const isShared = paddingPlaceOf(scenario, producer, isReal) !== "value";
+    contents += own * (templateBytesOf(producer) + (isShared ? 0 : padding));
   }
   // A group reads each record once. The figures for a record include its first reader.
   const readers = consumers.reduce((sum, { group, count }) => sum + (group ? 1 : count), 0);

@@ -16,6 +16,7 @@ import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import { formatStuckState } from "../phrases.ts";
 import { REPORTERS } from "../reporters.ts";
+import { amountIn, sumAmounts, without } from "../volume.ts";
 import { existingFindings } from "./existing-findings.ts";
 import { formatRecords, HARMS, kindOf } from "./harms.ts";
 import { outageShares } from "./outage-shares.ts";
@@ -64,12 +65,12 @@ function ofRecords(figure: RecordFigure, result: FindingsInput): Subject[] {
       records,
     };
   });
-  const rest = total - parts.reduce((sum, { records }) => sum + records, 0);
-  if (rest > 0) subjects.push({ amount: rest });
+  const remainder = without(amountIn(outcome, figure), sumAmounts(parts));
+  if (remainder.records > 0) subjects.push({ amount: remainder.records });
   return subjects.map((subject) => ({
     ...subject,
     figure,
-    observed: formatRecords(figure, outcome, subject.amount),
+    observed: formatRecords(figure, outcome, subject.records ?? remainder),
   }));
 }
 

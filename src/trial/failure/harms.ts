@@ -11,13 +11,21 @@ import { OUTAGES_LISTED, ZOOKEEPER } from "../outcome/outages/outages.ts";
 import type { Outage, Outcome } from "../outcome/outcome.ts";
 import { briefly, formatStuckState } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
+import {
+  type Amount,
+  amountIn,
+  formatAmount,
+  formatQualified,
+  formatSends,
+  sumAmounts,
+} from "../volume.ts";
 
 export type HarmInput = Pick<TrialResult, "outcome" | "followed" | "znodes">;
 
 /** The counts of one trial, or the sums of a campaign. */
 export type RecordCounts = Pick<
   Outcome,
-  RecordFigure | "acknowledged" | "unconfirmed" | "isReadBackSkipped"
+  RecordFigure | "acknowledged" | "unconfirmed" | "isReadBackSkipped" | "volumes"
 >;
 
 interface Harm {
@@ -73,10 +81,9 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     occurs: "at least one send fails",
     fields: ["refused", "indeterminate"],
     observe({ outcome }, limit) {
-      const count = failedSends(outcome);
-      if (count <= limit) return null;
+      if (failedSends(outcome) <= limit) return null;
       const unsent = unsentByUser(outcome) > 0 ? `, and ${formatRecords("unsent", outcome)}` : "";
-      return `${plural(count, "send")} failed${unsent}`;
+      return `${formatFailures(outcome)}${unsent}`;
     },
   },
   outage: {
@@ -105,7 +112,7 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     fields: ["lag", "backlogs"],
     observe({ outcome: { lag } }, limit) {
       if (!lag || lag.records <= limit) return null;
-      return `${lag.client} was ${plural(lag.records, "record")} behind in ${lag.partition} at ${formatTime(lag.at)}`;
+      return `${lag.client} was ${formatAmount(lag)} behind in ${lag.partition} at ${formatTime(lag.at)}`;
     },
   },
 };
@@ -127,11 +134,14 @@ export const FATES: { readonly [Figure in RecordFigure]: string } = {
 export function formatRecords(
   figure: RecordFigure,
   counts: RecordCounts,
-  count = counts[figure] ?? 0,
+  amount: Amount = amountIn(counts, figure),
 ): string {
+  const count = amount.records;
   if (figure === "unreadable" && counts.isReadBackSkipped)
-    return `${plural(count, "record")} not checked because no final read was completed`;
-  if (figure !== "lost") return `${plural(count, "record")} ${FATES[figure]}`;
+    return `${formatAmount(amount)} not checked because no final read was completed`;
+  if (figure !== "lost") return `${formatAmount(amount)} ${FATES[figure]}`;
+  if (counts.volumes?.acknowledged !== undefined)
+    return `${formatAmount(amount)} lost, of ${formatWritten(counts)}`;
   return `${grouped(count)} of ${formatWritten(counts)} ${count === 1 ? "was" : "were"} lost`;
 }
 
@@ -142,7 +152,23 @@ export function successOf({ acknowledged, unconfirmed = 0 }: RecordCounts): stri
 }
 
 export function formatWritten(counts: RecordCounts): string {
-  return plural(counts.acknowledged, `${successOf(counts)} record`);
+  return formatQualified(amountIn(counts, "acknowledged"), successOf(counts));
+}
+
+/** For example `17 acknowledged records lost`, or `1.5 GB lost`. */
+export function formatLost(counts: RecordCounts): string {
+  const lost = amountIn(counts, "lost");
+  return lost.volume === undefined
+    ? `${formatQualified(lost, successOf(counts))} lost`
+    : `${formatAmount(lost)} lost`;
+}
+
+/** For example `3 sends failed`. */
+export function formatFailures(
+  counts: Pick<Outcome, "refused" | "indeterminate" | "volumes">,
+): string {
+  const failed = sumAmounts([amountIn(counts, "refused"), amountIn(counts, "indeterminate")]);
+  return formatSends(failed, "failed");
 }
 
 export function formatInability(of: Outage["of"], partitions: string): string {

@@ -15,6 +15,7 @@ import { existingEnd } from "../../../protocol/existing-data.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { distinctBy } from "../../../util/group-by.ts";
 import { listOf } from "../../../util/maps.ts";
+import { NO_VOLUME } from "../../volume.ts";
 import type { ClusterWatch } from "../health/cluster-watch.ts";
 import { type LagChange, Lags, type PartitionLag } from "../health/lags.ts";
 import type { SilentReader } from "../outcome.ts";
@@ -121,7 +122,8 @@ export class ReadStalls {
         total,
         key: ops.keys[partition] as string,
         lag: 0,
-        waiting: new WaitingRecords(states, records.offset),
+        volume: NO_VOLUME,
+        waiting: new WaitingRecords(states, records.offset, records.sizes),
         isResponsible: reader.kind === "group" && isLate,
         since: -1,
         lastGood: load.from,
@@ -300,7 +302,7 @@ export class ReadStalls {
   #update(cursor: Cursor, at: Micros): void {
     const lag = cursor.isResponsible ? cursor.waiting.count : 0;
     this.#expire(cursor, at);
-    this.lags.set(cursor, lag, at);
+    this.lags.set(cursor, lag, at, lag === 0 ? NO_VOLUME : cursor.waiting.volume);
     if (lag === 0 && (cursor.doomed === null || !cursor.isResponsible)) this.#endStall(cursor, at);
     else if (cursor.since < 0) cursor.since = at;
   }
@@ -393,12 +395,9 @@ export class ReadStalls {
       if (cursors.every(({ waiting }) => waiting.count === 0)) return [];
       const { records } = this.#parts;
       const values = cursors.flatMap(({ partition }) => records.valuesOf(partition));
-      return [
-        {
-          client: reader.name,
-          records: values.filter((value) => records.isAcknowledged(value)).length,
-        },
-      ];
+      const acknowledged = values.filter((value) => records.isAcknowledged(value));
+      const volume = records.volumeOf(acknowledged);
+      return [{ client: reader.name, records: acknowledged.length, ...(volume && { volume }) }];
     });
   }
 }

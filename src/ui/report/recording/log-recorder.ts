@@ -13,6 +13,7 @@ import { type RecordBatch, recordAt } from "../../../protocol/records.ts";
 import type { Observers } from "../../../sim/index.ts";
 import { SECOND } from "../../../sim/index.ts";
 import type { LostPlace } from "../../../trial/judge/judge.ts";
+import { shortValue } from "../../../util/long-values.ts";
 import { listOf } from "../../../util/maps.ts";
 import { DeltaColumn, fromDeltas, StringTable } from "./columns.ts";
 import {
@@ -243,7 +244,9 @@ export class LogRecorder {
     const losses = writes.map(
       ({ at, topic = "", partition: index = 0, offset = -1, record = null }) => {
         const partition = this.partition({ topic, partition: index });
-        const candidates = rows.get(`${partition}=${record}`) ?? rows.get(`${partition}@${offset}`);
+        const candidates =
+          rows.get(`${partition}=${record && shortValue(record)}`) ??
+          rows.get(`${partition}@${offset}`);
         const send = candidates?.findLast((row) => (times[row] as number) <= at) ?? -1;
         return {
           at,
@@ -287,5 +290,5 @@ function keyOf({
   key,
   value,
 }: RecordAcknowledged | RecordFailed | RecordSent) {
-  return `${producer} ${topic} ${partition} ${value ?? key}`;
+  return `${producer} ${topic} ${partition} ${value === null ? key : shortValue(value)}`;
 }
