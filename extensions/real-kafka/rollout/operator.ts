@@ -2,8 +2,15 @@
 
 import type { Excuse } from "../../../src/checks/excuse.ts";
 import { brokerConfigOf } from "../../../src/cluster/backend.ts";
-import { type Pending, pendingServers } from "../../../src/cluster/liveness.ts";
+import { leaderlessQuorum, whyNotInSync } from "../../../src/cluster/in-sync.ts";
+import type { Pending } from "../../../src/cluster/liveness.ts";
 import { effectsOf } from "../../../src/faults/plan.ts";
+import {
+  pauseUntil,
+  RESTART_PAUSE,
+  type Task as TaskOf,
+  waitFor,
+} from "../../../src/faults/waiting.ts";
 import type { RolloutEvent } from "../../../src/observe/rollout.ts";
 import type { ClusterView } from "../../../src/observe/state/cluster-view.ts";
 import { MigrationState } from "../../../src/observe/state/control-planes.ts";
@@ -45,8 +52,7 @@ export interface Obstacle extends Pending {
   readonly excusedAs?: Excuse;
 }
 
-/** Yields null during a deliberate pause. */
-export type Task = Generator<Obstacle | null, void>;
+export type Task = TaskOf<Obstacle>;
 
 const RETRY = 2 * SECOND;
 /** A process that takes longer than this to shut down is killed. */
@@ -125,7 +131,7 @@ export class Operator {
   *#recover(): Task {
     if (!this.#isRecovering) return;
     this.#isRecovering = false;
-    yield* this.#pause(SECOND);
+    yield* this.#pause(RESTART_PAUSE);
     yield* waitFor(() => this.#unhealthy());
   }
 
@@ -279,7 +285,7 @@ export class Operator {
 
   *#pause(time: Micros): Task {
     const { world } = this.#parts;
-    for (const end = world.now + time; world.now < end; ) yield null;
+    yield* pauseUntil(world, world.now + time);
   }
 
   #obstacleTo(wanted: NonNullable<RolloutStep["until"]>): Obstacle | null {
@@ -314,25 +320,13 @@ export class Operator {
   }
 
   #leaderless(): Obstacle | null {
-    const {
-      world,
-      view: { quorum },
-    } = this.#parts;
-    if (world.nodesOf("controller").every(({ isHeld }) => isHeld)) return null;
-    if (quorum.leader?.hasRole === true && quorum.committed.length > 0) return null;
-    return {
-      detail: "quorum",
-      reason: "the controller quorum has no leader",
-      excusedAs: "Convergence",
-    };
+    const { world, view } = this.#parts;
+    return asStall(leaderlessQuorum(world.nodes, view));
   }
 
   #unhealthy(): Obstacle | null {
     const { world, view } = this.#parts;
-    // Under load, a high watermark may always lag.
-    const ends = new Map([...view.topics.values()].flat().map((one) => [one, -1]));
-    const pending = this.#leaderless() ?? pendingServers(world.nodes, view, ends);
-    return pending && { ...pending, excusedAs: "Convergence" };
+    return asStall(whyNotInSync(world.nodes, view));
   }
 
   #nodes(target: string): SimNode[] {
@@ -341,6 +335,6 @@ export class Operator {
   }
 }
 
-function* waitFor(pending: () => Obstacle | null): Task {
-  for (let obstacle = pending(); obstacle !== null; obstacle = pending()) yield obstacle;
+function asStall(pending: Pending | null): Obstacle | null {
+  return pending && { ...pending, excusedAs: "Convergence" };
 }

@@ -5,6 +5,7 @@ import type { Finding } from "../../../src/checks/finding.ts";
 import type { WaiverId } from "../../../src/checks/waivers/table.ts";
 import type { BackendRollout, StepSpan } from "../../../src/cluster/backend.ts";
 import type { Runbook } from "../../../src/cluster/runbook.ts";
+import { Patience, POLL } from "../../../src/faults/waiting.ts";
 import type { UntestedRequirement } from "../../../src/scenario/requirement.ts";
 import { formatStep } from "../../../src/scenario/rollout/steps.ts";
 import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
@@ -19,8 +20,6 @@ import { MetadataCopies } from "./metadata-copies.ts";
 import { MigrationChecks } from "./migration-checks.ts";
 import { type Obstacle, Operator, type RolloutParts, type Task } from "./operator.ts";
 import { StuckReasons } from "./stuck-reasons.ts";
-
-const POLL = SECOND / 10;
 
 /** The servers whose restart ends each cause. */
 const WORKAROUNDS: ReadonlyMap<string, string> = new Map<WaiverId, string>([
@@ -41,11 +40,9 @@ export class Rollout implements BackendRollout {
   readonly #parts: RolloutParts;
   readonly #operator: Operator;
   readonly #migration: MigrationChecks;
-  readonly #patience: Micros;
+  readonly #patience: Patience<Obstacle>;
   /** The cluster's listeners must see a commit before the waivers are asked about it. */
   readonly #found: Finding[] = [];
-  #obstacle: Obstacle | null = null;
-  #movedAt: Micros = 0;
   #state: "running" | "complete" | "stuck" = "running";
   #review: () => void = () => {};
 
@@ -56,7 +53,7 @@ export class Rollout implements BackendRollout {
     this.#fileNotes = planned.notes;
     this.reasons = new StuckReasons(world, scenario, deployments);
     this.#parts = parts;
-    this.#patience = parseDuration(plan.patience) as Micros;
+    this.#patience = new Patience(parseDuration(plan.patience) as Micros);
     this.copies = new MetadataCopies(view);
     this.#operator = new Operator(parts, this.copies);
     this.#migration = new MigrationChecks(view, this.copies, (finding) =>
@@ -126,15 +123,14 @@ export class Rollout implements BackendRollout {
       controllers.filter(({ isHeld }) => isHeld).length * 2 >= controllers.length;
     this.#review = () => {
       const isHindered = hasFault() || isRetired();
-      this.#migration.review(world.now, this.#patience, isHindered);
+      this.#migration.review(world.now, this.#patience.limit, isHindered);
       for (const finding of this.#found.splice(0)) report(finding);
     };
     const task = this.#parts.plan.workarounds
       ? this.#withWorkarounds(hasFault, waiverOf)
       : this.#all();
     const poll = (): void => {
-      if (this.#state === "running") this.#obstacle = task.next().value ?? null;
-      if (this.#obstacle === null) this.#movedAt = world.now;
+      if (this.#state === "running") this.#patience.note(task.next().value ?? null, world.now);
       this.#review();
       world.at(world.now + POLL, poll);
     };
@@ -144,20 +140,21 @@ export class Rollout implements BackendRollout {
   proceed(isStopped: () => boolean, isHeldUp: () => boolean): void {
     const { world } = this.#parts;
     while (this.#state === "running" && !isStopped()) {
-      if (isHeldUp()) this.#movedAt = world.now;
-      if (this.#obstacle !== null && world.now - this.#movedAt > this.#patience) return;
+      if (isHeldUp()) this.#patience.renew(world.now);
+      if (this.#patience.hasRunOut(world.now)) return;
       world.runUntil(world.now + POLL);
     }
   }
 
   finish(isStopped: () => boolean, hasHealed: boolean): void {
     const { world } = this.#parts;
-    if (hasHealed) this.#movedAt = world.now;
+    if (hasHealed) this.#patience.renew(world.now);
     this.proceed(isStopped, () => false);
     if (isStopped()) return;
-    if (this.#obstacle !== null) {
+    const { obstacle } = this.#patience;
+    if (obstacle !== null) {
       this.#state = "stuck";
-      this.#found.push(this.#stuck(this.#obstacle, this.#parts.plan.patience));
+      this.#found.push(this.#stuck(obstacle, this.#parts.plan.patience));
     }
     const stranded = this.#operator.stranded();
     if (this.#state === "complete" && stranded !== null) {
@@ -193,7 +190,7 @@ export class Rollout implements BackendRollout {
     waiverOf: (finding: Finding) => string | undefined,
   ): Task {
     const { world } = this.#parts;
-    const limit = Math.ceil(this.#patience / 6 / SECOND) * SECOND;
+    const limit = Math.ceil(this.#patience.limit / 6 / SECOND) * SECOND;
     const tried = new Set<string>();
     let since = world.now;
     for (const obstacle of this.#all()) {

@@ -1,5 +1,7 @@
 /** The schema of `rollout:`, an operator's steps for migrating, reverting or upgrading real Kafka. */
 import * as z from "zod";
+import { DEFAULT_PATIENCE } from "../../faults/waiting.ts";
+import { SECOND } from "../../sim/index.ts";
 import { durationSchema } from "../schema/duration-schema.ts";
 
 const servers = z
@@ -80,7 +82,7 @@ export const rolloutSchema = z
       .optional()
       .describe("The release that `target` stands for in the steps. The default is the newest"),
     patience: durationSchema()
-      .default("60s")
+      .default(`${DEFAULT_PATIENCE / SECOND}s`)
       .describe("How long the operator waits for any one thing before the rollout counts as stuck"),
     search: z
       .boolean()
