@@ -214,9 +214,10 @@ export function addOperator(
   parts: ClientParts,
   running: Set<string>,
   view: ClusterView,
+  agenda: Partial<AdminWorkloadOptions> | null,
 ): SimNode | null {
   if (parts.scenario.admin.length === 0) return null;
-  const factory = adminWorkload(operatorOptions(parts, running, view));
+  const factory = adminWorkload({ ...operatorOptions(parts, running, view), ...agenda });
   return parts.cluster.world.addNode({ name: OPERATOR, group: "client", factory });
 }
 
