@@ -9,7 +9,7 @@ import { formatZnodeCounts } from "../../checks/znodes/counts.ts";
 import { formatTime } from "../../sim/index.ts";
 import { formatWork } from "../../trial/applications/work.ts";
 import { findingsOf, type Requirements } from "../../trial/failure/findings.ts";
-import { formatHealth, formatRedundancy } from "../../trial/failure/health.ts";
+import { formatBriefHealth, formatHealth } from "../../trial/failure/health.ts";
 import type { TrialFinding } from "../../trial/failure/trial-finding.ts";
 import { failsRun } from "../../trial/failure/trial-finding.ts";
 import { excusedConditions } from "../../trial/gate/question.ts";
@@ -117,7 +117,7 @@ export function summarize(
     {
       label: "Health",
       lines: [formatHealth(outcome, verbose)],
-      brief: [formatRedundancy(outcome)].filter((line) => line !== ""),
+      brief: [formatBriefHealth(outcome)].filter((line) => line !== ""),
       ...context,
     },
     { label: "Steps", lines: stepLines(result.steps) },

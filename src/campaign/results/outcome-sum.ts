@@ -6,6 +6,7 @@ import { healthOf } from "../../trial/failure/health.ts";
 import { latencyAmount, type Percentile } from "../../trial/failure/latency.ts";
 import { Latencies } from "../../trial/outcome/health/latencies.ts";
 import type { Load } from "../../trial/outcome/health/load.ts";
+import { type Resync, slowerResync } from "../../trial/outcome/health/resync-watch.ts";
 import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
 
 const COUNTS = [
@@ -55,6 +56,8 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly topicHealth?: TopicHealth;
   /** The longest absence of each voter in any one trial. Absent if there was none. */
   readonly absentVoters?: readonly AbsentVoter[];
+  /** The restarted broker that took longest to be in sync in any trial. Absent if none restarted. */
+  readonly resync?: Resync;
 };
 
 class MeanShares {
@@ -90,6 +93,7 @@ export class OutcomeSum {
   #topicHealth: TopicHealth | undefined;
   #lacksTopicHealth = false;
   readonly #absentVoters = new Map<string, AbsentVoter>();
+  #resync: Resync | undefined;
   #trials = 0;
   #trialsWithLoss = 0;
   #trialsWithDuplicates = 0;
@@ -128,6 +132,8 @@ export class OutcomeSum {
       const key = `${voter.server} ${voter.limits}`;
       if (voter.time > (this.#absentVoters.get(key)?.time ?? 0)) this.#absentVoters.set(key, voter);
     }
+    const { resync } = outcome;
+    if (resync) this.#resync = slowerResync(this.#resync ?? resync, resync);
     this.#available.add(available);
     this.#actuallyAvailable.add(outcome.actuallyAvailable);
   }
@@ -156,6 +162,7 @@ export class OutcomeSum {
       ...(this.#actualHealth && { actualHealth: this.#actualHealth }),
       ...(this.#topicHealth && !this.#lacksTopicHealth && { topicHealth: this.#topicHealth }),
       ...(absentVoters.length > 0 && { absentVoters }),
+      ...(this.#resync && { resync: this.#resync }),
     };
   }
 }

@@ -12,6 +12,7 @@ import { GROUP_CAUSES } from "../../checks/group-causes.ts";
 import { WAIVERS } from "../../checks/waivers/table.ts";
 import { effectsOfWritten, FAULT_KINDS, KINDS } from "../../faults/plan.ts";
 import { TRIGGERS } from "../../faults/triggers/index.ts";
+import { WAITS } from "../../faults/waits.ts";
 import { RULES } from "../../model/rules.ts";
 import { VARIANTS } from "../../model/variants/registry.ts";
 import { slowsSyncs } from "../../observe/declared-effects.ts";
@@ -95,8 +96,8 @@ export const LISTED: { readonly [section: string]: Section } = {
         .map(({ written, description }) => `${written}: ${description}`)
         .join(". "),
     })),
-  moments: () =>
-    TRIGGERS.flatMap(({ when, danger }) => [
+  moments: () => [
+    ...TRIGGERS.flatMap(({ when, danger }) => [
       ...(when === undefined
         ? []
         : [{ name: when.form, description: `trigger for a fault's when: ${when.description}` }]),
@@ -104,6 +105,11 @@ export const LISTED: { readonly [section: string]: Section } = {
         ? []
         : [{ name: danger.name, description: `nemesis trigger: ${danger.description}` }]),
     ]),
+    ...Object.entries(WAITS).map(([name, { description }]) => ({
+      name,
+      description: `state for the when of a fault or an action: ${description}`,
+    })),
+  ],
   invariants: () => catalogue("always").concat(catalogue("eventually")),
   goals: () => catalogue("sometimes"),
   statuses: () =>
@@ -179,6 +185,11 @@ export const NAMED: { readonly [section: string]: Section } = {
       name,
       description: `With --fail-on, a trial fails if this figure of its health exceeds the limit: ${label}.`,
     })),
+    {
+      name: "resync",
+      description:
+        "With --fail-on, a trial fails if a broker that restarted takes longer than the limit to be in sync, or never is.",
+    },
   ],
   errors: () =>
     Object.entries(ErrorCode).map(([name, code]) => ({

@@ -5,7 +5,9 @@
  * parsed form has the same shape as the file, so it round-trips through failure files.
  */
 import * as z from "zod";
+import { IN_SYNC, NEEDS_START, PATIENCE_DESCRIPTION, WAIT_FORMS } from "../../faults/waits.ts";
 import { isThrottledRate, THROTTLED_RATES } from "../../model/kafka/config.ts";
+import { parseDuration } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { DESCRIBED } from "../../workloads/describe.ts";
 import { PROBED } from "../../workloads/probes/index.ts";
@@ -59,7 +61,21 @@ const REAL_TOPIC_SETTINGS = {
 const REAL_BROKER_SETTINGS = { "log.segment.delete.delay.ms": z.int().min(0) };
 
 const shape = {
-  at: durationSchema().describe("The time from the start of the load until the operation starts"),
+  at: durationSchema()
+    .optional()
+    .describe(
+      "The time from the start of the load until the operation starts, or starts to wait. Only one that waits for the entry above it needs none",
+    ),
+  when: z
+    .enum(WAIT_FORMS)
+    .optional()
+    .describe(
+      "[Waits](procedures.md) until every partition is in sync, until the entry above has ended, or for both",
+    ),
+  after: durationSchema()
+    .optional()
+    .describe("The delay from the end of the wait to the operation"),
+  patience: durationSchema().optional().describe(PATIENCE_DESCRIPTION),
   reassign: partitionName
     .optional()
     .describe(
@@ -196,11 +212,21 @@ const shape = {
     ),
 };
 
-export const adminSchema = z.strictObject(shape).superRefine((value, context) => {
+const TIMING = ["at", "when", "after", "patience"];
+
+const writtenSchema = z.strictObject(shape).superRefine((value, context) => {
   const complain = (path: string[], message: string) =>
     context.addIssue({ code: "custom", path, message });
+  if (value.at === undefined && (value.when ?? IN_SYNC) === IN_SYNC)
+    complain(["at"], `missing: ${value.when ? NEEDS_START : "expected a duration such as 10s"}.`);
+  for (const field of ["after", "patience"] as const) {
+    if (value[field] !== undefined && value.when === undefined)
+      complain([field], `"${field}" needs the field "when".`);
+  }
+  if (parseDuration(value.patience ?? "") === 0)
+    complain(["patience"], "expected a duration above zero.");
   const given = Object.entries(value)
-    .filter(([key, one]) => one !== undefined && key !== "at")
+    .filter(([key, one]) => one !== undefined && !TIMING.includes(key))
     .map(([key]) => key);
   const operations = given.filter((key) => key in ADMIN_OPERATIONS);
   const operation = operations[0];
@@ -254,13 +280,19 @@ export const adminSchema = z.strictObject(shape).superRefine((value, context) =>
   for (const key of value.unset ?? []) check("unset", key);
 });
 
+/** An entry that only follows the one above it waits from the start of the load. */
+export const adminSchema = writtenSchema.overwrite((entry) => ({
+  at: "0s",
+  ...entry,
+})) as unknown as z.ZodType<AdminEntry, z.input<typeof writtenSchema>>;
+
 function settingsOf(operation: string): SettingSchemas {
   return operation === "reconfigure" || operation === "configure-broker"
     ? { ...BROKER_SETTINGS, ...REAL_BROKER_SETTINGS }
     : { ...TOPIC_SETTINGS, ...REAL_TOPIC_SETTINGS };
 }
 
-export type AdminEntry = z.output<typeof adminSchema>;
+export type AdminEntry = z.output<typeof writtenSchema> & { at: string };
 
 /**
  * The schema of `maintenance:`, which generates operations from the seed. `wrap` allows `{ pick }`

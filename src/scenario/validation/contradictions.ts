@@ -31,6 +31,7 @@ import { impossibleOperation, topicsForOperations } from "./admin-operations.ts"
 import { ensembleComplaints } from "./ensemble.ts";
 import { internalTopicComplaints } from "./internal-topics.ts";
 import { settingConflicts } from "./setting-conflicts.ts";
+import { waitComplaints } from "./waits.ts";
 
 export function contradictions(scenario: Scenario): readonly Complaint[] {
   const found = ensembleComplaints(scenario);
@@ -66,6 +67,7 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
     });
   }
   found.push(...settingsWithoutLibrary(scenario), ...stepComplaints(scenario));
+  found.push(...waitComplaints(scenario));
   found.push(...quorumStepComplaints(scenario), ...internalTopicComplaints(scenario));
   const { topic: accounts } = scenario.transfers ?? {};
   if (accounts !== undefined && !names.includes(accounts)) {

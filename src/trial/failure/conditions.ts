@@ -17,7 +17,11 @@ import {
   isOfPartitions,
 } from "./health.ts";
 import { exceededLatency, isPercentile, type Percentile, slowestLoad } from "./latency.ts";
+import { exceededResync } from "./resync.ts";
 import { outcomesIn } from "./scope.ts";
+
+/** The condition that a procedure gives up. Every trial has it, and failure files record it as usual. */
+export const PATIENCE = "patience";
 
 /** A condition that fails the run. `unavailable` is the released name of the harm `outage`. */
 export type FailOn = Measure & {
@@ -27,6 +31,8 @@ export type FailOn = Measure & {
 
 type Measure =
   | { readonly of: "known-bug" }
+  | { readonly of: typeof PATIENCE }
+  | { readonly of: "resync"; readonly limit: Micros }
   | { readonly of: Exclude<HarmName, "outage">; readonly moreThan?: number }
   | { readonly of: "unavailable"; readonly longerThan: Micros }
   | { readonly of: "health"; readonly measure: HealthName; readonly limit: number }
@@ -34,7 +40,7 @@ type Measure =
 
 export const FAIL_ON_FORMS =
   "known-bug, loss, duplicate, reorder, skip, reprocessed, reprocessed>100, lag>1000, unavailable, unavailable>30s, failed-send, " +
-  "p50>50ms, p99>500ms, under-replicated>30s, under-min-isr, offline, isr-shrinks>5, no-quorum, no-controller>10s, payments:p99>500ms";
+  "p50>50ms, p99>500ms, under-replicated>30s, under-min-isr, offline, isr-shrinks>5, no-quorum, no-controller>10s, resync>30s, payments:p99>500ms";
 
 /** Returns null if `text` is not a valid condition. */
 export function parseFailOn(text: string): FailOn | null {
@@ -53,7 +59,7 @@ export function whyUnscoped(text: string): string | null {
 
 /** Returns what a condition can be limited to. */
 export function scopesOf(failOn: FailOn): readonly ("topic" | "group")[] {
-  if (failOn.of === "known-bug") return [];
+  if (failOn.of === "known-bug" || failOn.of === PATIENCE || failOn.of === "resync") return [];
   if (failOn.of === "health") return isOfPartitions(HEALTH[failOn.measure].field) ? ["topic"] : [];
   return failOn.of === "unavailable" || isOfReaders(failOn) ? ["topic", "group"] : ["topic"];
 }
@@ -74,6 +80,11 @@ function parseMeasure(text: string): Measure | null {
   if (isHealthName(name)) {
     const limit = HEALTH[name].isTime ? parseDuration(bound ?? "0s") : count;
     return limit === null ? null : { of: "health", measure: name, limit };
+  }
+  if (name === PATIENCE) return bound === undefined ? { of: name } : null;
+  if (name === "resync") {
+    const limit = parseDuration(bound ?? "");
+    return limit === null ? null : { of: name, limit };
   }
   if (isPercentile(name)) {
     const limit = parseDuration(bound ?? "");
@@ -99,6 +110,7 @@ export function percentileIn(condition: string | undefined): Percentile | null {
 /** The harm that a condition forbids, and how much of it the condition tolerates. */
 export function harmOf(failOn: FailOn): { harm: HarmName; limit: number } | null {
   if (failOn.of === "known-bug" || failOn.of === "health" || failOn.of === "latency") return null;
+  if (failOn.of === PATIENCE || failOn.of === "resync") return null;
   return failOn.of === "unavailable"
     ? { harm: "outage", limit: failOn.longerThan }
     : { harm: failOn.of, limit: failOn.moreThan ?? 0 };
@@ -119,6 +131,8 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
       : `${areSuspected(bugs) ? "suspected" : "known"} Kafka bug: ${names}`;
   }
   const { outcome, outside } = trial;
+  if (failOn.of === PATIENCE)
+    return outcome?.stuckProcedures?.map(({ description }) => description).join("; ") ?? null;
   if (outcome === null) return null;
   const { scope } = failOn;
   const isUnchecked = failOn.of === "loss" && endedBeforeReadBack(trial);
@@ -135,6 +149,7 @@ function brokenIn(
   trial: Omit<FailOnInput, "verdict" | "outcome">,
   outcome: Outcome,
 ): string | null {
+  if (failOn.of === "resync") return exceededResync(outcome.resync, failOn.limit);
   if (failOn.of === "health") {
     const measure = HEALTH[failOn.measure];
     const health = healthOf(outcome);

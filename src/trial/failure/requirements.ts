@@ -6,7 +6,14 @@ import type { Expected } from "../../scenario/scenario.ts";
 import type { HarmName } from "../outcome/harm-names.ts";
 import type { TrialResult } from "../result.ts";
 import { STATUS_LABELS } from "../status.ts";
-import { brokenBy, FAIL_ON_FORMS, type FailOnInput, harmOf, parseFailOn } from "./conditions.ts";
+import {
+  brokenBy,
+  FAIL_ON_FORMS,
+  type FailOnInput,
+  harmOf,
+  PATIENCE,
+  parseFailOn,
+} from "./conditions.ts";
 
 /** What the command line and the scenario require of a trial. */
 export interface Demands {
@@ -38,12 +45,15 @@ export function unmetDemands(
   trial: FailOnInput & Seen,
 ): Unmet[] {
   return [
-    ...conditionsIn(failOn).flatMap((condition) => metCondition(condition, trial) ?? []),
+    ...conditionsIn([...(failOn ?? []), PATIENCE]).flatMap(
+      (condition) => metCondition(condition, trial) ?? [],
+    ),
     ...unexpected(expected, trial),
   ];
 }
 
-function metCondition(condition: string, trial: FailOnInput): Unmet | null {
+/** Tests one condition, without the one that every trial has. */
+export function metCondition(condition: string, trial: FailOnInput): Unmet | null {
   const parsed = parseFailOn(condition);
   if (parsed === null) throw new RangeError(`${condition}: expected one of ${FAIL_ON_FORMS}`);
   const observed = brokenBy(parsed, trial);
@@ -51,8 +61,15 @@ function metCondition(condition: string, trial: FailOnInput): Unmet | null {
   const forbidden = harmOf(parsed);
   return {
     kind: "condition",
-    check: `--fail-on ${condition}`,
-    description: `The trial must not meet the condition "${condition}".`,
+    ...(condition === PATIENCE
+      ? {
+          check: PATIENCE,
+          description: "Every fault and action that waits can go on within its patience.",
+        }
+      : {
+          check: `--fail-on ${condition}`,
+          description: `The trial must not meet the condition "${condition}".`,
+        }),
     observed,
     condition,
     ...(parsed.of === "known-bug"

@@ -6,7 +6,7 @@ import {
   untested,
 } from "../../scenario/requirement.ts";
 import { plural } from "../../util/numbers.ts";
-import { type FailOn, isOfReaders, parseFailOn } from "../failure/conditions.ts";
+import { type FailOn, isOfReaders, PATIENCE, parseFailOn } from "../failure/conditions.ts";
 import { failedSends } from "../failure/harms.ts";
 import { conditionsIn } from "../failure/requirements.ts";
 import { outcomesIn } from "../failure/scope.ts";
@@ -24,6 +24,7 @@ export function aspectsOf(failOn: readonly string[]): Aspect[] {
   const aspects = conditionsIn(failOn).flatMap((text): readonly Aspect[] => {
     const of = parseFailOn(text)?.of;
     if (of === "known-bug") return [...GUARANTEED, "skip", "outage"];
+    if (of === PATIENCE || of === "resync") return ["health"];
     return of === undefined ? [] : [of === "unavailable" ? "outage" : of];
   });
   return [...new Set(aspects)];
@@ -35,7 +36,8 @@ export function untestedConditions(
   result: Trial,
 ): UntestedRequirement[] {
   return untestedAmong(failOn, (condition) => {
-    if (condition.of === "known-bug") return null;
+    if (condition.of === "known-bug" || condition.of === PATIENCE) return null;
+    if (condition.of === "resync") return unmeasuredResync(result);
     const empty = nothingMeasured(condition, result);
     if (empty !== null)
       return { ...(missingClients(condition, result.scenario) ?? empty), isOnceEnough: true };
@@ -111,6 +113,22 @@ function nothingMeasured(condition: FailOn, { outcome, znodes }: Trial): Lack | 
         reason: `no consumer read a topic with records${where}`,
         remedy: "Add a consumer for a topic that a producer writes to",
       };
+}
+
+/** Without the load, a broker has less to copy, and one that could not keep up catches up. */
+function unmeasuredResync({ outcome: { resync }, scenario }: Trial): Lack | null {
+  if (resync === undefined)
+    return {
+      reason: "no broker restarted",
+      remedy: "Add a fault that restarts a broker, such as rolling-restart",
+      isOnceEnough: true,
+    };
+  if (resync.afterLoad === undefined) return null;
+  return {
+    reason: `the load ended before ${resync.afterLoad} was back in sync`,
+    remedy: `Let ${resync.afterLoad} restart earlier, or raise duration`,
+    ...(scenario.nemesis && { isOnceEnough: true }),
+  };
 }
 
 /** A limit holds for each topic, but only the scenario's `producers` measure latency. */

@@ -118,7 +118,7 @@ function withoutStalls(outcome: Outcome, findings: readonly OutsideFinding[]): O
       Math.max(0, ...outages.map(({ from, to }) => to - from)),
     ),
   });
-  const { actualHealth: _actual, ...rest } = withoutTimes(outcome);
+  const { actualHealth: _actual, resync: _resync, ...rest } = withoutTimes(outcome);
   return {
     ...rest,
     outages,

@@ -3,13 +3,13 @@ import { isInternal } from "../../model/protocol/internal-topics.ts";
 import type { UntestedRequirement } from "../../scenario/requirement.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { subscriptionOf } from "../assemble/clients.ts";
-import { type FailOn, isOfReaders, scopesOf } from "../failure/conditions.ts";
+import { type FailOn, isOfReaders, PATIENCE, scopesOf } from "../failure/conditions.ts";
 
 /** Why a condition was not tested. The reason continues a sentence after "because". */
 export type Lack = Pick<UntestedRequirement, "reason" | "remedy" | "isOnceEnough">;
 
 export function missingClients(failOn: FailOn, scenario: Scenario): Lack | null {
-  if (failOn.of === "known-bug") return null;
+  if (failOn.of === "known-bug" || failOn.of === PATIENCE || failOn.of === "resync") return null;
   const { cluster, streams, transfers, apps, zookeeperClients } = scenario;
   if (failOn.of === "health" && cluster.brokers === 0 && failOn.measure !== "no-quorum")
     return { reason: "the scenario has no brokers", remedy: "Set cluster.brokers" };

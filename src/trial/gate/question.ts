@@ -9,7 +9,13 @@ import {
   met,
   type Requirement,
 } from "../../scenario/requirement.ts";
-import { conditionsIn, type Demands, type Unmet, unmetDemands } from "../failure/requirements.ts";
+import {
+  conditionsIn,
+  type Demands,
+  metCondition,
+  type Unmet,
+  unmetDemands,
+} from "../failure/requirements.ts";
 import type { TrialResult } from "../result.ts";
 import { aspectsOf, untestedConditions } from "./conditions.ts";
 import { type Decision, decide } from "./decide.ts";
@@ -31,7 +37,7 @@ export function excusedConditions({ failOn, allowKnownBugs }: Question, result: 
   const excused = withoutBugHarm(result);
   return unmetDemands({ failOn }, result)
     .flatMap(({ condition }) => condition ?? [])
-    .filter((condition) => unmetDemands({ failOn: [condition] }, excused).length === 0);
+    .filter((condition) => metCondition(condition, excused) === null);
 }
 
 /** Returns the demands that can fail this trial. */

@@ -9,6 +9,7 @@ import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { NotCounted } from "../../workloads/history-recorder.ts";
 import type { Load, SaturatedNetwork } from "./health/load.ts";
+import type { Resync } from "./health/resync-watch.ts";
 import type { BlamedFault, RootCause } from "./outages/root-causes.ts";
 import type { Wait } from "./outages/wait-for.ts";
 
@@ -130,6 +131,18 @@ export interface Outcome {
   readonly topicHealth?: TopicHealth;
   /** The voters that stayed out of a working quorum for a second or longer. Absent if there are none. */
   readonly absentVoters?: readonly AbsentVoter[];
+  /** How long restarted brokers took to be in sync. Absent if none restarted. */
+  readonly resync?: Resync;
+  /** The faults and actions whose `patience` ran out, which fails the trial. Absent if there are none. */
+  readonly stuckProcedures?: readonly StuckProcedure[];
+}
+
+/** A fault or an action that gave up waiting. */
+export interface StuckProcedure {
+  /** When it gave up. */
+  readonly at: Micros;
+  /** What it waited for, with the partitions and replicas. */
+  readonly description: string;
 }
 
 /** The part of a trial's outcome that concerns one partition. */
