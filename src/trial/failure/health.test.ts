@@ -25,7 +25,7 @@ faults: [{ ${fault}, at: 2s, for: 5s }]`;
       scenario: resolveScenario(parseScenarioFile(text, "t.yaml"), "1"),
       seed: "1",
     });
-    const { topicHealth, ...earlier } = result.outcome;
+    const { topicHealth, resync: _resync, ...earlier } = result.outcome;
     expect(formatHealth(result.outcome)).toMatch(
       new RegExp(
         `up to ${count} (partitions )?under-replicated for \\S+; ${count} ISR shrinks; \\d internal partition`,

@@ -5,6 +5,7 @@ import { groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
+import { formatResync } from "./resync.ts";
 
 export interface HealthMeasure {
   readonly field: Exclude<keyof Health, "mostPartitions" | "isrExpands">;
@@ -62,7 +63,10 @@ export function isHealthName(name: string): name is HealthName {
   return Object.hasOwn(HEALTH, name);
 }
 
-type Measured = Pick<Outcome, "health" | "actualHealth" | "topicHealth" | "absentVoters">;
+type Measured = Pick<
+  Outcome,
+  "health" | "actualHealth" | "topicHealth" | "absentVoters" | "resync"
+>;
 
 /** Returns the figures that conditions test, which include internal topics. */
 export function healthOf({ health, actualHealth }: Measured): Health | undefined {
@@ -99,7 +103,8 @@ export function formatHealth(measured: Measured, verbose = false): string {
         internal && worstOfInternal(internal),
         summedAbsences(absentVoters),
       ];
-  const text = phrases.filter(Boolean).join("; ");
+  const resync = measured.resync && formatResync(measured.resync);
+  const text = [...phrases, resync].filter(Boolean).join("; ");
   // A result from an earlier release has only the totals.
   const isMixed = topicHealth === undefined && everyMeasure(withoutControlPlane(total)).length > 0;
   return isMixed ? `${text} (counting internal topics)` : text;
@@ -111,6 +116,12 @@ export function formatRedundancy(measured: Measured): string {
   return user?.underReplicated
     ? HEALTH["under-replicated"].describe(withoutControlPlane(user))
     : "";
+}
+
+/** What a screen that is short of space keeps of `formatHealth`. It may be empty. */
+export function formatBriefHealth(measured: Measured): string {
+  const resync = measured.resync && formatResync(measured.resync);
+  return [formatRedundancy(measured), resync].filter(Boolean).join("; ");
 }
 
 function everyMeasure(health: Health): string[] {
