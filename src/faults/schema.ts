@@ -26,6 +26,7 @@ import {
 } from "./plan.ts";
 import { parseTarget, TargetError } from "./targets.ts";
 import { checkTrigger, TriggerError } from "./triggers/index.ts";
+import { IN_SYNC, NEEDS_START, PATIENCE_DESCRIPTION, waitNamed } from "./waits.ts";
 import { writeNumber } from "./written.ts";
 
 export { formatFault, toWritten } from "./written.ts";
@@ -87,6 +88,7 @@ const triggerSchema = z.strictObject({
   }),
   after: z.int().min(0),
   repeat: z.int().min(1),
+  patience: z.int().min(1).optional(),
 });
 
 /** The plan of a failure file. Throws a ZodError. */
@@ -116,11 +118,12 @@ function readWritten(raw: Raw): { fault: Fault } | { problems: FaultProblem[] } 
   const entry = KINDS[kind];
   const problems: FaultProblem[] = [];
   const own = entry.fields.map((field) => field.written);
-  const triggered = raw["when"] === undefined ? [] : ["after", "repeat"];
-  const known = [kind, "at", "for", "when", ...triggered, ...own];
+  const known = [kind, "at", "for", "when", ...fieldsOfWhen(raw["when"]), ...own];
   for (const key of keys) {
     if (known.includes(key)) continue;
-    const message = `${kind} has no field "${key}".${suggestion(key, known.slice(1))}`;
+    const hint =
+      key === "patience" ? ` It needs when: ${IN_SYNC}.` : suggestion(key, known.slice(1));
+    const message = `${kind} has no field "${key}".${hint}`;
     problems.push({ field: key, message });
   }
   const fault: { [key: string]: Value } = { kind };
@@ -151,7 +154,15 @@ function readWritten(raw: Raw): { fault: Fault } | { problems: FaultProblem[] } 
   return problems.length > 0 ? { problems } : { fault: fault as unknown as Fault };
 }
 
-/** Parses `when`, `after` and `repeat`. */
+/** A fault ends by itself, so only a wait for the partitions takes patience. */
+function fieldsOfWhen(when: unknown): string[] {
+  if (when === undefined) return [];
+  const wait = waitNamed(when);
+  if (wait === null) return ["after", "repeat"];
+  return wait.needsSync ? ["after", "patience"] : ["after"];
+}
+
+/** Parses `when`, `after`, `repeat` and `patience`. */
 function readTrigger(raw: Raw, problems: FaultProblem[]): Trigger {
   const moment = raw["when"];
   const wrong = wrongTrigger(moment);
@@ -160,13 +171,24 @@ function readTrigger(raw: Raw, problems: FaultProblem[]): Trigger {
   if (typeof after === "string") problems.push({ field: "after", message: after });
   const repeat = readField(REPEAT, raw["repeat"] ?? 1);
   if (!("value" in repeat)) problems.push({ field: "repeat", message: repeat.message });
-  return { moment: String(moment), after: Number(after), repeat: Number(raw["repeat"] ?? 1) };
+  if (moment === IN_SYNC && raw["at"] === undefined)
+    problems.push({ field: "at", message: `missing: ${NEEDS_START}` });
+  const patience = raw["patience"] === undefined ? undefined : readDuration(raw["patience"]);
+  if (typeof patience === "string" || patience === 0)
+    problems.push({ field: "patience", message: patience || "expected a duration above zero" });
+  return {
+    moment: String(moment),
+    after: Number(after),
+    repeat: Number(raw["repeat"] ?? 1),
+    ...(typeof patience === "number" && { patience }),
+  };
 }
 
 /** Why the value is not a valid trigger, or null if it is. */
 function wrongTrigger(moment: unknown): string | null {
   if (typeof moment !== "string")
     return `expected a moment such as isr(orders-0) is 1${butGot(moment)}`;
+  if (waitNamed(moment) !== null) return null;
   try {
     checkTrigger(moment);
     return null;
@@ -341,10 +363,11 @@ function jsonSchemaOf(kind: FaultKind): unknown {
     properties["for"] = { ...time, description: "How long the fault lasts" };
   properties["when"] = {
     type: "string",
-    description: "A trigger to wait for, instead of a fixed time",
+    description: "A trigger to wait for, or a state such as `in sync`, instead of a fixed time",
   };
   properties["after"] = { ...time, description: "The delay from the trigger to the fault" };
   properties["repeat"] = { type: "integer", minimum: 1, description: REPEAT.description };
+  properties["patience"] = { ...time, description: PATIENCE_DESCRIPTION };
   const required: string[] = [kind];
   if (duration.rule === "required") required.push("for");
   for (const field of fields) {

@@ -6,6 +6,7 @@
 import { formatDuration, MILLISECOND, type Micros, SECOND } from "../sim/index.ts";
 import type { FaultBase, Field } from "./kinds/kind.ts";
 import { type Fault, KINDS } from "./plan.ts";
+import { IN_SYNC } from "./waits.ts";
 
 type WrittenValue<Value> = Value extends number ? string | number : NonNullable<Value>;
 
@@ -22,12 +23,14 @@ interface WrittenTiming {
   readonly at?: string;
   /** How long it lasts. */
   readonly for?: string;
-  /** A trigger to wait for, such as `"isr(orders-0) shrinks"`. */
+  /** A trigger or a state to wait for, such as `"isr(orders-0) shrinks"` or `"in sync"`. */
   readonly when?: string;
   /** The delay between the trigger and the fault. */
   readonly after?: string;
   /** How many occurrences of the trigger inject the fault. */
   readonly repeat?: number;
+  /** How long it waits for the partitions to be in sync. */
+  readonly patience?: string;
 }
 
 /** A fault in the notation of scenario files, such as `{ kill: "leader(orders-0)", at: "2s", for: "1s" }`. */
@@ -43,11 +46,12 @@ export function toWritten(fault: Fault): { [key: string]: string | number } {
     at: formatDuration(fault.at),
   };
   if (fault.when !== undefined) {
-    const { moment, after, repeat } = fault.when;
-    if (fault.at === 0) delete written["at"];
+    const { moment, after, repeat, patience } = fault.when;
+    if (fault.at === 0 && moment !== IN_SYNC) delete written["at"];
     written["when"] = moment;
     if (after > 0) written["after"] = formatDuration(after);
     if (repeat > 1) written["repeat"] = repeat;
+    if (patience !== undefined) written["patience"] = formatDuration(patience);
   }
   const { duration, fields } = KINDS[fault.kind];
   const byDefault = duration.rule === "default" ? duration.duration : null;

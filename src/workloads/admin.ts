@@ -105,6 +105,8 @@ export type AdminObservation =
 
 export interface AdminWorkloadOptions extends ProbedCluster, PlanOptions {
   readonly operations: readonly AdminOperation[];
+  /** Registers for the operations that are added to `operations` later. */
+  readonly onAdded?: (schedule: (added: readonly AdminOperation[]) => void) => void;
   /** The scenario's topics. */
   readonly topics: readonly string[];
   readonly config: Partial<AdminConfig>;
@@ -129,6 +131,7 @@ export function adminWorkload(options: AdminWorkloadOptions): ProcessFactory {
   return (context) => {
     const { kernel } = context;
     options.clock.from ??= kernel.now;
+    const { from } = options.clock;
     const admin = createAdmin({
       context,
       clientId: "operator",
@@ -141,15 +144,20 @@ export function adminWorkload(options: AdminWorkloadOptions): ProcessFactory {
     const pending = options.operations.filter(
       (operation) => !options.begun.has(operation) || interrupted.has(operation),
     );
-    const plans = new Plans(context, admin, pending, options);
-    for (const operation of pending) {
-      const due = Math.max(1, options.clock.from + operation.at - kernel.now);
-      context.after(due, () => {
-        if (options.control.stopped && !interrupted.has(operation)) return;
-        options.begun.add(operation);
-        context.spawn("operation", perform(context, admin, operation, options, plans));
-      });
-    }
+    const schedule = (operations: readonly AdminOperation[]): void => {
+      const plans = new Plans(context, admin, operations, options);
+      for (const operation of operations) {
+        context.after(Math.max(1, from + operation.at - kernel.now), () => {
+          if (options.control.stopped && !interrupted.has(operation)) return;
+          options.begun.add(operation);
+          context.spawn("operation", perform(context, admin, operation, options, plans));
+        });
+      }
+    };
+    schedule(pending);
+    options.onAdded?.((added) => {
+      if (context.alive) schedule(added);
+    });
     return {};
   };
 }

@@ -16,9 +16,10 @@ const COMMON_FIELDS = `A fault's kind is the key of its [target](faults.md#targe
 |---|---|---|---|
 | \`at\` | A duration | Required, or \`0s\` with \`when\` | The time from the start of the load until the fault starts, or starts to wait for its trigger. |
 | \`for\` | A duration above zero | Depends on the kind | How long the fault lasts. |
-| \`when\` | A [trigger](#triggers) | | The event that starts the fault. |
+| \`when\` | A [trigger](#triggers) or a [state](procedures.md) | | The event that starts the fault, or the state that it waits for. |
 | \`after\` | A duration | \`0s\` | With \`when\`, the delay from the event to the fault. |
-| \`repeat\` | An integer from 1 to 1,000,000 | \`1\` | With \`when\`, the maximum number of times that the fault fires. |`;
+| \`repeat\` | An integer from 1 to 1,000,000 | \`1\` | With a trigger, the maximum number of times that the fault fires. |
+| \`patience\` | A duration above zero | \`60s\` | How long the fault waits for the partitions to be [in sync](procedures.md) before the trial fails. |`;
 
 const TRIGGER_TEXT = `A trigger is an event that a fault waits for, as in \`when: isr(orders-0) is 1\`. Replace the partition, node or number in a heading with your
 own. A trigger is a change and not a state, so it occurs again each time its condition becomes true.`;

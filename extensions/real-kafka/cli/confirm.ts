@@ -12,7 +12,7 @@ import { realOverrides } from "../../../src/cli/request/real-option.ts";
 import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
 import type { RealKafka } from "../../../src/cluster/backend.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
-import { conditionsIn, unmetDemands } from "../../../src/trial/failure/requirements.ts";
+import { conditionsIn, metCondition } from "../../../src/trial/failure/requirements.ts";
 import { runCommand } from "../../../src/ui/report/terminal/commands.ts";
 import { field } from "../../../src/ui/report/terminal/fields.ts";
 import { plural } from "../../../src/ui/report/terminal/text.ts";
@@ -121,7 +121,7 @@ function headingOf(conditions: number, losses: number): string {
 
 /** Describes how a trial meets a condition, or returns undefined if it does not. */
 function howMet(condition: string, trial: TrialSummary): string | undefined {
-  return unmetDemands({ failOn: [condition] }, trial)[0]?.observed;
+  return metCondition(condition, trial)?.observed;
 }
 
 /** Describes how real Kafka lost records, or returns undefined if it lost none. */

@@ -16,7 +16,8 @@ import type { Case, Producer, Send, Topic } from "./case.ts";
 export function explicitFaults({ trial, endedAt, loadFrom }: Outcome): Fault[] {
   const faults: Fault[] = [];
   for (const fault of trial.injector.recorded().faults) {
-    if (fault.target === "none" || fault.at > endedAt) continue;
+    // A procedure that has no target left still waits for the partitions.
+    if ((fault.target === "none" && fault.when === undefined) || fault.at > endedAt) continue;
     faults.push(sinceLoad(fault, loadFrom));
   }
   return faults;

@@ -66,7 +66,12 @@ export function findTarget(target: ShrinkTarget, result: TrialResult): TrialFind
       ...required,
       property: predicateFailure(predicate, result),
     });
-    return findings.find((finding) => failsRun(finding) && finding.kind !== "violation");
+    return findings.find(
+      (finding) =>
+        failsRun(finding) &&
+        finding.kind !== "violation" &&
+        (finding.condition ?? failOn) === failOn,
+    );
   }
   const all = harmFindings(harm, result);
   if (moreThan === Infinity) return all.find(({ stuck }) => stuck !== undefined);

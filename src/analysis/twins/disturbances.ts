@@ -1,8 +1,10 @@
 /** The faults and operations of a finished trial, in a form in which a twin can leave any of them out. */
 import type { Fault } from "../../faults/plan.ts";
+import { waitOf } from "../../faults/waits.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { adminOperations } from "../../scenario/validation/admin-operations.ts";
 import type { Micros } from "../../sim/index.ts";
+import { unlinkedAction, unlinkedFault } from "../../trial/procedures/unlinked.ts";
 import { describeFault } from "../../trial/story/format-fault.ts";
 import type { Trial } from "../../trial/trial.ts";
 import { describeOperation } from "../../workloads/admin.ts";
@@ -23,20 +25,32 @@ const MAJORITY = /\bmajority\(/;
  * Returns them in time order. A fault keeps its role and its trigger, so that it means the same under
  * another timing. One that chose its nodes at random keeps those nodes.
  */
-export function disturbancesOf({ injector, scenario, phases }: Trial): Disturbance[] {
+export function disturbancesOf({ injector, scenario, phases, world }: Trial): Disturbance[] {
   const loadFrom = phases[0]?.to ?? 0;
   const relative = (fault: Fault): Fault => ({ ...fault, at: fault.at - loadFrom });
-  const faults = injector.scheduled.flatMap(({ fault, applied, isRandom }): Disturbance[] => {
+  const faults = injector.scheduled.flatMap((progress): Disturbance[] => {
+    const { applied, isRandom } = progress;
     const [first] = applied;
+    const fault = unlinkedFault(world, progress);
+    if (fault === null) return [];
+    // One that never got to begin may have failed the trial by giving up.
+    if (first === undefined && waitOf(fault) !== null)
+      return [
+        { at: fault.at, description: describeFault(fault), faults: [relative(fault)], admin: [] },
+      ];
     if (first === undefined) return [];
     const target = [...new Set(applied.flatMap(({ targets }) => targets))].join(", ");
-    const shown = applied.length === 1 ? first.fault : { ...fault, target };
-    const kept = isRandom ? applied.map((step) => step.fault) : [fault];
+    const shown = applied.length === 1 && !progress.rest ? first.fault : { ...fault, target };
+    const steps = [...applied.map((step) => step.fault), ...(progress.rest ? [progress.rest] : [])];
+    const kept = isRandom ? steps : [fault];
     const resized = MAJORITY.test(JSON.stringify(fault)) && { resized: [relative(fault)] };
     const description = describeFault(shown);
     return [{ at: first.at, description, faults: kept.map(relative), admin: [], ...resized }];
   });
-  const operations = scenario.admin.map((entry) => ({
+  const actions = scenario.admin.flatMap(
+    (entry, i) => unlinkedAction(world, entry, i, loadFrom) ?? [],
+  );
+  const operations = actions.map((entry) => ({
     at: loadFrom + operationTime(entry),
     description: adminOperations([entry]).map(describeOperation).join(),
     faults: [],

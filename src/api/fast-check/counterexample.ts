@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { dirname } from "node:path";
 import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
 import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
+import { withDecision } from "../../analysis/summary/decided-summary.ts";
 import { inBriefForm } from "../../analysis/summary/row.ts";
 import {
   BRIEF_STORY_EVENTS,
@@ -17,6 +18,9 @@ import { Store } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { PropertyFailure } from "../../trial/failure/property.ts";
+import { unmetDemands } from "../../trial/failure/requirements.ts";
+import { decide } from "../../trial/gate/decide.ts";
+import { failedDemand } from "../../trial/gate/question.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { inlineVariantLines } from "../test-options.ts";
@@ -123,7 +127,13 @@ export function summaryOf(
       row.role === "story" ? storyRow(result, BRIEF_STORY_EVENTS, row.narrative) : row,
     )
     .map(inBriefForm);
-  if (property === null) return { ...whole, rows };
+  if (property === null) {
+    // Without conditions, the only demand is that no procedure gives up.
+    const requirements = unmetDemands({}, result).map(failedDemand);
+    const plain = { ...whole, rows };
+    if (requirements.length === 0) return plain;
+    return withDecision(plain, decide({ status: result.status, requirements }));
+  }
   const summary = withPropertyFailure({ ...whole, rows }, property, "live");
   if (knownBugs === undefined) return summary;
   return {

@@ -2,6 +2,8 @@
 
 import * as fc from "fast-check";
 import type { Requirement } from "../../scenario/requirement.ts";
+import { hasWaits } from "../../scenario/validation/waits.ts";
+import { PATIENCE } from "../../trial/failure/conditions.ts";
 import { harmFindings, ofCheck, type TrialFinding } from "../../trial/failure/findings.ts";
 import { HARMS, successOf } from "../../trial/failure/harms.ts";
 import {
@@ -175,6 +177,9 @@ export class FailureFinder {
         code: own?.attach,
       };
     }
+    const [stuck] = hasWaits(result.scenario) ? (result.outcome.stuckProcedures ?? []) : [];
+    if (stuck !== undefined)
+      return { signature: PATIENCE, error: new Error(stuck.description), property: null };
     if (result.verdict !== "unknown") return null;
     const failure = { ...unproven(`The trial is inconclusive: ${result.why}`), property: null };
     return result.why === NOT_COMPARED ? { ...failure, mayYield: true } : failure;

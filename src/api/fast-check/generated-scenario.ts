@@ -1,6 +1,8 @@
 /** Assembles generated parts into a scenario. Its text is written only for a report or an error. */
+
 import { Document, isPair, isScalar, visit } from "yaml";
 import { type PreparedRequest, prepare, type prepareText } from "../../campaign/trial-request.ts";
+import { IN_SYNC, waitNamed } from "../../faults/waits.ts";
 import type { WrittenFault } from "../../faults/written.ts";
 import { withFollowerReads } from "../../scenario/clients/follower-reads.ts";
 import { inItsMode } from "../../scenario/cluster/mode.ts";
@@ -85,6 +87,13 @@ export function checkParts({
     throw new RangeError("workload: cannot have faults");
   if ("admin" in workload && actions.length > 0)
     throw new RangeError("workload: cannot have admin");
+  for (const [part, entries] of Object.entries({ faults, actions })) {
+    const i = entries.findIndex(({ when }) => waitNamed(when)?.followsPrevious);
+    if (i < 0) continue;
+    throw new RangeError(
+      `${part}[${i}].when: a property reorders and removes entries, so none can follow the one above it. Expected "${IN_SYNC}" with a time in at`,
+    );
+  }
 }
 
 interface TextOptions {

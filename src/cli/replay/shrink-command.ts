@@ -31,6 +31,7 @@ import { TOOL } from "../../campaign/version.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
 import type { NarratedEvent } from "../../trial/events.ts";
+import { PATIENCE } from "../../trial/failure/conditions.ts";
 import type { Requirements } from "../../trial/failure/findings.ts";
 import { unmetDemands } from "../../trial/failure/requirements.ts";
 import { decide } from "../../trial/gate/decide.ts";
@@ -346,5 +347,6 @@ function commandFor(
   const cluster = Object.entries(kafka === null ? {} : clusterOptionsOf(scenario));
   const overrides = [...cluster.map(([key, value]) => ({ key, value })), ...realOverrides(kafka)];
   const command = runCommand({ scenario: path, seed, variant, overrides });
-  return target.failOn === undefined ? command : `${command} --fail-on ${shellWord(target.failOn)}`;
+  const { failOn = PATIENCE } = target;
+  return failOn === PATIENCE ? command : `${command} --fail-on ${shellWord(failOn)}`;
 }

@@ -14,7 +14,7 @@ import {
   failedInvariant,
   type PropertyFailure,
 } from "../../trial/failure/property.ts";
-import { conditionsIn, hasDemands, unmetDemands } from "../../trial/failure/requirements.ts";
+import { conditionsIn, hasDemands, metCondition } from "../../trial/failure/requirements.ts";
 import { failsRun } from "../../trial/failure/trial-finding.ts";
 import { HARM_NAMES, type HarmName } from "../../trial/outcome/harm-names.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";
@@ -129,8 +129,7 @@ export function conditionsOf(
   const harm = property && !refutes ? (target.harm ?? property.harm) : undefined;
   const ofTarget = harm ?? (refutes ? [] : recordHarmsOf(target, shrunk));
   return [...new Set(conditionsIn(failOn).concat(ofTarget))].filter(
-    (condition) =>
-      parseFailOn(condition) !== null && unmetDemands({ failOn: [condition] }, shrunk).length > 0,
+    (condition) => parseFailOn(condition) !== null && metCondition(condition, shrunk) !== null,
   );
 }
 

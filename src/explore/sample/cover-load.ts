@@ -1,9 +1,11 @@
 /** Builds the scenarios of the cover's trials. They keep every node, topic, setting and operator action. */
+
 import { rackOf } from "../../cluster/backend.ts";
 import type { Fault } from "../../faults/plan.ts";
 import { alternateRacks, assignReplicasToRacks } from "../../model/kafka/controller/assignment.ts";
 import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { hasWaits } from "../../scenario/validation/waits.ts";
 import { formatDuration, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { distinctBy } from "../../util/group-by.ts";
 import { withFaults } from "./file-runner.ts";
@@ -17,10 +19,10 @@ const MOST_TRANSFERS = 10;
 /** A trial keeps the scenario's duration up to this many session timeouts, or twice that with actions. */
 const MOST_SESSIONS = 4;
 
-/** The scenario without its faults. Unless it sets a capacity, it is lighter, and may be shorter. */
+/** The scenario without its faults. Without a capacity or a wait, it is lighter, and may be shorter. */
 export function coverScenario(whole: Scenario): Scenario {
   const calm = withFaults({ scenario: withWriters(whole), seed: "" }, []).scenario;
-  if (calm.capacity !== undefined) return calm;
+  if (calm.capacity !== undefined || hasWaits(calm)) return calm;
   const { session } = longestTimeoutsOf(calm);
   const sessions = calm.admin.length > 0 ? 2 * MOST_SESSIONS : MOST_SESSIONS;
   const usual = Math.min(durationOf(calm), sessions * session);

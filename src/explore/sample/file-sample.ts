@@ -20,6 +20,7 @@ import { withWriters } from "./sampled-scenario.ts";
 import { Suspect } from "./suspect.ts";
 import { harmsIn } from "./trial-harms.ts";
 import type { FileSampleRequest, ListedTrial, TrialList } from "./trial-list.ts";
+import { givenUp, unfinishedProcedures } from "./unfinished-procedures.ts";
 
 /** The scenario's own faults get no further trial after this many events, or this many seeds. */
 const OWN_BUDGET = 37_500;
@@ -96,7 +97,10 @@ class FileSample {
     // A reproducer may aim at a role that nobody has on this cluster.
     const isMissed =
       trial.bug === undefined && injectedFaults(result).length < trial.scenario.faults.length;
-    this.#ran.push({ ...trial, why: result.why ?? (isMissed ? "the fault hit no node" : null) });
+    const unfinished =
+      trial.bug === undefined ? unfinishedProcedures(result)[0]?.reason : undefined;
+    const why = result.why ?? (isMissed ? "the fault hit no node" : (unfinished ?? null));
+    this.#ran.push({ ...trial, why });
   }
 
   #ranFor(questions: readonly FaultQuestion[]): (ListedTrial & { readonly why: string | null })[] {
@@ -156,9 +160,10 @@ class FileSample {
     for (let seed = 1; seed <= OWN_SEEDS && this.#open.length > 0; seed++) {
       if (this.#runner.cost >= OWN_BUDGET) return;
       const result = yield* this.#attack({ scenario, seed: String(seed), written });
-      this.#ownInput.add(
-        result?.requirements.filter(({ kind }) => kind === "fault" || kind === "action") ?? [],
-      );
+      this.#ownInput.add([
+        ...(result?.requirements.filter(({ kind }) => kind === "fault" || kind === "action") ?? []),
+        ...(result === null ? [] : givenUp(result)),
+      ]);
       const injected = result === null ? [] : injectedFaults(result);
       const lists = this.#asked.map((question) => allowedFaults(question, injected));
       const partial = distinctBy(lists, (list) => JSON.stringify(list)).filter(

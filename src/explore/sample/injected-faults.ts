@@ -7,7 +7,7 @@ import type { TrialResult } from "../../trial/result.ts";
 export function injectedFaults({ plan, phases }: Pick<TrialResult, "plan" | "phases">): Fault[] {
   const { from = 0, to = 0 } = phases.find(({ name }) => name === "chaos") ?? {};
   return plan.faults
-    .filter(({ target, at }) => target !== "none" && at <= to)
+    .filter(({ target, at, when }) => target !== "none" && at <= to && when === undefined)
     .map((fault) => ({ ...fault, at: fault.at - from }));
 }
 

@@ -21,6 +21,8 @@ export interface Trigger {
   readonly after: number;
   /** The maximum number of times that it fires. */
   readonly repeat: number;
+  /** How long a wait such as `in sync` may last, in microseconds. Absent for the default, and for an event. */
+  readonly patience?: number;
 }
 
 /** The fields that every fault has. */
@@ -134,6 +136,8 @@ export interface OnLinks<T> {
 export interface InSeries<T> {
   /** The individual faults, starting at `fault.at`, with targets by name. */
   expand(fault: T, nodes: readonly SimNode[], random: RandomStream): readonly FaultBase[];
+  /** If set, a fault that waits until the partitions are in sync does so again this long after each step. */
+  pauseAfterStep?(fault: T): Micros;
 }
 
 type Any = FaultBase & { readonly kind: string };

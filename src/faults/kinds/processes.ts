@@ -36,7 +36,7 @@ export const STOP = nodeFault({
 export const ROLLING_RESTART = seriesFault({
   kind: "rolling-restart",
   description:
-    "The targets are shut down gracefully and restarted, one after another. Each restarts after the time in `for`, and is killed first if it is still shutting down",
+    "The targets are shut down gracefully and restarted, one after another. Each restarts after the time in `for`, and is killed first if it is still shutting down. With `when: in sync`, it waits for the partitions before and after each",
   duration: { rule: "default", duration: 5 * SECOND },
   fields: {
     by: duration("The time from one node's restart to the next one's shutdown", 0, 5 * SECOND),
@@ -46,6 +46,7 @@ export const ROLLING_RESTART = seriesFault({
     const by = sampler.duration("short");
     return { duration: sampler.duration("short"), target: sampler.target ?? "brokers", by };
   },
+  pauseAfterStep: ({ by }) => by,
   expand: ({ at, by, duration: lasts }, nodes) =>
     nodes.map(({ name }, i): FaultOf<"stop", object> => {
       const begin = at + i * ((lasts ?? 0) + by);

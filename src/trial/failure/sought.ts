@@ -9,7 +9,7 @@ import type { HarmName } from "../outcome/harm-names.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
-import { parseFailOn, percentileIn } from "./conditions.ts";
+import { PATIENCE, parseFailOn, percentileIn } from "./conditions.ts";
 import { findingsOf, harmFindings, ofCheck, ofDemand, type TrialFinding } from "./findings.ts";
 import { formatInability, HARMS } from "./harms.ts";
 import type { Percentile } from "./latency.ts";
@@ -90,7 +90,7 @@ function criterionOf(
         kind,
         check,
         demands: { failOn: [condition ?? ""] },
-        description: `the trial meets ${check}`,
+        description: condition === PATIENCE ? "a procedure gives up" : `the trial meets ${check}`,
       };
     case "expect":
       return {

@@ -15,6 +15,7 @@ import {
 import { type Micros, parseDuration } from "../../sim/index.ts";
 import { OPERATOR } from "../../workloads/admin.ts";
 import type { Assembly } from "../assembly.ts";
+import { cutShort } from "./unfinished-procedures.ts";
 
 interface Missed {
   readonly reason: string;
@@ -22,14 +23,18 @@ interface Missed {
 }
 
 /** A replay's plan takes the place of the written input, and a trial that ended early has its own reason. */
-export function faultsAndActions({ options, phases, injector, operator }: Assembly): Requirement[] {
+export function faultsAndActions(parts: Assembly): Requirement[] {
+  const { options, phases, injector, operator, procedures } = parts;
   const healedAt = phases.find(({ name }) => name === "heal")?.from;
-  if (options.plan != null || healedAt === undefined) return [];
+  if (healedAt === undefined) return [];
   const { scenario: resolved } = options;
   const loadFrom = phases[0]?.to ?? 0;
+  const unfinished = cutShort(procedures, resolved, loadFrom);
+  if (options.plan != null) return unfinished;
   const faults = writtenFaults(resolved).flatMap((fault) => {
     const progress = injector.progressOf(fault.entry);
-    if (progress === undefined) return [];
+    // A procedure that did not finish has its own reason.
+    if (progress === undefined || progress.rest !== undefined) return [];
     const endsAt = healedAt + (parseDuration(resolved.scenario.healAfter ?? "0s") as Micros);
     return requirementOf(fault, whyMissed(fault, progress, resolved, loadFrom, endsAt));
   });
@@ -46,7 +51,8 @@ export function faultsAndActions({ options, phases, injector, operator }: Assemb
           ({ at }) => action && at > action.at && at < (action.endedAt ?? Infinity),
         ),
     );
-  const actions = writtenActions(resolved).map((action) => {
+  const actions = writtenActions(resolved).flatMap((action) => {
+    if ((procedures.actions.get(action.index)?.state ?? "complete") !== "complete") return [];
     const problem = unanswered.find(({ index }) => index === action.index);
     if (problem === undefined) return met(action.needed);
     const remedies = {
@@ -56,7 +62,12 @@ export function faultsAndActions({ options, phases, injector, operator }: Assemb
     };
     return requirementOf(action, { reason: problem.sentence, remedy: remedies[problem.kind] });
   });
-  return [...faults, ...pickedFaults(resolved, injector, healedAt - loadFrom), ...actions];
+  return [
+    ...faults,
+    ...pickedFaults(resolved, injector, healedAt - loadFrom),
+    ...actions,
+    ...unfinished,
+  ];
 }
 
 /** A fault that the seed picks from the user's list may miss, but must at least be due during the load. */

@@ -1,5 +1,6 @@
 /** Without a `duration`, keeps the load running until the written faults and actions have taken place. */
 import type { Progress } from "../../faults/injector.ts";
+import { waitOf } from "../../faults/waits.ts";
 import { adminOperations } from "../../scenario/validation/admin-operations.ts";
 import {
   isOpenEnded,
@@ -15,7 +16,7 @@ import type { Assembly } from "../assembly.ts";
  * enough. The load grows by whole seconds, so a scenario with that `duration` gives the same trial.
  */
 export function extendLoad(parts: Assembly, advance: (until: Micros) => boolean): Micros | null {
-  const { options, world, injector, duration } = parts;
+  const { options, world, injector, procedures, duration } = parts;
   const { scenario: resolved, plan } = options;
   if (!isOpenEnded(resolved)) return null;
   const loadFrom = world.now - duration;
@@ -28,10 +29,15 @@ export function extendLoad(parts: Assembly, advance: (until: Micros) => boolean)
     ...adminOperations(writtenActions(resolved).map(({ entry }) => entry)).map(({ at }) => at),
     ...(options.own?.faults ?? []).map(({ at }) => parseDuration(at) ?? 0),
   ];
-  const lastAction = loadFrom + times.reduce((a, b) => Math.max(a, b), 0);
+  const lastTimed = times.reduce((a, b) => Math.max(a, b), 0);
+  const lastAction = (): Micros =>
+    loadFrom +
+    (procedures.agenda?.operations ?? []).reduce((a, { at }) => Math.max(a, at), lastTimed);
   const healAfter = parseDuration(resolved.scenario.healAfter ?? "0s") as Micros;
   const isPending = (): boolean =>
-    lastAction >= world.now || faults.some((fault) => isToCome(fault, world.now + healAfter));
+    procedures.pollAt < Infinity ||
+    lastAction() >= world.now ||
+    faults.some((fault) => isToCome(fault, world.now + healAfter));
   if (!isPending()) return null;
   const limit = loadFrom + longestLoad(resolved);
   let end = world.now;
@@ -46,7 +52,7 @@ export function extendLoad(parts: Assembly, advance: (until: Micros) => boolean)
   const ends = faults
     .flatMap(({ applied }) => applied)
     .map(({ at, fault }) => at + (fault.duration || duration));
-  const last = Math.max(lastAction >= loadFrom + duration ? lastAction + duration : 0, ...ends);
+  const last = Math.max(lastAction() >= loadFrom + duration ? lastAction() + duration : 0, ...ends);
   runWhile(() => end <= last);
   return end - loadFrom;
 }
@@ -56,7 +62,8 @@ function isToCome(
   { stage, lastDue = 0, fault, applied, effects }: Readonly<Progress>,
   healsAt: Micros,
 ): boolean {
-  if (stage === "waiting") return true;
+  // A procedure knows for itself whether it is still waiting.
+  if (stage === "waiting") return waitOf(fault) === null;
   const isArmed = (i: number): boolean =>
     applied[i]?.end === null && Boolean(effects[i]?.whyIdle?.());
   // A trigger that repeats has to fire only once.

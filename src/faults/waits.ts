@@ -1,0 +1,49 @@
+/**
+ * The values of `when` that wait for a state, whereas a trigger waits for an event. Faults and an operator's
+ * actions have them alike, and src/trial/procedures carries them out.
+ */
+import type { FaultBase } from "./kinds/kind.ts";
+
+export interface Wait {
+  readonly description: string;
+  /** It waits for the end of the entry above it in the same list. */
+  readonly followsPrevious: boolean;
+  readonly needsSync: boolean;
+}
+
+export const IN_SYNC = "in sync";
+export const WAIT_FORMS = [IN_SYNC, "previous ends", "previous ends and in sync"] as const;
+
+export const WAITS: { readonly [Form in (typeof WAIT_FORMS)[number]]: Wait } = {
+  [IN_SYNC]: {
+    description:
+      "Every partition is in sync, at the time in `at` or later. A `rolling-restart` waits for that before and after each node",
+    followsPrevious: false,
+    needsSync: true,
+  },
+  "previous ends": {
+    description: "The entry above this one has ended",
+    followsPrevious: true,
+    needsSync: false,
+  },
+  "previous ends and in sync": {
+    description: "The entry above this one has ended, and then every partition is in sync",
+    followsPrevious: true,
+    needsSync: true,
+  },
+};
+
+export const PATIENCE_DESCRIPTION =
+  "How long it waits for the partitions to be in sync, or for the action above it, before the trial fails. The default is 60s";
+
+export const NEEDS_START = `"${IN_SYNC}" needs the time from which it waits. To follow the entry above, write "previous ends and in sync"`;
+
+/** Returns null for a trigger, and for anything else that is not a wait. */
+export function waitNamed(text: unknown): Wait | null {
+  const form = WAIT_FORMS.find((known) => known === text);
+  return form === undefined ? null : WAITS[form];
+}
+
+export function waitOf({ when }: Pick<FaultBase, "when">): Wait | null {
+  return waitNamed(when?.moment);
+}

@@ -1,0 +1,20 @@
+/** The figures of an outcome that are about waiting for the partitions to be in sync. */
+import type { Micros } from "../../sim/index.ts";
+import type { Assembly } from "../assembly.ts";
+import type { Outcome } from "../outcome/outcome.ts";
+import { stuckProcedures } from "./unfinished-procedures.ts";
+
+export function waitingFigures(
+  { phases, health, resyncs, procedures }: Assembly,
+  end: Micros,
+): Pick<Outcome, "resync" | "stuckProcedures"> {
+  const load = phases.find(({ name }) => name === "chaos") ?? { from: end, to: end };
+  const hasSettled = phases.some(({ name }) => name === "final reads");
+  const resync = resyncs.slowest(
+    health.measured({ from: load.from, to: end }),
+    load.to,
+    hasSettled,
+  );
+  const stuck = stuckProcedures(procedures);
+  return { ...(resync && { resync }), ...(stuck.length > 0 && { stuckProcedures: stuck }) };
+}
