@@ -5,6 +5,7 @@ import type { Extras } from "./extra.ts";
 import { FAULT_EXTRAS } from "./faults.ts";
 import { LOGS } from "./logs.ts";
 import { OPERATORS } from "./operators.ts";
+import { PROCEDURES } from "./procedures.ts";
 import { REPLICATION } from "./replication.ts";
 import { SHAPES } from "./shapes.ts";
 import { TIMING } from "./timing.ts";
@@ -18,6 +19,7 @@ export const EXTRAS: Extras = {
   ...TIMING,
   ...OPERATORS,
   ...FAULT_EXTRAS,
+  ...PROCEDURES,
 };
 
 export const FOLLOWER_READS_EXTRA = "follower-reads";
