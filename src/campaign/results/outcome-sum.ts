@@ -11,6 +11,7 @@ import {
 } from "../../trial/outcome/existing-outcome.ts";
 import { Latencies } from "../../trial/outcome/health/latencies.ts";
 import type { Load } from "../../trial/outcome/health/load.ts";
+import { type Resync, slowerResync } from "../../trial/outcome/health/resync-watch.ts";
 import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
 import { type Amount, addVolumes, type Volume, type Volumes } from "../../trial/volume.ts";
 
@@ -69,6 +70,8 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly topicHealth?: TopicHealth;
   /** The longest absence of each voter in any one trial. Absent if there was none. */
   readonly absentVoters?: readonly AbsentVoter[];
+  /** The restarted broker that took longest to be in sync in any trial. Absent if none restarted. */
+  readonly resync?: Resync;
 };
 
 class MeanShares {
@@ -105,6 +108,7 @@ export class OutcomeSum {
   #existing: ExistingBytes | undefined;
   #lacksTopicHealth = false;
   readonly #absentVoters = new Map<string, AbsentVoter>();
+  #resync: Resync | undefined;
   #trials = 0;
   #trialsWithLoss = 0;
   #trialsWithDuplicates = 0;
@@ -146,6 +150,8 @@ export class OutcomeSum {
       const key = `${voter.server} ${voter.limits}`;
       if (voter.time > (this.#absentVoters.get(key)?.time ?? 0)) this.#absentVoters.set(key, voter);
     }
+    const { resync } = outcome;
+    if (resync) this.#resync = slowerResync(this.#resync ?? resync, resync);
     this.#available.add(available);
     this.#actuallyAvailable.add(outcome.actuallyAvailable);
   }
@@ -179,6 +185,7 @@ export class OutcomeSum {
       ...(this.#actualHealth && { actualHealth: this.#actualHealth }),
       ...(this.#topicHealth && !this.#lacksTopicHealth && { topicHealth: this.#topicHealth }),
       ...(absentVoters.length > 0 && { absentVoters }),
+      ...(this.#resync && { resync: this.#resync }),
     };
   }
 }

@@ -7,6 +7,7 @@ import type { Extras } from "./extra.ts";
 import { FAULT_EXTRAS } from "./faults.ts";
 import { LOGS } from "./logs.ts";
 import { OPERATORS } from "./operators.ts";
+import { PROCEDURES } from "./procedures.ts";
 import { REPLICATION } from "./replication.ts";
 import { SHAPES } from "./shapes.ts";
 import { THROUGHPUT } from "./throughput.ts";
@@ -21,6 +22,7 @@ export const EXTRAS: Extras = {
   ...TIMING,
   ...OPERATORS,
   ...FAULT_EXTRAS,
+  ...PROCEDURES,
   ...THROUGHPUT,
   ...EXISTING_DATA,
 };
