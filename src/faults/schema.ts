@@ -139,6 +139,7 @@ function readWritten(raw: Raw): { fault: Fault } | { problems: FaultProblem[] } 
 
   for (const field of entry.fields) {
     const given = raw[field.written];
+    if (field.isRare && (given ?? field.fallback) === field.fallback) continue;
     if (given === undefined && field.fallback !== undefined) {
       fault[field.name] = field.fallback;
       continue;
@@ -301,6 +302,7 @@ function readJson(raw: Raw): { fault: Fault } | { problems: FaultProblem[] } {
   for (const field of fields) {
     // Files from older versions may lack a field, which then has its default.
     const value = raw[field.name] === undefined ? field.fallback : raw[field.name];
+    if (field.isRare && value === field.fallback) continue;
     const wrong = checkJsonField(field, value);
     if (wrong === null) fault[field.name] = value;
     else problems.push({ field: field.name, message: wrong });

@@ -56,7 +56,7 @@ export function toWritten(fault: Fault): { [key: string]: string | number } {
   }
   const values = fault as unknown as { readonly [name: string]: string | number | null };
   for (const field of fields) {
-    const value = values[field.name] as string | number | null;
+    const value = values[field.name] ?? null;
     if (value === null || value === field.fallback) continue;
     written[field.written] = typeof value === "number" ? writeNumber(field, value) : value;
   }

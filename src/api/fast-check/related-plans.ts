@@ -310,6 +310,7 @@ export class RelatedPlans {
   /** A field's default is as likely as all of its other values together. */
   #fields(dice: Dice, kind: FaultKind): FaultFields {
     const entries = KINDS[kind].fields.map((field) => {
+      if (field.isRare) return [field.written, undefined];
       const values =
         field.type === "target" ? (this.#limits.given.targets ?? PEERS) : valuesOf(kind, field);
       const isDefault = field.fallback !== undefined && dice.pick([true, values.length === 0]);

@@ -22,6 +22,8 @@ export interface FieldOf<V extends string | number | null> {
   readonly written?: string;
   /** The default value. Without one, the field is required. */
   readonly fallback?: V;
+  /** Set if plans leave the field out while it has its default, and generators never choose it. */
+  readonly isRare?: true;
   /** Inclusive bounds, in the stored unit. */
   readonly least?: number;
   readonly most?: number;
@@ -40,8 +42,11 @@ export interface Fields {
 
 /** The values of the fields, as a plan stores them. */
 export type ValuesOf<F> = {
-  readonly [N in keyof F]: F[N] extends FieldOf<infer V> ? V : never;
-};
+  readonly [N in keyof F as F[N] extends Rare ? never : N]: ValueOf<F[N]>;
+} & { readonly [N in keyof F as F[N] extends Rare ? N : never]?: ValueOf<F[N]> };
+
+type Rare = { readonly isRare: true };
+type ValueOf<Field> = Field extends FieldOf<infer V> ? V : never;
 
 export type Direction = "both" | "in" | "out";
 
