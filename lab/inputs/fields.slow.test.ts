@@ -97,6 +97,7 @@ const ADMIN_VALUES: { readonly [field: string]: readonly [unknown, unknown] } = 
   reconfigure: ["b1", "b2"],
   unregister: ["b1", "b2"],
   "configure-broker": ["b1", "b2"],
+  "enlarge-disk": ["b1", "b2"],
   throttle: [1_000, 2_000],
 };
 const ADMIN_CASES = Object.entries(ADMIN_OPERATIONS).flatMap(([operation, { needs, may }]) =>

@@ -27,6 +27,7 @@ import {
   type ProcessFactory,
   SECOND,
 } from "../sim/index.ts";
+import { formatSize } from "../util/format-size.ts";
 import { getOrCreate } from "../util/maps.ts";
 import { plural } from "../util/numbers.ts";
 import { type Described, describe } from "./describe.ts";
@@ -64,6 +65,8 @@ export type AdminOperation = { readonly at: Micros } & (
     }
   | { readonly kind: "describe"; readonly what: Described }
   | { readonly kind: "unregister"; readonly broker: number }
+  /** Without `broker`, all of them are meant. */
+  | { readonly kind: "enlarge-disk"; readonly broker?: number; readonly size: number }
   | { readonly kind: "delete-records"; readonly of: TopicPartition; readonly before: number }
   | { readonly kind: "move-logs"; readonly of: TopicPartition }
   | { readonly kind: "delete-group"; readonly group: string }
@@ -121,6 +124,7 @@ export interface AdminWorkloadOptions extends ProbedCluster, PlanOptions {
   /** When the operator first started, or null if it has not. */
   readonly clock: { from: Micros | null };
   readonly reconfigure: (broker: number, settings: { readonly [key: string]: unknown }) => void;
+  readonly enlargeDisks: (broker: number | undefined, size: number) => void;
   /** Called when a topic's partition count changes. */
   readonly resized: (topic: string, partitions: number) => void;
 }
@@ -317,6 +321,9 @@ function* act(
     case "reconfigure":
       options.reconfigure(operation.broker, operation.settings);
       return null;
+    case "enlarge-disk":
+      options.enlargeDisks(operation.broker, operation.size);
+      return null;
     case "probe":
       return yield* probe(context, admin, operation.what, options);
     default:
@@ -420,6 +427,8 @@ export function describeOperation(operation: AdminOperation): string {
       return `${describeOperation({ ...operation, kind: "elect", type: "preferred" })} via ZooKeeper`;
     case "unregister":
       return `unregister b${operation.broker}`;
+    case "enlarge-disk":
+      return `enlarge the disks of ${operation.broker === undefined ? "the brokers" : `b${operation.broker}`} to ${formatSize(operation.size)}`;
     case "remove-voter":
       return `remove ${controllerName(operation.controller)} from the voters`;
     case "reconfigure":

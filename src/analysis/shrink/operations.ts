@@ -75,10 +75,10 @@ export function brokersOfOperation(entry: AdminEntry): number[] {
   return [...(entry.to ?? []), ...namedBrokers(entry).map(([, id]) => id)];
 }
 
-type BrokerField = "reconfigure" | "configure-broker";
+type BrokerField = "reconfigure" | "configure-broker" | "enlarge-disk";
 
 function namedBrokers(entry: AdminEntry): [field: BrokerField, id: number][] {
-  return (["reconfigure", "configure-broker"] as const).flatMap((field) => {
+  return (["reconfigure", "configure-broker", "enlarge-disk"] as const).flatMap((field) => {
     const id = Number(entry[field]?.slice(1));
     return Number.isNaN(id) ? [] : [[field, id]];
   });

@@ -9,7 +9,7 @@ import { isThrottledRate, THROTTLED_RATES } from "../../model/kafka/config.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { DESCRIBED } from "../../workloads/describe.ts";
 import { PROBED } from "../../workloads/probes/index.ts";
-import { byteRateSchema } from "../cluster/capacity.ts";
+import { byteRateSchema, diskSizeSchema } from "../cluster/capacity.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { BROKER_SETTINGS, type SettingSchemas, TOPIC_SETTINGS } from "./setting-schema.ts";
 import { topicName } from "./topic-name.ts";
@@ -41,6 +41,7 @@ export const ADMIN_OPERATIONS: {
   depose: { needs: [], may: [] },
   probe: { needs: [], may: [] },
   "configure-broker": { needs: [], may: ["set", "unset"] },
+  "enlarge-disk": { needs: ["size"], may: [] },
 };
 
 const partitionName = z
@@ -167,6 +168,14 @@ const shape = {
     .describe(
       "Changes the configuration file of this broker, such as `b2`. The change takes effect at its next start",
     ),
+  "enlarge-disk": z
+    .string()
+    .regex(/^(b\d+|brokers)$/, 'expected a broker such as b1, or "brokers"')
+    .optional()
+    .describe(
+      "[Enlarges the disks](capacity.md#a-full-disk) of this broker, or of all `brokers`. A directory that has failed stays offline until a restart. It works only on the model",
+    ),
+  size: diskSizeSchema.optional().describe("The new size of each disk, such as `1TB`"),
   "add-voter": controller
     .optional()
     .describe("Adds this controller, such as `ctl4`, to KRaft's voters (KIP-853)"),

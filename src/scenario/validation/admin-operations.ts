@@ -78,6 +78,11 @@ function operationOf(entry: AdminEntry): AdminOperation {
   if (entry.unregister !== undefined) {
     return { at, kind: "unregister", broker: Number(entry.unregister.slice(1)) };
   }
+  const enlarged = entry["enlarge-disk"];
+  if (enlarged !== undefined) {
+    const target = enlarged === ALL_BROKERS ? {} : { broker: Number(enlarged.slice(1)) };
+    return { at, kind: "enlarge-disk", ...target, size: entry.size as number };
+  }
   if (entry.describe !== undefined) return { at, kind: "describe", what: entry.describe };
   if (entry.probe !== undefined) return { at, kind: "probe", what: entry.probe };
   if (entry.depose !== undefined) return { at, kind: "depose-by-znode" };
@@ -175,7 +180,7 @@ export function impossibleOperation(
     const message = `replication factor ${entry.replicationFactor} exceeds the number of brokers (${brokers})`;
     return { field: "replicationFactor", message };
   }
-  for (const field of ["reconfigure", "unregister", "configure-broker"] as const) {
+  for (const field of ["reconfigure", "unregister", "configure-broker", "enlarge-disk"] as const) {
     const broker = entry[field];
     if (broker === undefined || broker === ALL_BROKERS) continue;
     const message = unknownBroker(scenario.cluster, Number(broker.slice(1)));

@@ -52,6 +52,7 @@ import type { Additions } from "../extension.ts";
 import { consumerDelay, producerDelay } from "../settle/client-delays.ts";
 import type { Members } from "../settle/group-liveness.ts";
 import { addClientNode } from "./client-node.ts";
+import { enlargeDisks } from "./disks.ts";
 import { padsHeader } from "./padding.ts";
 import { LATE_LOAD_LIMIT } from "./size.ts";
 import { addStreams } from "./streams.ts";
@@ -245,6 +246,7 @@ export function operatorOptions(
     begun: new Set(),
     clock: { from: null },
     reconfigure: (broker, settings) => cluster.reconfigure(broker, settings),
+    enlargeDisks: (broker, size) => enlargeDisks(cluster.world, broker, size),
     resized: (topic, partitions) => {
       const known = load.find(({ name }) => name === topic);
       if (known !== undefined) known.partitions = partitions;
