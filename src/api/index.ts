@@ -147,6 +147,7 @@ export type {
   ZabVoteInput,
 } from "../model/variants/custom/decisions.ts";
 export type { VariantId } from "../model/variants/registry.ts";
+export type { DiskUse, NamedDisk, SaturatedDisk } from "../observe/disk-use.ts";
 export { writeEdnHistory } from "../observe/history/edn.ts";
 export type { Op } from "../observe/history/history.ts";
 export { writeHistory } from "../observe/history/history.ts";

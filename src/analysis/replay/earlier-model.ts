@@ -58,7 +58,7 @@ function mayBeAboutPrograms(file: FailureFile, now: Rerun, hasOwnClients: boolea
     ...conditionsIn(failOn).map((condition) => {
       const of = parseFailOn(condition)?.of;
       // Only the scenario's producers measure latency.
-      return of === "latency" ? hasOwnClients : of !== "health";
+      return of === "latency" ? hasOwnClients : of !== "health" && of !== "disk";
     }),
   ];
   return areOfClients.length === 0 || areOfClients.includes(true);

@@ -35,6 +35,7 @@ import {
 } from "./finding-rows.ts";
 import { actionLines } from "./format-actions.ts";
 import { formatCoverage } from "./format-coverage.ts";
+import { formatFullest, formatSaturatedDisks } from "./format-disks.ts";
 import { formatLoad, formatSaturation, isLoadMet } from "./format-load.ts";
 import {
   formatBacklog,
@@ -105,7 +106,11 @@ export function summarize(
       outcome,
       hasLatencies(table) && isLoadMet(outcome.load) ? { ...context, brief: [] } : context,
     ),
-    { label: "Saturated", lines: [formatSaturation(outcome.saturated)] },
+    {
+      label: "Saturated",
+      lines: [formatSaturation(outcome.saturated), formatSaturatedDisks(outcome.saturatedDisks)],
+    },
+    { label: "Disks", lines: [formatFullest(outcome.disks)] },
     ...clientRows(printing),
     ...delayRows(printing),
     { label: "Outage", lines: memberOutageLines(result, verbose) },

@@ -116,7 +116,8 @@ const OF_TRIALS: Labels = {
   seen: "What each of your applications read, wrote and called.",
   load: "The rate at which the producers' records were due, the rate of acknowledgments if that was lower, and the time from when a record was due until its acknowledgment. It also counts the records that maxOpen skipped.",
   saturated:
-    "The nodes whose network was at its limit for two seconds or more, with the direction and the total time.",
+    "The networks and disks that were at their limit for two seconds or more, with the total time.",
+  disks: "The disk of which the largest share was in use, and how many others filled.",
   operator:
     "The operator's actions that took two seconds or more, or never ended, with what they waited for. A reassignment lasts until its partitions have moved.",
   group: "What a consumer group processed, reprocessed and skipped.",

@@ -18,6 +18,7 @@ import { impossibleMember } from "../clients/group-members.ts";
 import { APPLICATION, impossibleStreams } from "../clients/streams.ts";
 import { brokerIds, reservedIdIn, unknownBroker } from "../cluster/broker-ids.ts";
 import { ALL_BROKERS } from "../cluster/capacity.ts";
+import { diskContradictions } from "../cluster/disks.ts";
 import { scaleOf } from "../cluster/timeouts.ts";
 import { applicationNames, streamNames, transferNames, zooKeeperClientNames } from "../facts.ts";
 import { checkProperties } from "../real/real-settings.ts";
@@ -148,6 +149,7 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
     fail(["services", i], `another machine is already called "${name}": give this service a name`);
   });
   found.push(...misplacedNodes(scenario), ...unknownLimitedNodes(scenario));
+  found.push(...diskContradictions(scenario));
   checkRecordSchemas(scenario, fail);
   checkRollout(scenario, fail);
   checkProperties(scenario, fail);

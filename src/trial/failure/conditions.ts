@@ -7,6 +7,7 @@ import { HARM_NAMES, type HarmName } from "../outcome/harm-names.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import { formatMemberOutage } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
+import { exceededDisk, parsePercent } from "./disks.ts";
 import { HARMS } from "./harms.ts";
 import {
   formatTotal,
@@ -30,11 +31,12 @@ type Measure =
   | { readonly of: Exclude<HarmName, "outage">; readonly moreThan?: number }
   | { readonly of: "unavailable"; readonly longerThan: Micros }
   | { readonly of: "health"; readonly measure: HealthName; readonly limit: number }
+  | { readonly of: "disk"; readonly percent: number }
   | { readonly of: "latency"; readonly percentile: Percentile; readonly limit: Micros };
 
 export const FAIL_ON_FORMS =
   "known-bug, loss, duplicate, reorder, skip, reprocessed, reprocessed>100, lag>1000, unavailable, unavailable>30s, failed-send, " +
-  "p50>50ms, p99>500ms, under-replicated>30s, under-min-isr, offline, isr-shrinks>5, no-quorum, no-controller>10s, payments:p99>500ms";
+  "p50>50ms, p99>500ms, under-replicated>30s, under-min-isr, offline, isr-shrinks>5, no-quorum, no-controller>10s, disk>85%, payments:p99>500ms";
 
 /** Returns null if `text` is not a valid condition. */
 export function parseFailOn(text: string): FailOn | null {
@@ -53,7 +55,7 @@ export function whyUnscoped(text: string): string | null {
 
 /** Returns what a condition can be limited to. */
 export function scopesOf(failOn: FailOn): readonly ("topic" | "group")[] {
-  if (failOn.of === "known-bug") return [];
+  if (failOn.of === "known-bug" || failOn.of === "disk") return [];
   if (failOn.of === "health") return isOfPartitions(HEALTH[failOn.measure].field) ? ["topic"] : [];
   return failOn.of === "unavailable" || isOfReaders(failOn) ? ["topic", "group"] : ["topic"];
 }
@@ -74,6 +76,10 @@ function parseMeasure(text: string): Measure | null {
   if (isHealthName(name)) {
     const limit = HEALTH[name].isTime ? parseDuration(bound ?? "0s") : count;
     return limit === null ? null : { of: "health", measure: name, limit };
+  }
+  if (name === "disk") {
+    const percent = parsePercent(bound ?? "");
+    return percent === null ? null : { of: "disk", percent };
   }
   if (isPercentile(name)) {
     const limit = parseDuration(bound ?? "");
@@ -99,6 +105,7 @@ export function percentileIn(condition: string | undefined): Percentile | null {
 /** The harm that a condition forbids, and how much of it the condition tolerates. */
 export function harmOf(failOn: FailOn): { harm: HarmName; limit: number } | null {
   if (failOn.of === "known-bug" || failOn.of === "health" || failOn.of === "latency") return null;
+  if (failOn.of === "disk") return null;
   return failOn.of === "unavailable"
     ? { harm: "outage", limit: failOn.longerThan }
     : { harm: failOn.of, limit: failOn.moreThan ?? 0 };
@@ -140,6 +147,7 @@ function brokenIn(
     const health = healthOf(outcome);
     return health && health[measure.field] > failOn.limit ? formatTotal(measure, outcome) : null;
   }
+  if (failOn.of === "disk") return exceededDisk(failOn.percent, outcome.disks);
   if (failOn.of === "latency") {
     const slowest = slowestLoad(outcome, failOn.percentile);
     const exceeded = slowest && exceededLatency(slowest.load, failOn.percentile, failOn.limit);

@@ -15,7 +15,7 @@ import { unsentByUser } from "../outcome/health/load.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
 import { blindSpot, healedWhileUnhealthy, overfullSocket } from "./blind-spots.ts";
-import { type Lack, missingClients } from "./missing-clients.ts";
+import { type Lack, missingClients, missingDiskSize } from "./missing-clients.ts";
 
 type Trial = Omit<TrialResult, "history">;
 
@@ -24,6 +24,7 @@ export function aspectsOf(failOn: readonly string[]): Aspect[] {
   const aspects = conditionsIn(failOn).flatMap((text): readonly Aspect[] => {
     const of = parseFailOn(text)?.of;
     if (of === "known-bug") return [...GUARANTEED, "skip", "outage"];
+    if (of === "disk") return ["health"];
     return of === undefined ? [] : [of === "unavailable" ? "outage" : of];
   });
   return [...new Set(aspects)];
@@ -36,6 +37,7 @@ export function untestedConditions(
 ): UntestedRequirement[] {
   return untestedAmong(failOn, (condition) => {
     if (condition.of === "known-bug") return null;
+    if (condition.of === "disk") return unmeasuredDisks(result);
     const empty = nothingMeasured(condition, result);
     if (empty !== null)
       return { ...(missingClients(condition, result.scenario) ?? empty), isOnceEnough: true };
@@ -138,6 +140,12 @@ function skippedRecords({ scope }: FailOn, { outcome }: Trial): Lack | null {
     reason: `maxOpen skipped ${plural(skipped, "record")}, whose latency is unknown`,
     remedy: "Remove maxOpen",
   };
+}
+
+function unmeasuredDisks({ scenario, outcome }: Trial): Lack | null {
+  if (outcome.disks !== undefined) return null;
+  const early = { reason: "the trial ended before its load began", remedy: "Run another seed" };
+  return { ...(missingDiskSize(scenario) ?? early), isOnceEnough: true };
 }
 
 function unreadRecords(trial: Trial): Lack | null {

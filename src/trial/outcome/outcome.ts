@@ -4,6 +4,7 @@
  * is independent of what Kafka guarantees.
  */
 
+import type { DiskUse, SaturatedDisk } from "../../observe/disk-use.ts";
 import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import type { Micros } from "../../sim/index.ts";
@@ -119,6 +120,10 @@ export interface Outcome {
   readonly load?: Load;
   /** The networks that were saturated for two seconds or more, longest first. Absent if there are none. */
   readonly saturated?: readonly SaturatedNetwork[];
+  /** Each disk that has a size, at its fullest. The fullest comes first. Absent if there are none. */
+  readonly disks?: readonly DiskUse[];
+  /** The disks that were saturated for two seconds or more, longest first. Absent if there are none. */
+  readonly saturatedDisks?: readonly SaturatedDisk[];
   /** The figures that operators watch. Absent if they were not measured. */
   readonly health?: Health;
   /**

@@ -103,6 +103,7 @@ export class Tally {
     const load = loadOf(parts.recorder.load, this.#load());
     const saturated = watch.traffic.saturatedNetworks();
     this.#loadFigures = { ...(load && { load }), ...(saturated.length > 0 && { saturated }) };
+    Object.assign(this.#loadFigures, watch.traffic.diskFigures());
     this.#topicLoads = topicLoads(parts.recorder.load, this.#load());
     this.records = new RecordOutcomes(ops);
     this.#readers = new Readers(ops, clients);
