@@ -52,6 +52,11 @@ export function requireSupported(scenario: Scenario, version: string): void {
     throw new CannotRunKafka("stepCheck: your own property runs only on the model");
   if (scenario.quorumSteps !== undefined)
     throw new CannotRunKafka("quorumSteps: the steps of a quorum run only on the model");
+  const [limited] = Object.entries(scenario.capacity ?? {}).find(([, { disk }]) => disk) ?? [];
+  if (limited !== undefined)
+    throw new CannotRunKafka(
+      `capacity.${limited}.disk: only the model's disks have a size and a rate. Remove it, or run without --real`,
+    );
   if (combined === true) {
     throw new CannotRunKafka(
       "cluster.combined: on real Kafka, controllers need their own nodes. Use " +

@@ -9,6 +9,7 @@ import type { KnownTypes } from "../../src/trial/observation-kinds.ts";
 import type { Trial } from "../../src/trial/trial.ts";
 
 const STEPS = [
+  "DiskFilled",
   "AssignmentSkipped",
   "BatchLengthCorrupted",
   "CorruptBatchFetched",

@@ -77,7 +77,9 @@ const DISTURBANCES: Sentences = {
     "FaultStarted",
     (e, s) => e.fault.kind === s.word && e.targets.join(", ") === s.text,
   ),
-  "a node's network was saturated at {at}": saw("SaturationChanged"),
+  "a node's network was saturated at {at}": saw("SaturationChanged", (e) => !e.isOfDisk),
+  "a node's disk was saturated at {at}": saw("SaturationChanged", (e) => e.isOfDisk),
+  "a disk was full at {at}": saw("DiskFilled"),
   "{topic} was recreated at {at}": ({ topic, at }, t) => t.wasRecreated({ topic }, at),
   "the leader of {log} changed at {at} from <no leader|broker {other}> to <no leader|broker {broker}>":
     saw(

@@ -326,6 +326,13 @@ export const REPLICATION_FACTS = {
         ),
     },
   },
+  "full-disk": {
+    reason: anywhere(saw("DiskFilled")),
+    because: {
+      "the log directory {text} of broker {broker} filled its disk at {at}": (s, t) =>
+        t.has("DiskFilled", { machine: `b${s.broker}`, at: s.at }, (e) => e.directory === s.text),
+    },
+  },
   "files-unreadable": {
     reason: hadBadDisk,
     because: {

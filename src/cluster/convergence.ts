@@ -34,6 +34,11 @@ export class Stalls {
     );
   }
 
+  ofPartitions(): Pending[] {
+    const [level = []] = this.#liveness.pendingByLevel(this.#ends);
+    return level.filter((one) => this.#hasStalled(subjectOf(one)));
+  }
+
   #hasStalled(subject: string): boolean {
     return this.#subjects?.has(subject) ?? true;
   }

@@ -61,6 +61,8 @@ interface EffectsOnLinks<F> {
 interface EffectsOnDisk<F> {
   /** The time that is added to each sync. */
   syncDelay?(fault: F): Micros;
+  /** The limit of each disk, in bytes per second. */
+  rate?(fault: F): number;
   /** Reads and writes block. */
   readonly hangs?: true;
   /** Why writes fail. Kafka then keeps the log directory offline until it restarts. */

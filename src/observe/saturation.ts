@@ -1,12 +1,16 @@
-/** The times at which a node's network was at its limit. */
+/** The times at which a node's network or disk was at its limit. */
 import type { PortDirection, World } from "../sim/index.ts";
 import { groupBy } from "../util/group-by.ts";
+import { diskName, disksOf } from "./disk-use.ts";
 import { coveredShare, type Span } from "./spans.ts";
 
 export interface SaturatedSpan extends Span {
-  /** For example `b1's outbound network`. */
+  /** For example `b1's outbound network` or `b1's disk`. */
   readonly port: string;
   readonly node: string;
+}
+
+interface SaturatedPort extends SaturatedSpan {
   readonly direction: PortDirection;
 }
 
@@ -17,7 +21,7 @@ export function networkName(node: string, direction: PortDirection): string {
 }
 
 /** With a peer, returns only the times at which the node's limit held up messages between the two. */
-export function saturationsOf(world: World, node: string, peer?: string): SaturatedSpan[] {
+export function saturationsOf(world: World, node: string, peer?: string): SaturatedPort[] {
   const { capacity } = world.network;
   if (capacity === null) return [];
   const [own, other] = [node, peer ?? node].map((name) => world.nodeNamed(name)?.id);
@@ -28,6 +32,18 @@ export function saturationsOf(world: World, node: string, peer?: string): Satura
       .saturations(world.now)
       .map(({ from, to }) => ({ from, to, node, direction, port: networkName(node, direction) }));
   });
+}
+
+/** Returns the times at which a node's writers, syncs or reads waited for the rate of one of its disks. */
+export function diskSaturationsOf(world: World, node: string): SaturatedSpan[] {
+  return disksOf(world, node).flatMap(({ name, volume }) =>
+    (volume.queue?.holdups.saturations(world.now) ?? []).map(({ from, to }) => ({
+      from,
+      to,
+      node,
+      port: diskName(name),
+    })),
+  );
 }
 
 /** Returns the times at which the limit of either node held up messages between the two. */

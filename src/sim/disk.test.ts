@@ -65,15 +65,11 @@ describe("AppendFile", () => {
 });
 
 describe("Disk", () => {
-  it("rejects writes when full, failing or at capacity", () => {
+  it("rejects writes when full or failing", () => {
     const disk = new Disk();
     const file = disk.appendFile<number>("log");
-    disk.capacity = 25;
-    file.append(1, 10);
-    file.append(2, 10);
-    expect(() => file.append(3, 10)).toThrow(DiskError);
-    disk.capacity = Number.POSITIVE_INFINITY;
     disk.full = true;
+    expect(() => file.append(3, 10)).toThrow(DiskError);
     expect(() => disk.cell("c").write(1)).toThrow("no space left");
     disk.full = false;
     disk.failing = true;

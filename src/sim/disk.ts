@@ -8,12 +8,15 @@
  * is not synced, `Cell.stage` keeps the page cache and the disk apart.
  *
  * Creating, renaming, truncating and deleting a file are durable immediately, as they are for real
- * servers. Reads take no time, and `intact` reports damage as a checksum would.
+ * servers. Reads take no time, and `intact` reports damage as a checksum would. With `limit`, each mounted
+ * directory is on a `Volume` with a size and a rate.
  *
  * The faults are a full disk, I/O errors, an fsync that does nothing (`lying`), stalls, slow syncs,
  * hangs, slow recovery, bit rot and wiping.
  */
 import { CrashPoint, type DiskStep, type Tripwire } from "./crash-point.ts";
+import type { Volume } from "./disk-volume.ts";
+import type { Volumes } from "./disk-volumes.ts";
 import type { Completion } from "./flow.ts";
 import type { RandomStream } from "./random.ts";
 import type { Micros } from "./time.ts";
@@ -61,6 +64,12 @@ export interface DiskDamaged {
 export class AppendFile<T> {
   /** Changed by `Disk.rename` only. */
   path: string;
+  /** The limited disk that holds it, if any. Changed by `Disk` only. */
+  volume: Volume | null = null;
+  /** The bytes that were appended to a limited disk since the last sync began. */
+  unsyncedBytes = 0;
+  /** The clock of the page cache before each append to a disk with a rate. */
+  #appendedAt: (number | undefined)[] | null = null;
   readonly #disk: Disk;
   #entries: T[] = [];
   #sizes: number[] = [];
@@ -101,6 +110,23 @@ export class AppendFile<T> {
     this.#entries.push(entry);
     this.#sizes.push(bytes);
     this.#bytes += bytes;
+    if (this.volume !== null) this.#charge(this.volume, bytes);
+  }
+
+  #charge(volume: Volume, bytes: number): void {
+    volume.grow(bytes);
+    if (volume.queue === null) return;
+    const volumes = this.#disk.volumes as Volumes;
+    (this.#appendedAt ??= [])[this.#entries.length - 1] = volumes.clock;
+    volumes.clock += bytes;
+    this.unsyncedBytes += bytes;
+    volume.queue.append(bytes);
+  }
+
+  /** True if the page cache of a disk with a rate still has the entry. */
+  isCached(index: number): boolean {
+    const appendedAt = this.#appendedAt?.[index];
+    return appendedAt !== undefined && this.#disk.volumes?.isCached(appendedAt) === true;
   }
 
   get(index: number): T {
@@ -128,7 +154,9 @@ export class AppendFile<T> {
   /** Drops the entries from `length` on. This is durable immediately. */
   truncate(length: number): void {
     if (length >= this.#entries.length) return;
+    const before = this.#bytes;
     for (let i = length; i < this.#sizes.length; i++) this.#bytes -= this.#sizes[i] as number;
+    this.volume?.grow(this.#bytes - before);
     this.#entries.length = length;
     this.#sizes.length = length;
     if (this.#durable > length) this.#durable = length;
@@ -147,7 +175,17 @@ export class AppendFile<T> {
       index < from ? index : Math.max(index, to) - to + from + added.length;
     this.#entries = this.#entries.slice(0, from).concat(added, this.#entries.slice(to));
     this.#sizes = this.#sizes.slice(0, from).concat(added.map(bytesOf), this.#sizes.slice(to));
+    const before = this.#bytes;
     this.#bytes = this.#sizes.reduce((sum, size) => sum + size, 0);
+    this.volume?.grow(this.#bytes - before);
+    const appendedAt = this.#appendedAt;
+    if (appendedAt !== null) {
+      // What replaces entries is as old as the first of them.
+      const kept = appendedAt.slice(to);
+      this.#appendedAt = appendedAt.slice(0, from);
+      this.#appendedAt.length = from;
+      this.#appendedAt.push(...added.map(() => appendedAt[from]), ...kept);
+    }
     this.#durable = moved(this.#durable);
     this.#claimed = moved(this.#claimed);
     if (this.#damaged === null) return;
@@ -300,14 +338,35 @@ export class Disk {
   tearing = true;
   /** The chance of a torn entry in each file, per thousand. */
   tearPerMille = 500;
-  /** The capacity in bytes, or Infinity for no limit. */
-  capacity = Number.POSITIVE_INFINITY;
+  /** Null unless the disk has limits. */
+  volumes: Volumes | null = null;
+  /** Called when a file on a volume is removed. If it returns true, the space stays in use until `reclaim`. */
+  putsOffDeletion: (file: AppendFile<unknown>, volume: Volume) => boolean = () => false;
+  readonly #mounts = new Map<string, string>();
+
+  /** Puts the files under `prefix` on the disk of the directory `root`. It matters only with limits. */
+  mount(prefix: string, root: string = prefix): void {
+    if (this.#mounts.has(prefix)) return;
+    this.#mounts.set(prefix, root);
+    this.volumes?.mount(prefix, root);
+  }
+
+  /** Applies limits from now on. The existing files take space, and are not in the page cache. */
+  limit(volumes: Volumes): void {
+    this.volumes = volumes;
+    for (const [prefix, root] of this.#mounts) volumes.mount(prefix, root);
+    for (const file of this.#files.values()) {
+      file.volume = volumes.of(file.path);
+      file.volume?.grow(file.bytes);
+    }
+  }
 
   /** Opens or creates a file. A path refers to the same file in every incarnation. */
   appendFile<T>(path: string): AppendFile<T> {
     let file = this.#files.get(path);
     if (file === undefined) {
       file = new AppendFile<unknown>(path, this);
+      file.volume = this.volumes?.of(path) ?? null;
       this.#files.set(path, file);
       this.#index(path);
     }
@@ -356,6 +415,17 @@ export class Disk {
 
   /** Removes a file without counting toward a crash point. */
   remove(path: string): void {
+    const file = this.volumes === null ? undefined : this.#files.get(path);
+    if (file?.volume) {
+      const { volume, bytes } = file;
+      file.volume = null;
+      if (this.putsOffDeletion(file, volume)) volume.putOff(bytes);
+      else volume.grow(-bytes);
+    }
+    this.#unlink(path);
+  }
+
+  #unlink(path: string): void {
     this.#files.delete(path);
     this.#cells.delete(path);
     for (let end = path.indexOf("/"); end >= 0; end = path.indexOf("/", end + 1)) {
@@ -370,7 +440,7 @@ export class Disk {
     const file = this.#files.get(from);
     if (file === undefined) throw new RangeError(`no file ${from}`);
     this.checkWritable(to, 0);
-    this.remove(from);
+    this.#unlink(from);
     this.remove(to);
     file.path = to;
     this.#files.set(to, file);
@@ -379,6 +449,7 @@ export class Disk {
 
   /** Deletes everything, as if the disk were replaced. */
   wipe(): void {
+    for (const volume of this.volumes?.all ?? []) volume.clear();
     this.#files.clear();
     this.#cells.clear();
     this.#directories.clear();
@@ -405,9 +476,7 @@ export class Disk {
       }
     }
     if (this.full) this.#reject("full", path);
-    if (this.capacity !== Number.POSITIVE_INFINITY && this.usedBytes + bytes > this.capacity) {
-      this.#reject("full", path);
-    }
+    if (this.volumes?.of(path)?.admits(bytes) === false) this.#reject("full", path);
   }
 
   /** Counts a step toward the crash point, and throws CrashPoint when it is reached. */
@@ -476,6 +545,7 @@ export class Disk {
 
   losePower(random: RandomStream): PowerLoss[] {
     const losses: PowerLoss[] = [];
+    this.volumes?.losePower();
     const tearPerMille = this.tearing ? this.tearPerMille : 0;
     for (const path of [...this.#files.keys()].sort()) {
       const file = this.#files.get(path) as AppendFile<unknown>;

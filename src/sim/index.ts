@@ -23,6 +23,9 @@ export {
   type PowerLoss,
   type UnsyncedOutcome,
 } from "./disk.ts";
+export type { DiskQueue } from "./disk-queue.ts";
+export type { DiskFilled, DiskLimits, Volume } from "./disk-volume.ts";
+export { Volumes } from "./disk-volumes.ts";
 export {
   awaitStartupSyncs,
   beginDiskWait,

@@ -7,6 +7,8 @@ export type PortDirection = "in" | "out";
 export interface SaturationChanged {
   readonly kind: "SaturationChanged";
   readonly isSaturated: boolean;
+  /** Set if it is one of the node's disks that holds up work, and not its network. */
+  readonly isOfDisk?: true;
 }
 
 /** A port was at its limit for nine tenths of this span or more. */

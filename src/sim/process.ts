@@ -241,7 +241,17 @@ export class ProcessContext {
       disk.onSync?.(file.path, true);
       done();
     });
-    const at = this.kernel.now + disk.syncDelay(this.kernel.now);
+    const queue = file.volume?.queue;
+    if (!queue) this.#schedule(operation, length);
+    else {
+      const bytes = file.unsyncedBytes;
+      file.unsyncedBytes = 0;
+      queue.awaitSync(this, bytes, () => this.#schedule(operation, length));
+    }
+  }
+
+  #schedule(operation: DiskOperation, length: number): void {
+    const at = this.kernel.now + this.disk.syncDelay(this.kernel.now);
     this.kernel.queue.push(at, EventKind.Disk, length, operation, null);
   }
 

@@ -13,6 +13,7 @@ import { CORRUPT_READ_REPLICA } from "./disks/corrupt-read-replica.ts";
 import { DISK_LOST_RECORDS } from "./disks/disk-lost-records.ts";
 import { DUPLICATE_LOG } from "./disks/duplicate-log.ts";
 import { FILES_UNREADABLE } from "./disks/files-unreadable.ts";
+import { FULL_DISK } from "./disks/full-disk.ts";
 import { HOLE_IN_LOG } from "./disks/hole-in-log.ts";
 import { LAST_REPLICA_LOST_RECORDS } from "./disks/last-replica-lost-records.ts";
 import { ONLY_COPY_LOST } from "./disks/only-copy-lost.ts";
@@ -293,4 +294,5 @@ export const CAUSES = [
   ELECTION_CONNECTIONS_DEAD,
   SYNC_ON_DEPOSED_LEADER,
   THROTTLED,
+  FULL_DISK,
 ] as const;

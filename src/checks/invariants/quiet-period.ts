@@ -1,10 +1,11 @@
-/** Tracks how long the cluster has been free of faults. A saturated network counts as one. */
+/** Tracks how long the cluster has been free of faults. A saturated network or disk counts as one, as does a full disk. */
 import type { Micros, Observers } from "../../sim/index.ts";
 
 /** Calls `listener` when something begins that can make requests fail or time out. */
 export function onDisturbance(observers: Observers, listener: () => void): void {
   observers.on("FaultStarted", listener);
   observers.onStep("SaturationChanged", listener);
+  observers.onStep("DiskFilled", listener);
 }
 
 export class QuietPeriod {
@@ -25,6 +26,18 @@ export class QuietPeriod {
     observers.onStep("SaturationChanged", ({ isSaturated }, _node, at) => {
       if (isSaturated) onFault(at);
       this.#faults += isSaturated ? 1 : -1;
+      this.#since = at;
+    });
+    const full = new Set<number>();
+    observers.onStep("DiskFilled", (_, node, at) => {
+      if (full.has(node)) return;
+      onFault(at);
+      full.add(node);
+      this.#faults++;
+    });
+    observers.on("NodeStarted", (_, node, at) => {
+      if (!full.delete(node)) return;
+      this.#faults--;
       this.#since = at;
     });
     observers.on("FaultEnded", (_o, _node, at) => {

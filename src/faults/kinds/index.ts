@@ -88,12 +88,16 @@ export const GENERAL_FAULT_KINDS: readonly FaultKind[] = GENERATED.filter(
 );
 
 /** Returns what a fault does, as its kind declares it. */
-export const effectsOf: EffectsOf = ({ kind }) => KINDS[kind as FaultKind].effects;
+export const effectsOf: EffectsOf = (fault) => {
+  const kind = KINDS[fault.kind as FaultKind];
+  // A fault that has been applied has its fields in `fault`.
+  return kind.otherEffects?.((fault as { fault?: Fault }).fault ?? fault) ?? kind.effects;
+};
 
 /** Returns the effects of a fault in the notation of scenario files. It has none if it names no kind. */
 export function effectsOfWritten(fault: object): DeclaredEffects {
   const kind = Object.keys(fault).find(isFaultKind);
-  return kind === undefined ? {} : KINDS[kind].effects;
+  return kind === undefined ? {} : effectsOf({ ...fault, kind });
 }
 
 export function isFaultKind(word: string): word is FaultKind {

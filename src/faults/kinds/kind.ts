@@ -76,6 +76,8 @@ interface Common<K extends string, F> {
   readonly fields: F;
   /** What the fault does. Other code reads this, and never the kind's name. */
   readonly effects: DeclaredEffects<FaultOf<K, F>>;
+  /** Returns what takes the place of `effects` for a fault whose fields aim it at something else. */
+  otherEffects?(fault: FaultOf<K, F>): DeclaredEffects<FaultOf<K, F>> | undefined;
   /**
    * The fields with which grids and tests try the kind, as a scenario file has them. Each form has
    * every required field except `type`. By default there is one form, without fields.
@@ -140,13 +142,14 @@ type Any = FaultBase & { readonly kind: string };
 
 /** `T` is the type of this kind's faults in a plan. */
 export interface Kind<T extends Any = Any>
-  extends Omit<Common<string, unknown>, "fields" | "effects" | "sampler">,
+  extends Omit<Common<string, unknown>, "fields" | "effects" | "otherEffects" | "sampler">,
     Partial<OnNode<Any>>,
     Partial<OnLinks<Any>>,
     Partial<InSeries<Any>> {
   readonly kind: T["kind"];
   readonly fields: readonly Field[];
   readonly effects: DeclaredEffects;
+  otherEffects?(fault: { readonly kind: string }): DeclaredEffects | undefined;
   sample(sampler: FaultSampler): Pick<FaultBase, "duration" | "target">;
   /** Carries the type only, and is never set. */
   readonly fault?: T;

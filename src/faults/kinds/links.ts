@@ -2,7 +2,8 @@
 
 import { MILLISECOND, type PortDirection, SECOND } from "../../sim/index.ts";
 import { effect, fallingShort, unlessZero } from "../effect.ts";
-import { byteRate, DIRECTION, duration, PEERS, rate } from "./fields.ts";
+import { LOWER_DISK_RATE, lowerDiskRate } from "./disk-rate.ts";
+import { byteRate, DIRECTION, duration, PEERS, rate, word } from "./fields.ts";
 import { type FaultOf, INSTANT, linkFault, nodeFault, seriesFault, UNTIL_HEAL } from "./kind.ts";
 
 const LINK = { peers: PEERS, direction: DIRECTION };
@@ -114,22 +115,34 @@ export const BANDWIDTH = linkFault({
 
 export const CAPACITY = nodeFault({
   kind: "capacity",
-  description: "A node's network has a lower rate, which all its connections share",
+  description:
+    "A node's network has a lower rate, which all its connections share, or a broker's disks have",
   duration: UNTIL_HEAL,
   fields: {
     direction: DIRECTION,
-    bytesPerSecond: byteRate("The limit for each direction of each target", BYTE_RATES),
+    bytesPerSecond: byteRate(
+      "The limit for each direction of each target, or for each of its disks",
+      BYTE_RATES,
+    ),
+    of: {
+      ...word(["network", "disk"], "What is limited. A disk needs a rate in `capacity`"),
+      isRare: true as const,
+    },
   },
   needsNaming: true,
   obstacle: { of: "machine", subject: "the network's capacity", state: "limited", isMild: true },
   effects: { link: { nodeRate: ({ bytesPerSecond }) => bytesPerSecond } },
+  otherEffects: ({ of }) => (of === "disk" ? LOWER_DISK_RATE : undefined),
   forms: [{ bytesPerSecond: 2_000 }],
   sample(sampler) {
     const { target, duration: lasts, direction } = sampler.link();
     const bytesPerSecond = sampler.random.pick([10_000, 100_000, 1_000_000]);
     return { target, duration: lasts, direction, bytesPerSecond };
   },
-  strike({ direction, bytesPerSecond }, { world: { network }, node }) {
+  strike({ direction, bytesPerSecond, of }, struck) {
+    if (of === "disk") return lowerDiskRate(bytesPerSecond, struck);
+    const { node } = struck;
+    const { network } = struck.world;
     const sides = direction === "both" ? (["in", "out"] as const) : [direction];
     const ratesOf = (side: PortDirection): number[] =>
       network.capacity?.port(node.id, side).rates ?? [];

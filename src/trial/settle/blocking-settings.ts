@@ -10,6 +10,7 @@ import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { metadataFetchWaitMs } from "../../model/kafka/quorum/fetch-wait.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import {
+  diskSaturationsOf,
   mainSaturation,
   type SaturatedSpan,
   saturationsBetween,
@@ -52,7 +53,7 @@ function halfOfConverge({ converge }: Scenario): Micros {
 
 /**
  * A throttle would leave pauses, so it is not what holds back a replica whose fetches always wait for the
- * network.
+ * network or a disk.
  */
 export function saturatedCopy(
   world: World,
@@ -63,7 +64,10 @@ export function saturatedCopy(
   const span = { from: world.now - halfOfConverge(scenario), to: world.now };
   const [main] = assignment.replicas
     .filter((broker) => !state.isr.includes(broker))
-    .map((broker) => saturationsBetween(world, brokerName(broker), brokerName(state.leader)))
+    .map((broker) => [
+      ...saturationsBetween(world, brokerName(broker), brokerName(state.leader)),
+      ...[broker, state.leader].flatMap((id) => diskSaturationsOf(world, brokerName(id))),
+    ])
     .flatMap((saturations) => mainSaturation(saturations, span, 9 / 10) ?? []);
   return main === undefined ? null : formatBacklog(main);
 }
@@ -76,7 +80,7 @@ function formatBacklog({ port }: SaturatedSpan): string {
 export function saturatedNode(world: World, period: Micros): string | null {
   const since = world.now - period;
   const [latest] = world.nodes
-    .flatMap(({ name }) => saturationsOf(world, name))
+    .flatMap(({ name }) => [...saturationsOf(world, name), ...diskSaturationsOf(world, name)])
     .filter(({ to }) => to > since)
     .sort((a, b) => Math.min(b.to, world.now) - Math.min(a.to, world.now));
   return latest === undefined ? null : formatBacklog(latest);

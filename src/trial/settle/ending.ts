@@ -1,5 +1,6 @@
 /** The phases after the load: heal all faults, wait until the trial has settled, and read it all back. */
 
+import { FULL_DISK } from "../../checks/causes/disks/full-disk.ts";
 import { THROTTLED } from "../../checks/causes/replication/throttled.ts";
 import type { Finding } from "../../checks/finding.ts";
 import { convergence, every, notConverged, Stalls } from "../../cluster/convergence.ts";
@@ -9,6 +10,7 @@ import { effectsOf } from "../../faults/plan.ts";
 import type { ClusterSettled } from "../../model/kafka/duty-steps.ts";
 import type { PartitionView } from "../../observe/state/partition-view.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
+import { liftDiskRates } from "../assemble/disks.ts";
 import { LATE_LOAD_LIMIT } from "../assemble/size.ts";
 import { finishStreams } from "../assemble/streams.ts";
 import type { Assembly } from "../assembly.ts";
@@ -146,6 +148,7 @@ export class Ending {
       this.#hasBacklog = true;
     }
     networkLimits.lift((node) => backlog === null || node.group !== "client");
+    if (backlog === null) liftDiskRates(world);
   }
 
   get #judgesVariant(): boolean {
@@ -200,6 +203,9 @@ export class Ending {
     else this.#reportBlocked(backlog, finding);
     if (stalled === null && waiver !== undefined)
       this.#reportOtherStalls(stalls.besides(finding, throttled));
+    // A broker that stays down comes before all partitions, and would hide those that do not need it.
+    if (waiver === FULL_DISK.name && topic === undefined)
+      this.#reportOtherStalls(stalls.ofPartitions());
     if (stalled === null || backlog !== null) return false;
     throttled.add(stalled);
     const ends = liveness.logEnds();

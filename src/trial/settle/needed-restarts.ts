@@ -26,14 +26,19 @@ export class NeededRestarts {
 
   constructor(world: World, view: ClusterView, injector: Pick<FaultInjector, "applied">) {
     this.#world = world;
-    world.observers.on("NodeStarted", (_, id) => void this.#reasons.delete(id));
-    world.observers.on("LogDirectoryFailed", ({ directory }, id) => {
+    const filled = new Set<number>();
+    world.observers.onStep("DiskFilled", (_, id) => void filled.add(id));
+    world.observers.on("NodeStarted", (_, id) => {
+      this.#reasons.delete(id);
+      filled.delete(id);
+    });
+    world.observers.on("LogDirectoryFailed", ({ directory, remaining }, id) => {
       // A directory that fails on a healthy disk is a bug, which a restart would hide.
       const isInjected = injector.applied.some(
         ({ fault, targets }) =>
           effectsOf(fault).disk?.rejectsWrites && targets.includes(world.node(id).name),
       );
-      if (isInjected)
+      if (isInjected || (filled.has(id) && remaining > 0))
         this.#reasons.set(
           id,
           `Kafka keeps the failed log directory ${directory} offline until a restart`,

@@ -1,6 +1,8 @@
 /** Tells what happened to the partitions, their replicas and their consumers. */
 
+import type { AppliedFault } from "../../faults/injector.ts";
 import { effectsOf } from "../../faults/plan.ts";
+import { mainSaturation } from "../../observe/saturation.ts";
 import { coveredShare } from "../../observe/spans.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { formatTime, MILLISECOND } from "../../sim/index.ts";
@@ -72,7 +74,7 @@ export function formatShrink(partition: string, index: number, recorded: Recorde
   return `shrinks to ${formatBrokers(state.isr)}${reason} (${endingsOf(states, index).join("; ")})`;
 }
 
-/** Names the port in which a follower's fetches waited while it fell behind, unless that follower had failed anyway. */
+/** Names the port or the disk in which a follower's fetches waited while it fell behind, unless that follower had failed anyway. */
 function saturationBehind(
   partition: string,
   { at, leader, isr, replicas }: RecordedState,
@@ -88,17 +90,27 @@ function saturationBehind(
       (broker) =>
         watch.machineAt(broker, at) === "running" &&
         !active.some(
-          (fault) =>
-            !effectsOf(fault).link?.nodeRate && isSevere(fault) && fault.targets.includes(broker),
+          (fault) => !lowersCapacity(fault) && isSevere(fault) && fault.targets.includes(broker),
         ) &&
         cutsAmong(active, broker, brokerName(leader), watch.traffic).length === 0,
     );
   const ports = lagging
     .filter((broker) => coveredShare(watch.backoffs.throttlesOf(broker, partition), span) < 1 / 2)
-    .flatMap(
-      (broker) => watch.traffic.mainSaturation(broker, brokerName(leader), span)?.port ?? [],
-    );
+    .flatMap((broker) => {
+      const disks = [broker, brokerName(leader)].flatMap((node) =>
+        watch.traffic.diskSaturationsOf(node),
+      );
+      const main =
+        watch.traffic.mainSaturation(broker, brokerName(leader), span) ??
+        mainSaturation(disks, span, 1 / 2);
+      return main?.port ?? [];
+    });
   return ports[0] ?? null;
+}
+
+function lowersCapacity(fault: AppliedFault): boolean {
+  const { link, disk } = effectsOf(fault);
+  return (link?.nodeRate ?? disk?.rate) !== undefined;
 }
 
 /** Says when the replicas came back that a state's ISR lacks. */

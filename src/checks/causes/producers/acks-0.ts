@@ -75,11 +75,14 @@ export const ACKS_0 = defineCause({
         for (const one of unconfirmed.known.keys()) waiveSince(one, began - METADATA_AGE, cause);
       });
     }
-    observers.onStep("SaturationChanged", (_, _node, at) => {
-      const cause = `a node's network was saturated at ${time(at)}`;
+    const disturb = (cause: string, at: Micros): void => {
       lastFault = { cause, until: at + METADATA_AGE };
       for (const one of unconfirmed.known.keys()) waiveSince(one, at - METADATA_AGE, cause);
-    });
+    };
+    observers.onStep("SaturationChanged", ({ isOfDisk }, _node, at) =>
+      disturb(`a node's ${isOfDisk ? "disk" : "network"} was saturated at ${time(at)}`, at),
+    );
+    observers.onStep("DiskFilled", (_, _node, at) => disturb(`a disk was full at ${time(at)}`, at));
     shadow.onStateWritten((partition, { before, state, at }) => {
       const until = at + METADATA_AGE;
       if (before === null && partition.writes.length > 1) {

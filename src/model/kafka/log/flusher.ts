@@ -2,9 +2,15 @@
  * Flushes one log and tracks its recovery point [LOG-25].
  *
  * The recovery point advances once all files below it are synced. A sync that overlaps a truncation
- * does not count, because the offsets may hold different records by then.
+ * does not count, because the offsets may hold different records by then. On a disk with a rate, an append
+ * also waits while writeback is too far behind.
  */
-import { MILLISECOND, type ProcessContext, SyncingThread } from "../../../sim/index.ts";
+import {
+  type DiskQueue,
+  MILLISECOND,
+  type ProcessContext,
+  SyncingThread,
+} from "../../../sim/index.ts";
 import type { TopicConfig } from "../config.ts";
 import { LOG, type LogDecisions, type NamedLog } from "./decisions.ts";
 import type { LogSegment } from "./segment.ts";
@@ -31,6 +37,9 @@ export class LogFlusher {
   #lastFlush: number;
   /** The thread that holds the log's lock. Null unless a roll has waited for the disk. */
   #roller: SyncingThread | null = null;
+  /** The queue of the log's disk if that has a rate, and its position after the latest append. */
+  #queue: DiskQueue | null = null;
+  #position = 0;
 
   constructor(
     context: ProcessContext,
@@ -51,7 +60,16 @@ export class LogFlusher {
 
   /** Kafka holds the log's lock during a flush for flush.messages, so even a duplicate has to wait. */
   get delaysWrites(): boolean {
+    return this.#awaitsSync || this.awaitsWriteback;
+  }
+
+  get #awaitsSync(): boolean {
     return this.due || this.#awaited > 0 || this.isRolling;
+  }
+
+  /** True if the operating system blocks the latest append, because too much is waiting to be written. */
+  get awaitsWriteback(): boolean {
+    return this.#queue?.blocks(this.#position) === true;
   }
 
   get isRolling(): boolean {
@@ -67,8 +85,15 @@ export class LogFlusher {
     this.flush(base, () => {});
   }
 
-  /** Calls `done` once the syncs that the latest append has to wait for have ended. */
+  /** Calls `done` once the syncs and the writeback that the latest append has to wait for have ended. */
   finishAppend(done: () => void): void {
+    const [queue, position] = [this.#queue, this.#position];
+    if (queue === null) this.#finishSyncs(done);
+    else if (!this.#awaitsSync) queue.awaitWriteback(this.#context, position, done);
+    else this.#finishSyncs(() => queue.awaitWriteback(this.#context, position, done));
+  }
+
+  #finishSyncs(done: () => void): void {
     const afterRoll = (): void => (this.#roller === null ? done() : this.#roller.run(done));
     if (this.isRolling && !this.due && this.#awaited === 0) afterRoll();
     else this.flush(this.#log.logEndOffset, afterRoll);
@@ -76,6 +101,10 @@ export class LogFlusher {
 
   /** Called after each append. */
   appended(config: TopicConfig, log: NamedLog, asLeader: boolean): void {
+    if (this.#context.disk.volumes !== null) {
+      this.#queue = this.#log.segments.at(-1)?.file.volume?.queue ?? null;
+      this.#position = this.#queue?.position ?? 0;
+    }
     const unflushed = this.#log.logEndOffset - this.#recoveryPoint;
     if (this.#decisions.flushesAppend(unflushed, config["flush.messages"], log, asLeader))
       this.due = true;

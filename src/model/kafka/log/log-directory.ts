@@ -59,6 +59,7 @@ export class LogDirectory implements LogHome {
   constructor(disk: Disk, name: string) {
     this.root = `${name}/`;
     this.#disk = disk;
+    disk.mount(this.root);
     this.cleaner = new CleanerCheckpoint(disk, this.root);
     const marker = disk.cell<CleanMarker>(this.#cleanMarker);
     const found = marker.read();
@@ -88,9 +89,13 @@ export class LogDirectory implements LogHome {
     return `${this.root}${topic}-${partition}/`;
   }
 
-  /** Takes the lock that keeps other brokers out. Throws DiskError when nothing can be written. */
+  /**
+   * Takes the lock that keeps other brokers out, and deletes the files that the last process had only renamed.
+   * Throws DiskError when nothing can be written.
+   */
   lock(): void {
     this.#disk.cell<boolean>(`${this.root}.lock`).write(true);
+    this.#disk.volumes?.of(this.root)?.reclaim();
   }
 
   /** The logs in this directory, sorted by name. */

@@ -82,7 +82,7 @@ export function delayOf({ fault, at, end }: AppliedFault): Micros | undefined {
   const isCut = link?.blocks !== undefined && link.blocks !== "quorum";
   if (isCut || pauses(effects) || node?.stalls) return end === null ? undefined : end - at;
   const latency = link?.latency?.(fault);
-  const rate = (link?.linkRate ?? link?.nodeRate)?.(fault);
+  const rate = (link?.linkRate ?? link?.nodeRate ?? disk?.rate)?.(fault);
   const delays = [
     latency && STEPS * (latency.fixed + latency.jitter),
     disk?.syncDelay && STEPS * disk.syncDelay(fault),

@@ -23,6 +23,7 @@ import {
   slowVoters,
 } from "../waits/disks.ts";
 import { blame, delayOf, faultsOfStop, isActive, isSevere, isSlight } from "./blame.ts";
+import { limitedDisk } from "./limited-disks.ts";
 import { lostQuorum, slowElection } from "./lost-quorum.ts";
 import {
   faultsOf,
@@ -155,7 +156,10 @@ export class PastState {
       const behind = faultsOfStop(node, stop, Math.min(this.at, endedAt), faults);
       if (behind.length > 0 && behind.every((one) => this.#isIgnored(one))) continue;
       const disk = behind.find((one) => effectsOf(one).disk?.rejectsWrites);
-      const exitReason = disk && `the disk was ${effectsOf(disk).disk?.rejectsWrites}`;
+      const full = behind.length === 0 ? watch.traffic.fullDisks.at(node, stop.at) : undefined;
+      const exitReason = disk
+        ? `the disk was ${effectsOf(disk).disk?.rejectsWrites}`
+        : full && `the ${full.disk} was full`;
       const isOver = endedAt <= this.#now;
       return {
         ...stoppedNodes(stop.state === "paused" ? "paused" : "down", [node], isOver, exitReason),
@@ -217,6 +221,7 @@ export class PastState {
     return joinRoots([
       (stop?.endedAt ?? 0) >= this.span.from ? stop : null,
       this.#shutdownForAddress(node),
+      limitedDisk(this.recorded, node, this.span),
       ...own.map((fault) => this.#rootOf(fault, [node])),
     ]);
   }
@@ -301,6 +306,7 @@ export class PastState {
   #heldUp(fault: AppliedFault, node: string): boolean {
     const { kind, at, end, note } = fault;
     if (KINDS[kind].needsBroker && note !== null) return false;
+    if (effectsOf(fault).disk?.rate !== undefined) return false;
     const { watch, facts } = this.recorded;
     // A log directory that has failed stays offline until the broker restarts.
     const failedAt = effectsOf(fault).disk?.rejectsWrites

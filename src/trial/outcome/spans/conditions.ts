@@ -25,6 +25,8 @@ const OF_LINK: { readonly [Kind in Hindrance]: string } = {
 export function stopOf(now: Instant, node: string): string | null {
   const { watch, at } = now;
   const state = watch.machineAt(node, at);
+  const [full] = now.during(watch.traffic.fullDisks.of(node));
+  if (state === "down" && full !== undefined) return `is down with a full ${full.disk}`;
   if (state !== "running") return `is ${state}`;
   return now.during(watch.recoveries).some((recovery) => recovery.node === node)
     ? "is recovering its logs"
@@ -68,7 +70,11 @@ export function machineTroubleOf(now: Instant, node: string): string | null {
     (fault) =>
       fault.targets.includes(node) && !isSlight(fault) && isFelt(fault) && now.mayBlame(fault),
   );
-  return firstOf(own, ({ kind }) => KINDS[kind].obstacle?.condition ?? null);
+  const [saturated] = now.during(watch.traffic.diskSaturationsOf(node));
+  return (
+    firstOf(own, ({ kind }) => KINDS[kind].obstacle?.condition ?? null) ??
+    (saturated === undefined ? null : `has a saturated ${saturated.port.replace(`${node}'s `, "")}`)
+  );
 }
 
 /** For example `b1's outbound network is saturated`. Null unless that holds up the node's messages with a peer. */

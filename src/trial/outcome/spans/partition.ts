@@ -115,7 +115,9 @@ export class PartitionAt {
       return { ...stopped, description: `${stopped.description}${rest}` };
     }
     if (now.isDuring(watch.offlineLogSpans(name, state.leader))) {
-      const offline = this.blocked("leader-stopped", `${this.#title} has an offline log directory`);
+      const [full] = now.during(watch.traffic.fullDisks.of(leader));
+      const trouble = full === undefined ? "an offline log directory" : `a full ${full.disk}`;
+      const offline = this.blocked("leader-stopped", `${this.#title} has ${trouble}`);
       return unrepaired(now, offline, [], this.#followers);
     }
     if (watch.knowsItLeads(name, state, at)) return null;

@@ -4,6 +4,13 @@
  */
 
 import {
+  type DiskUse,
+  diskUses,
+  type SaturatedDisk,
+  saturatedDisks,
+} from "../../../observe/disk-use.ts";
+import {
+  diskSaturationsOf,
   mainSaturation,
   type SaturatedSpan,
   saturationsBetween,
@@ -12,6 +19,7 @@ import type { Span } from "../../../observe/spans.ts";
 import type { Micros, SimNode, World } from "../../../sim/index.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import { type SaturatedNetwork, saturatedNetworks } from "../health/load.ts";
+import { FullDisks } from "../outages/full-disks.ts";
 import { ConnectionLog, type Exchange, type Holdup, type NodeTraffic } from "./connection-log.ts";
 import { type Route, Routes } from "./routes.ts";
 import { SpanLog } from "./span-log.ts";
@@ -22,12 +30,14 @@ export interface SlowSync extends Span {
 }
 
 export class Traffic {
+  readonly fullDisks: FullDisks;
   readonly #world: World;
   readonly #nodes = new Map<string, NodeTraffic>();
   readonly #syncs = new Map<string, SpanLog<SlowSync>>();
 
   constructor(world: World) {
     this.#world = world;
+    this.fullDisks = new FullDisks(world);
     world.network.watch = (from, to, service) => {
       const opener = world.node(from);
       return new ConnectionLog(world, this.#of(opener.name), opener, world.node(to), service);
@@ -125,6 +135,19 @@ export class Traffic {
   /** Returns null unless a limit held up the messages between two nodes for most of the span. */
   mainSaturation(node: string, peer: string, span: Span): SaturatedSpan | null {
     return mainSaturation(this.saturationsBetween(node, peer), span, 1 / 2);
+  }
+
+  /** Returns the times at which a node's work waited for the rate of one of its disks. */
+  diskSaturationsOf(node: string): SaturatedSpan[] {
+    return diskSaturationsOf(this.#world, node);
+  }
+
+  diskFigures(): { disks?: DiskUse[]; saturatedDisks?: SaturatedDisk[] } {
+    const [disks, saturated] = [diskUses(this.#world), saturatedDisks(this.#world)];
+    return {
+      ...(disks.length > 0 && { disks }),
+      ...(saturated.length > 0 && { saturatedDisks: saturated }),
+    };
   }
 
   slowSyncsOf(node: string, span: Span): SlowSync[] {

@@ -1,0 +1,50 @@
+/**
+ * Holds a fetch response back until the disks have read its records that are not in the page cache.
+ *
+ * Kafka's response only refers to a range of a file, which is read while it is sent. The follower's progress
+ * is therefore recorded at once, and only the response waits.
+ */
+import type { DiskQueue, ProcessContext } from "../../../sim/index.ts";
+import type { FetchRespond } from "./delayed-fetch.ts";
+import type { FetchSession, SessionPartition } from "./fetch-session.ts";
+
+/** Call it after the session's due partitions were read. Returns `respond` itself if nothing is old. */
+export function afterOldReads(
+  context: ProcessContext,
+  session: FetchSession,
+  respond: FetchRespond,
+): FetchRespond {
+  const reads = context.disk.volumes === null ? null : oldBytesOf(session);
+  return reads === null ? respond : delayed(context, reads, respond);
+}
+
+/** A read counts as old if its first batch is. */
+function oldBytesOf({ due, dueCount }: FetchSession): Map<DiskQueue, number> | null {
+  let reads: Map<DiskQueue, number> | null = null;
+  for (let i = 0; i < dueCount; i++) {
+    const { partition, records, bytes } = due[i] as SessionPartition;
+    const offset = records[0]?.baseOffset;
+    if (partition === undefined || offset === undefined) continue;
+    const segment = partition.log.segmentAt(offset);
+    const queue = segment.file.volume?.queue;
+    if (!queue || segment.file.isCached(segment.indexAtOrAfter(offset))) continue;
+    reads ??= new Map();
+    reads.set(queue, (reads.get(queue) ?? 0) + bytes);
+  }
+  return reads;
+}
+
+function delayed(
+  context: ProcessContext,
+  reads: ReadonlyMap<DiskQueue, number>,
+  respond: FetchRespond,
+): FetchRespond {
+  return (response) => {
+    let waiting = reads.size;
+    for (const [queue, bytes] of reads) {
+      queue.awaitRead(context, bytes, () => {
+        if (--waiting === 0) respond(response);
+      });
+    }
+  };
+}

@@ -1,0 +1,24 @@
+/** The condition `disk>85%`, and the words for a disk's use. */
+import { type DiskUse, diskName } from "../../observe/disk-use.ts";
+import { formatSize } from "../../util/format-size.ts";
+import { briefly } from "../phrases.ts";
+
+/** Reads `85%`. Returns null unless a disk can exceed it. */
+export function parsePercent(text: string): number | null {
+  const percent = Number(/^(\d+(?:\.\d+)?)%$/.exec(text)?.[1]);
+  return percent < 100 ? percent : null;
+}
+
+/** Describes the fullest disk, which comes first, or returns null if that stayed within the limit. */
+export function exceededDisk(percent: number, [fullest]: readonly DiskUse[] = []): string | null {
+  const isExceeded = fullest !== undefined && 100 * fullest.bytes > percent * fullest.size;
+  return isExceeded ? formatDiskUse(fullest) : null;
+}
+
+/** The share is rounded up, so that it never seems to be within a limit that it exceeds. */
+export function formatDiskUse(disk: DiskUse): string {
+  const { bytes, size, at } = disk;
+  const percent = Math.min(99.9, Math.ceil((1_000 * bytes) / size) / 10);
+  const use = bytes >= size ? "filled its" : `reached ${percent}% of`;
+  return `${diskName(disk)} ${use} ${formatSize(size)} at ${briefly(at)}`;
+}
