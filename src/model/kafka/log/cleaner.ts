@@ -14,6 +14,7 @@ import type { TracedBatch } from "../../protocol/traced.ts";
 
 import { type BrokerConfig, isCompacted } from "../config.ts";
 import type { LogCleaned } from "../observations.ts";
+import { afterReading } from "./cleaner-reads.ts";
 import {
   assertCleaned,
   assertCompacted,
@@ -241,7 +242,7 @@ export class LogCleaner {
       done();
     };
     if (!written) this.#rest();
-    else this.#context.sync(file, goOn);
+    else afterReading(this.#context, group, () => this.#context.sync(file, goOn));
   }
 
   /** Returns false if the group is no longer part of the log or the disk failed [LOG-56]. */
