@@ -108,7 +108,10 @@ export function summarize(
     ),
     {
       label: "Saturated",
-      lines: [formatSaturation(outcome.saturated), formatSaturatedDisks(outcome.saturatedDisks)],
+      lines: [
+        formatSaturation(outcome.saturated),
+        formatSaturatedDisks(outcome.saturatedDisks),
+      ].filter(Boolean),
     },
     { label: "Disks", lines: [formatFullest(outcome.disks)] },
     ...clientRows(printing),
