@@ -1,4 +1,6 @@
 /** What an answer does not cover: parts of Kafka, known bugs, and what the user gave that is not varied. */
+
+import { hasDiskLimit } from "../../scenario/cluster/disks.ts";
 import { brokerDefaultsOf, releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import { hasThrottles } from "../../scenario/cluster/traffic-limits.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
@@ -211,6 +213,8 @@ export function provisosOf({ scenario, claim: { broker, producer } }: Question):
     scenario.cluster.combined === true && "no controller fails with its broker",
     scenario.admin.length > 0 && "no operator action runs",
     scenario.capacity !== undefined && "no node's network is saturated",
+    hasDiskLimit(scenario, "size") && "no disk fills",
+    hasDiskLimit(scenario, "rate") && "no disk is saturated",
     hasThrottles(scenario) && "no throttle holds a replica back",
     scenario.consumers.some(({ config }) => config["client.rack"]) &&
       "consumers read from the leader",

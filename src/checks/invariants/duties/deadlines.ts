@@ -78,6 +78,9 @@ export class Deadlines<Key> {
     });
     observers.on("FaultStarted", (fact, _node, at) => this.#onFault(fact, 1, at));
     observers.on("FaultEnded", (fact, _node, at) => this.#onFault(fact, -1, at));
+    observers.onStep("SaturationChanged", ({ isSaturated, isOfDisk }, node, at) => {
+      if (isOfDisk) this.#hinder(node, isSaturated ? 1 : -1, at, at);
+    });
     // A process that ends while it is paused is never resumed.
     const paused = new Set<number>();
     observers.on("NodePaused", (_, node, at) => {
