@@ -21,6 +21,7 @@ import { CHOOSES } from "./control-plane.ts";
 import type { Alias, SettingOwner } from "./names/aliases.ts";
 import { allowedValues } from "./names/allowed-values.ts";
 import { bearingOf } from "./names/bearing.ts";
+import { changesDiskUse } from "./names/disk-settings.ts";
 import { meaningOf } from "./names/spelling.ts";
 
 /** Explains how a setting was interpreted, if it was renamed or has no effect. */
@@ -39,6 +40,8 @@ export interface SettingNote extends Consequence {
   readonly unknown?: Unknown;
   /** Its value, if that is a class that Kafka 4.0 has removed. */
   readonly removedClass?: string;
+  /** True if it is not simulated, and would change the use of a disk that has a size. */
+  readonly isOfDiskUse?: true;
 }
 
 /** What a note means for a result. Without `bearsOn`, its `warning` can change any answer. */
@@ -112,7 +115,14 @@ const REMOVED_CLASSES =
 export function unsimulatedSetting(name: string, value: unknown): SettingNote {
   const isHarmless = bearingOf(name).length > 0 && bearingOf(name, value).length === 0;
   const [removedClass] = REMOVED_CLASSES.exec(String(value).trim()) ?? [];
-  return { name, key: null, ...(isHarmless && HARMLESS), ...(removedClass && { removedClass }) };
+  const isOfDiskUse = changesDiskUse(name, value);
+  return {
+    name,
+    key: null,
+    ...(isHarmless && HARMLESS),
+    ...(removedClass && { removedClass }),
+    ...(isOfDiskUse && { isOfDiskUse }),
+  };
 }
 
 export function formatPlace(file: string, line: number | null | undefined): string {

@@ -1,7 +1,9 @@
 /** Collects the notes on the settings that only a trial can assess, because they depend on its backend. */
 import { effectsOf } from "../../faults/plan.ts";
+import { hasDiskLimit } from "../../scenario/cluster/disks.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { bearingOf } from "../../scenario/settings/names/bearing.ts";
+import { changesDiskUse } from "../../scenario/settings/names/disk-settings.ts";
 import { remark, type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
 import { unusedFeatureLevels } from "../assemble/feature-levels.ts";
 import { expiringSessions } from "../settle/blocking-settings.ts";
@@ -18,9 +20,25 @@ export function notesOfTrial(resolved: ResolvedScenario, real: string | undefine
   ];
   return [
     ...ofProducers(scenario),
+    ...ofDiskUse(resolved),
     ...unusedFeatureLevels(resolved, real),
     ...remarks.map((text) => remark("scenario", text)),
   ];
+}
+
+function ofDiskUse({ scenario, notes = [] }: ResolvedScenario): SettingNote[] {
+  if (!hasDiskLimit(scenario, "size")) return [];
+  const names = [
+    ...notes.flatMap(({ name, isOfDiskUse }) => (isOfDiskUse ? name : [])),
+    ...scenario.admin.flatMap(({ set = {} }) =>
+      Object.keys(set).filter((name) => changesDiskUse(name, set[name])),
+    ),
+  ];
+  return [...new Set(names)].map((name) =>
+    warningNote(name, `${name} is not simulated: a deleted segment takes space for 60s`, {
+      remedy: `Remove ${name}`,
+    }),
+  );
 }
 
 /** Without a transactional ID, Kafka ignores a transaction's timeout too. */
