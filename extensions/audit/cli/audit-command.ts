@@ -168,6 +168,10 @@ function checkFlags(options: AuditCommandOptions): void {
     throw new UsageError(
       `--fail-on: an audit cannot limit a condition to a topic or a group, but trial run and trial campaign can. Remove "${scope}:"`,
     );
+  if (conditions.some(({ of }) => of === "disk"))
+    throw new UsageError(
+      "--fail-on: an audit's disks have no size, so it cannot measure their use. Use trial run or trial campaign",
+    );
   if (options.strict === true && conditions.length === 0)
     throw new UsageError("--strict needs --fail-on, such as --fail-on loss");
   const [, flag] =

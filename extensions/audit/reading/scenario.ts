@@ -4,6 +4,7 @@ import { withoutReleaseDefaults } from "../../../src/analysis/shrink/settings.ts
 import type { ScenarioSource } from "../../../src/campaign/library.ts";
 import { rackOf } from "../../../src/cluster/backend.ts";
 import { quorumServersOf } from "../../../src/explore/partition/failure-domains.ts";
+import { hasDiskLimit } from "../../../src/scenario/cluster/disks.ts";
 import { releaseOfScenario } from "../../../src/scenario/cluster/kafka-release.ts";
 import { zoneOf } from "../../../src/scenario/cluster/zones.ts";
 import { isFields } from "../../../src/scenario/fields.ts";
@@ -12,7 +13,7 @@ import type { Scenario } from "../../../src/scenario/scenario.ts";
 import { formatPath } from "../../../src/scenario/scenario-error.ts";
 import type { ScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { isWarning } from "../../../src/scenario/settings/names/relevance.ts";
-import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
+import { remark, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import type { Deployment } from "../../settings-files/deployment.ts";
 import type { Pool } from "../../settings-files/pools.ts";
 import { emptied, type Reading, type Readings } from "../../settings-files/system/readings.ts";
@@ -65,8 +66,14 @@ export function readingsOfScenario(audited: AuditedScenario, files: Readings | n
   return {
     readings: [system, ...clients, ...others],
     skipped: files?.skipped ?? [],
-    notes: [...audited.notes.filter(isWarning), ...(files?.notes ?? [])],
+    notes: [...audited.notes.filter(isWarning), ...notesOnDisks(scenario), ...(files?.notes ?? [])],
   };
+}
+
+function notesOnDisks(scenario: Scenario): SettingNote[] {
+  const text = "the limits of the disks are left out, because an audit has its own load";
+  const isLimited = hasDiskLimit(scenario, "size") || hasDiskLimit(scenario, "rate");
+  return isLimited ? [remark("capacity", text)] : [];
 }
 
 function overridesOfCluster(scenario: Scenario, audited: AuditedScenario): Override[] {
