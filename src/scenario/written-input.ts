@@ -16,6 +16,8 @@ export interface WrittenInput {
   readonly admin: readonly (string | null)[];
   /** Null if the input has no `duration`. */
   readonly duration: string | null;
+  /** Where it gives disks their size, by the key in `capacity`. Absent if it gives none. */
+  readonly diskSizes?: { readonly [key: string]: { file: string; line: number | null } };
 }
 
 export interface Written<Entry> {
@@ -50,7 +52,14 @@ export function writtenInput(
   const placesIn = (list: "faults" | "admin"): (string | null)[] =>
     scenario[list].map((_, i) => (isDrawn(list, `${list}[${i}]`) ? null : placeOf(list, i)));
   const duration = "duration" in given ? placeOf("duration") : null;
-  return { faults: placesIn("faults"), admin: placesIn("admin"), duration };
+  const sizes = Object.entries(scenario.capacity ?? {})
+    .filter(([, { disk }]) => disk?.size !== undefined)
+    .map(([key]) => [
+      key,
+      { file: file.file, line: file.lineOf(["capacity", key, "disk", "size"]) },
+    ]);
+  const disks = sizes.length > 0 && { diskSizes: Object.fromEntries(sizes) };
+  return { faults: placesIn("faults"), admin: placesIn("admin"), duration, ...disks };
 }
 
 export function writtenFaults({ scenario, written }: Input): Written<Fault>[] {

@@ -89,7 +89,7 @@ describe("a disk with a size", () => {
 
   it("must hold what it starts with", () => {
     expect(() => run({ mode: "kraft", capacity: { brokers: { disk: { size: 10 } } } })).toThrow(
-      /capacity.brokers.disk.size: b1's disk starts with .*, found 10 B/,
+      /^test.yaml:\d+: capacity.brokers.disk.size: b1's disk starts with .*, found 10 B/,
     );
   });
 });

@@ -23,10 +23,9 @@ export function hasDiskLimit({ capacity = {} }: Limited, limit: "size" | "rate")
   return Object.values(capacity).some(({ disk }) => disk?.[limit] !== undefined);
 }
 
-/** The field that gives a broker's disks their size. */
-export function sizePathOf({ capacity }: Limited, broker: string): string[] {
-  const key = capacity?.[broker]?.disk?.size === undefined ? ALL_BROKERS : broker;
-  return ["capacity", key, "disk", "size"];
+/** The key in `capacity` that gives a broker's disks their size. */
+export function keyOfDiskSize({ capacity }: Limited, broker: string): string {
+  return capacity?.[broker]?.disk?.size === undefined ? ALL_BROKERS : broker;
 }
 
 interface Contradiction {

@@ -1,32 +1,31 @@
 /** Gives the brokers' disks their size and rate when the load starts. The rate ends before the final reads. */
 
-import { diskName } from "../../observe/disk-use.ts";
+import { TrialInconclusive } from "../../cluster/errors.ts";
+import { diskName, disksOf } from "../../observe/disk-use.ts";
 import { brokerName } from "../../observe/state/roles.ts";
-import { diskLimitsOf, sizePathOf } from "../../scenario/cluster/disks.ts";
-import type { Scenario } from "../../scenario/scenario.ts";
-import { formatPath, ScenarioError } from "../../scenario/scenario-error.ts";
+import { diskLimitsOf, keyOfDiskSize } from "../../scenario/cluster/disks.ts";
+import type { ResolvedScenario } from "../../scenario/scenario.ts";
+import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { Volumes, type World } from "../../sim/index.ts";
 import { formatSize } from "../../util/format-size.ts";
 
-/** Throws ScenarioError if a disk is too small for its files. Only now is it known where the replicas are. */
-export function limitDisks(world: World, scenario: Scenario): void {
+/**
+ * Only now is it known where the replicas are. A disk that is too small for them is a ScenarioError if the user
+ * wrote its size, and makes a derived or generated trial inconclusive.
+ */
+export function limitDisks(world: World, { scenario, written }: ResolvedScenario): void {
   for (const { id, name, disk } of world.nodesOf("broker")) {
     const limits = diskLimitsOf(scenario, name);
     if (limits === null) continue;
-    const volumes = new Volumes(world, id, limits);
-    disk.limit(volumes);
-    const overfull = volumes.all.find(({ usedBytes, size }) => usedBytes > size);
+    disk.limit(new Volumes(world, id, limits));
+    const overfull = disksOf(world, name).find(({ volume }) => volume.usedBytes > volume.size);
     if (overfull === undefined) continue;
-    const which = diskName({
-      node: name,
-      ...(volumes.all.length > 1 && { directory: overfull.directory }),
-    });
-    throw new ScenarioError(
-      scenario.name,
-      null,
-      formatPath(sizePathOf(scenario, name)),
-      `${which} starts with ${formatSize(overfull.usedBytes)}: expected a size above that, found ${formatSize(overfull.size)}`,
-    );
+    const { usedBytes, size } = overfull.volume;
+    const message = `${diskName(overfull.name)} starts with ${formatSize(usedBytes)}: expected a size above that, found ${formatSize(size)}`;
+    const key = keyOfDiskSize(scenario, name);
+    const [field, place] = [`capacity.${key}.disk.size`, written?.diskSizes?.[key]];
+    if (place === undefined) throw new TrialInconclusive(`${field}: ${message}`);
+    throw new ScenarioError(place.file, place.line, field, message);
   }
 }
 
