@@ -1,4 +1,5 @@
 /** Decides whether a trial had anything to measure for each condition of `--fail-on`. */
+import { hasDiskLimit } from "../../scenario/cluster/disks.ts";
 import {
   type Aspect,
   GUARANTEED,
@@ -15,7 +16,7 @@ import { unsentByUser } from "../outcome/health/load.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
 import { blindSpot, healedWhileUnhealthy, overfullSocket } from "./blind-spots.ts";
-import { type Lack, missingClients, missingDiskSize } from "./missing-clients.ts";
+import { type Lack, missingClients } from "./missing-clients.ts";
 
 type Trial = Omit<TrialResult, "history">;
 
@@ -145,7 +146,9 @@ function skippedRecords({ scope }: FailOn, { outcome }: Trial): Lack | null {
 function unmeasuredDisks({ scenario, outcome }: Trial): Lack | null {
   if (outcome.disks !== undefined) return null;
   const early = { reason: "the trial ended before its load began", remedy: "Run another seed" };
-  return { ...(missingDiskSize(scenario) ?? early), isOnceEnough: true };
+  const remedy = "Add capacity: { brokers: { disk: { size: 500GB } } }";
+  const lack = hasDiskLimit(scenario, "size") ? early : { reason: "no disk has a size", remedy };
+  return { ...lack, isOnceEnough: true };
 }
 
 function unreadRecords(trial: Trial): Lack | null {

@@ -1,6 +1,5 @@
 /** Finds what a scenario lacks for a condition: its clients, its topic or its group. */
 import { isInternal } from "../../model/protocol/internal-topics.ts";
-import { hasDiskLimit } from "../../scenario/cluster/disks.ts";
 import type { UntestedRequirement } from "../../scenario/requirement.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { subscriptionOf } from "../assemble/clients.ts";
@@ -9,14 +8,8 @@ import { type FailOn, isOfReaders, scopesOf } from "../failure/conditions.ts";
 /** Why a condition was not tested. The reason continues a sentence after "because". */
 export type Lack = Pick<UntestedRequirement, "reason" | "remedy" | "isOnceEnough">;
 
-export function missingDiskSize(scenario: Scenario): Lack | null {
-  const remedy = "Add capacity: { brokers: { disk: { size: 500GB } } }";
-  return hasDiskLimit(scenario, "size") ? null : { reason: "no disk has a size", remedy };
-}
-
 export function missingClients(failOn: FailOn, scenario: Scenario): Lack | null {
-  if (failOn.of === "known-bug") return null;
-  if (failOn.of === "disk") return missingDiskSize(scenario);
+  if (failOn.of === "known-bug" || failOn.of === "disk") return null;
   const { cluster, streams, transfers, apps, zookeeperClients } = scenario;
   if (failOn.of === "health" && cluster.brokers === 0 && failOn.measure !== "no-quorum")
     return { reason: "the scenario has no brokers", remedy: "Set cluster.brokers" };
