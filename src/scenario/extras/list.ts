@@ -1,6 +1,7 @@
 /** All extras, in the order in which they are added. Those that change the cluster's shape come first. */
 import { CLIENTS } from "./clients.ts";
 import { COORDINATORS } from "./coordinators.ts";
+import { DISKS } from "./disks.ts";
 import type { Extras } from "./extra.ts";
 import { FAULT_EXTRAS } from "./faults.ts";
 import { LOGS } from "./logs.ts";
@@ -18,6 +19,7 @@ export const EXTRAS: Extras = {
   ...TIMING,
   ...OPERATORS,
   ...FAULT_EXTRAS,
+  ...DISKS,
 };
 
 export const FOLLOWER_READS_EXTRA = "follower-reads";
