@@ -93,6 +93,15 @@ describe("a disk with 100 bytes a second, which lets 100 bytes wait for writebac
     expect(run()).toEqual({ read: 12 });
   });
 
+  it("does not repeat a read that the cache still holds", () => {
+    const { file } = machine({ rate: 100 });
+    expect([file.readOld(7, 300), file.readOld(7, 300), file.readOld(7, 400)]).toEqual([
+      300, 0, 100,
+    ]);
+    file.append(1, 601);
+    expect([file.readOld(7, 400), file.readOld(8, 400)]).toEqual([400, 400]);
+  });
+
   it("caches the bytes that were appended last on any disk, until the power fails", () => {
     const { disk, file, world, node } = machine({ rate: 100 }, (own) =>
       own.appendFile("a/log").append(0, 1),

@@ -70,6 +70,7 @@ export class AppendFile<T> {
   unsyncedBytes = 0;
   /** The clock of the page cache before each append to a disk with a rate. */
   #appendedAt: (number | undefined)[] | null = null;
+  #lastRead: { position: number; bytes: number; clock: number } | null = null;
   readonly #disk: Disk;
   #entries: T[] = [];
   #sizes: number[] = [];
@@ -121,6 +122,19 @@ export class AppendFile<T> {
     volumes.clock += bytes;
     this.unsyncedBytes += bytes;
     volume.queue.append(bytes);
+  }
+
+  /**
+   * Notes a read that misses the cache, and returns the bytes that the disk has to read for it. The cache
+   * keeps the file's last such read, so a reader that has timed out and tries again does not start over.
+   */
+  readOld(position: number, bytes: number): number {
+    const volumes = this.#disk.volumes as Volumes;
+    const last = this.#lastRead;
+    const isKept = last?.position === position && volumes.isCached(last.clock - last.bytes);
+    if (isKept && bytes <= last.bytes) return 0;
+    this.#lastRead = { position, bytes, clock: volumes.clock };
+    return isKept ? bytes - last.bytes : bytes;
   }
 
   /** True if the page cache of a disk with a rate still has the entry. */

@@ -29,7 +29,7 @@ function oldBytesOf({ due, dueCount }: FetchSession): Map<DiskQueue, number> | n
     const queue = segment.file.volume?.queue;
     if (!queue || segment.file.isCached(segment.indexAtOrAfter(offset))) continue;
     reads ??= new Map();
-    reads.set(queue, (reads.get(queue) ?? 0) + bytes);
+    reads.set(queue, (reads.get(queue) ?? 0) + segment.file.readOld(offset, bytes));
   }
   return reads;
 }
