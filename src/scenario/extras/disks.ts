@@ -15,7 +15,7 @@ function limitDisks(trial: Host): void {
   const [broker = "brokers"] = trial.oneIn(2) ? [`b${trial.pick(...trial.brokerIds)}`] : [];
   const size = trial.oneIn(3) ? undefined : bytesAtStart(trial) + trial.pick(1_000, 4_000, 20_000);
   const hasRate = size === undefined || trial.oneIn(2);
-  const speed = hasRate && { rate: trial.pick(2_000, 20_000), cache: trial.pick(1_000, 10_000) };
+  const speed = hasRate && { rate: trial.pick(5_000, 20_000), cache: trial.pick(2_000, 20_000) };
   const disk = { ...(size && { size }), ...speed };
   scenario.capacity = { ...scenario.capacity, [broker]: { ...scenario.capacity?.[broker], disk } };
   if (hasRate && trial.oneIn(2)) {
