@@ -52,6 +52,20 @@ describe.each(["zookeeper", "kraft"])("a full disk with %s", (mode) => {
   });
 });
 
+it("does not let a full disk excuse a stall elsewhere", () => {
+  const topics = [
+    { name: "orders", replicas: [[1, 2, 3]] },
+    { name: "other", replicas: [[2, 3]] },
+  ];
+  const trial = new Trial({ scenario: resolved({ topics, ...SMALL }), seed: "1" });
+  trial.run();
+  const isWaived = (check, topic) =>
+    trial.cluster.waivers.outside({ check, topic, partition: 0, at: trial.world.now }) !== null;
+  expect(isWaived("Convergence", "orders")).toBe(true);
+  expect(isWaived("Convergence", "other")).toBe(false);
+  expect(isWaived("WritesProceed", "orders")).toBe(false);
+});
+
 describe("a disk with a size", () => {
   it("gets a segment's space back a minute after retention has deleted it", () => {
     const config = { "log.retention.check.interval.ms": 1_000, "log.initial.task.delay.ms": 0 };

@@ -2,6 +2,7 @@
 import { isInternal } from "../../../model/protocol/internal-topics.ts";
 import { isCheck } from "../../catalogue.ts";
 import { defineCause, type PartitionShadow, STALLED, type Subject, time } from "../cause.ts";
+import { awaitsOutsiders } from "../shared/slow-followers.ts";
 
 export const FULL_DISK = defineCause({
   name: "full-disk",
@@ -9,7 +10,7 @@ export const FULL_DISK = defineCause({
   reason: "a broker's disk is full, and a restart does not free it",
   fact: "a disk with a size has rejected a write of a broker's current or last process, because the files had reached that size",
   reach:
-    "that broker's absence and the convergence of its partitions, and the writes and reads that need it as a leader or for min.insync.replicas, until it starts with enough space",
+    "that broker's absence and the convergence of its partitions, and the writes and reads that need it as a leader, for min.insync.replicas or for a high watermark that waited for it, until it starts with enough space",
   waives: STALLED,
   watch({ observers, shadow, waive }) {
     const { view } = shadow;
@@ -23,8 +24,11 @@ export const FULL_DISK = defineCause({
     const among = (brokers: readonly number[]): string | undefined =>
       brokers.map(whyFull).find((why) => why !== undefined);
 
-    /** The partition lacks a leader or a large enough ISR without the full brokers. */
-    const whyBlocked = ({ state, assigned, topic }: PartitionShadow): string | undefined => {
+    /** The partition lacks a leader or a large enough ISR without the full brokers, or still waits for one. */
+    const whyBlocked = (partition: PartitionShadow): string | undefined => {
+      const { state, assigned, topic } = partition;
+      const outsiders = (assigned ?? []).filter((broker) => !state?.isr.includes(broker));
+      if (awaitsOutsiders(partition) && among(outsiders) !== undefined) return among(outsiders);
       const others = (state?.isr ?? []).filter((broker) => whyFull(broker) === undefined);
       const minIsr = view.settings.minIsrOn(others[0] ?? -1, topic) ?? 1;
       const isLed = others.includes(state?.leader ?? -1);

@@ -67,7 +67,7 @@ export function waiveSlowFollowers(
  * `min.insync.replicas`. It also waits for one that was recently caught up, and does not look again while no
  * log grows.
  */
-function awaitsOutsiders(partition: PartitionShadow, offset: number = Infinity): boolean {
+export function awaitsOutsiders(partition: PartitionShadow, offset: number = Infinity): boolean {
   const { state, newestLeader } = partition.view;
   if (state === null || newestLeader === null) return false;
   const { highWatermark, logEndOffset } = newestLeader;
