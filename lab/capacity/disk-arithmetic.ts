@@ -49,9 +49,9 @@ export function filling(seed: number): Prediction {
  */
 export function copying(seed: number): Prediction {
   const random = streamOf(seed);
-  const [rate, padding] = [random.between(4, 8), random.between(300, 600) * 1_000];
+  const [rate, padding] = [random.between(3, 6), random.between(300, 600) * 1_000];
   const load = rate * padding;
-  const startsAt = random.between(50, 80);
+  const startsAt = random.between(100, 140);
   const [behind, cache] = [load * startsAt, load * random.between(5, 15)];
   const isOfLeader = seed % 2 === 0;
   const limit = Math.round((load * random.between(30, 45)) / 10);

@@ -33,6 +33,12 @@ export function stopOf(now: Instant, node: string): string | null {
     : null;
 }
 
+/** For example `has a full disk data2`. */
+export function fullDiskOf(now: Instant, node: string): string | null {
+  const [full] = now.during(now.watch.traffic.fullDisks.of(node));
+  return full === undefined ? null : `has a full ${full.disk}`;
+}
+
 /** Returns why a running broker is no member of the cluster. */
 export function absenceOf(now: Instant, broker: string): string | null {
   const { watch, at } = now;

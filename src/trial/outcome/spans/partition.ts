@@ -14,6 +14,7 @@ import {
   absenceOf,
   cutOf,
   formatNodes,
+  fullDiskOf,
   linkTroubleOf,
   machineTroubleOf,
   saturationOf,
@@ -115,9 +116,8 @@ export class PartitionAt {
       return { ...stopped, description: `${stopped.description}${rest}` };
     }
     if (now.isDuring(watch.offlineLogSpans(name, state.leader))) {
-      const [full] = now.during(watch.traffic.fullDisks.of(leader));
-      const trouble = full === undefined ? "an offline log directory" : `a full ${full.disk}`;
-      const offline = this.blocked("leader-stopped", `${this.#title} has ${trouble}`);
+      const trouble = fullDiskOf(now, leader) ?? "has an offline log directory";
+      const offline = this.blocked("leader-stopped", `${this.#title} ${trouble}`);
       return unrepaired(now, offline, [], this.#followers);
     }
     if (watch.knowsItLeads(name, state, at)) return null;
@@ -157,7 +157,7 @@ export class PartitionAt {
     const running = candidates.filter((broker) => stopOf(now, broker) === null);
     const awaited = withCondition(
       running.length > 0 && electable.length > 0 ? running : candidates,
-      (broker) => stopOf(now, broker) ?? absenceOf(now, broker),
+      (broker) => stopOf(now, broker) ?? fullDiskOf(now, broker) ?? absenceOf(now, broker),
     );
     const description = `${this.name} has no leader${awaited === null ? "" : `, and waits for ${awaited}`}`;
     return unrepaired(now, this.blocked("no-leader", description), [], running);
@@ -188,6 +188,9 @@ export class PartitionAt {
     const able = missing.filter(
       (broker) => (stopOf(now, broker) ?? cutOf(now, broker, leader)) === null,
     );
+    const full = withCondition(missing, (broker) => fullDiskOf(now, broker));
+    if (full !== null)
+      return { ...blockage, description: `${blockage.description}; it waits for ${full}` };
     if (able.length === 0) return blockage;
     const disk =
       this.#syncing(LEADING)?.description ??
