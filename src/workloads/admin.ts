@@ -319,16 +319,23 @@ function* act(
     case "describe":
       return yield* describe(admin, operation.what, options.topics, options.release);
     case "reconfigure":
-      options.reconfigure(operation.broker, operation.settings);
-      return null;
     case "enlarge-disk":
-      options.enlargeDisks(operation.broker, operation.size);
-      return null;
+      return changeMachine(operation, options);
     case "probe":
       return yield* probe(context, admin, operation.what, options);
     default:
       return yield* requestByZnode(context, options.zooKeepers, operation);
   }
+}
+
+/** These operations send no request. */
+function changeMachine(
+  operation: Extract<AdminOperation, { kind: "reconfigure" | "enlarge-disk" }>,
+  options: AdminWorkloadOptions,
+): null {
+  if (operation.kind === "reconfigure") options.reconfigure(operation.broker, operation.settings);
+  else options.enlargeDisks(operation.broker, operation.size);
+  return null;
 }
 
 /** Only a broker itself accepts a change of its settings, so "every broker" leaves out those that are down. */
