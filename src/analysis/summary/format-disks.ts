@@ -1,8 +1,10 @@
 /** Formats how full the brokers' disks were, and which were saturated. */
 import { type DiskUse, diskName, type SaturatedDisk } from "../../observe/disk-use.ts";
 import { formatDiskUse } from "../../trial/failure/disks.ts";
+import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { plural } from "../../util/numbers.ts";
+import { formatSaturation } from "./format-load.ts";
 
 const DISKS_NAMED = 3;
 
@@ -15,8 +17,13 @@ export function formatFullest(disks: readonly DiskUse[] = []): string {
   return `${formatDiskUse(fullest)}${rest}`;
 }
 
+/** One line for the networks, and one for the disks. */
+export function saturationLines({ saturated, saturatedDisks }: Outcome): string[] {
+  return [formatSaturation(saturated), formatSaturatedDisks(saturatedDisks)].filter(Boolean);
+}
+
 /** For example `b1's disk for 41.0s`. */
-export function formatSaturatedDisks(disks: readonly SaturatedDisk[] = []): string {
+function formatSaturatedDisks(disks: readonly SaturatedDisk[] = []): string {
   const named = disks
     .slice(0, DISKS_NAMED)
     .map((disk) => `${diskName(disk)} for ${briefly(disk.time)}`);

@@ -35,8 +35,8 @@ import {
 } from "./finding-rows.ts";
 import { actionLines } from "./format-actions.ts";
 import { formatCoverage } from "./format-coverage.ts";
-import { formatFullest, formatSaturatedDisks } from "./format-disks.ts";
-import { formatLoad, formatSaturation, isLoadMet } from "./format-load.ts";
+import { formatFullest, saturationLines } from "./format-disks.ts";
+import { formatLoad, isLoadMet } from "./format-load.ts";
 import {
   formatBacklog,
   formatLateMember,
@@ -106,13 +106,7 @@ export function summarize(
       outcome,
       hasLatencies(table) && isLoadMet(outcome.load) ? { ...context, brief: [] } : context,
     ),
-    {
-      label: "Saturated",
-      lines: [
-        formatSaturation(outcome.saturated),
-        formatSaturatedDisks(outcome.saturatedDisks),
-      ].filter(Boolean),
-    },
+    { label: "Saturated", lines: saturationLines(outcome) },
     { label: "Disks", lines: [formatFullest(outcome.disks)] },
     ...clientRows(printing),
     ...delayRows(printing),
