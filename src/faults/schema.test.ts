@@ -41,7 +41,13 @@ function faultOf(kind: FaultKind): fc.Arbitrary<Fault> {
     target: targets,
   };
   for (const field of fields) shape[field.name] = arbitraryOf(field);
-  return fc.record(shape) as unknown as fc.Arbitrary<Fault>;
+  const isLeftOut = ([name, value]: [string, unknown]) =>
+    fields.some((field) => field.name === name && field.isRare && value === field.fallback);
+  return fc
+    .record(shape)
+    .map(
+      (all) => Object.fromEntries(Object.entries(all).filter((own) => !isLeftOut(own))) as Fault,
+    );
 }
 
 const faults = fc.oneof(...FAULT_KINDS.map(faultOf));
