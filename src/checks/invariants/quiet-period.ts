@@ -1,4 +1,4 @@
-/** Tracks how long the cluster has been free of faults. A saturated network or disk counts as one, as does a full disk. */
+/** Tracks how long the cluster has been free of faults. Saturation and a full disk count as faults. */
 import type { Micros, Observers } from "../../sim/index.ts";
 
 /** Calls `listener` when something begins that can make requests fail or time out. */

@@ -3,7 +3,7 @@ import { effectsOf } from "../../faults/plan.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import type { DiskLimits } from "../../sim/index.ts";
 import { formatSize } from "../../util/format-size.ts";
-import type { Scenario } from "../scenario.ts";
+import type { ParsedScenario as Scenario } from "../schema/scenario-schema.ts";
 import { brokerIds } from "./broker-ids.ts";
 import { ALL_BROKERS } from "./capacity.ts";
 

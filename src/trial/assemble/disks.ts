@@ -10,8 +10,8 @@ import { Volumes, type World } from "../../sim/index.ts";
 import { formatSize } from "../../util/format-size.ts";
 
 /**
- * Only now is it known where the replicas are. A disk that is too small for them is a ScenarioError if the user
- * wrote its size, and makes a derived or generated trial inconclusive.
+ * Only now is it known where the replicas are. A disk that is too small for them is a ScenarioError if the
+ * user wrote its size, and makes a derived or generated trial inconclusive.
  */
 export function limitDisks(world: World, { scenario, written }: ResolvedScenario): void {
   for (const { id, name, disk } of world.nodesOf("broker")) {

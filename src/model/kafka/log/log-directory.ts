@@ -90,7 +90,7 @@ export class LogDirectory implements LogHome {
   }
 
   /**
-   * Takes the lock that keeps other brokers out, and deletes the files that the last process had only renamed.
+   * Takes the lock that keeps other brokers out, and deletes the files that were only renamed.
    * Throws DiskError when nothing can be written.
    */
   lock(): void {

@@ -1,9 +1,11 @@
 /** Finds the disk behind a wait, if that was full or at its rate. */
+
+import type { AppliedFault } from "../../../faults/injector.ts";
 import { effectsOf } from "../../../faults/plan.ts";
 import { mainSaturation } from "../../../observe/saturation.ts";
 import type { Span } from "../../../observe/spans.ts";
+import type { ClusterWatch } from "../health/cluster-watch.ts";
 import { blame, isActive } from "./blame.ts";
-import type { Recorded } from "./past-state.ts";
 import type { RootCause } from "./root-causes.ts";
 
 /** A disk is blamed if it held up work for this share of the wait. */
@@ -13,7 +15,7 @@ const LAST_PART = 100_000;
 
 /** Returns null unless a disk of the running node held it up at the end of the span, or during most of it. */
 export function limitedDisk(
-  { watch, faults }: Recorded,
+  { watch, faults }: { readonly watch: ClusterWatch; readonly faults: readonly AppliedFault[] },
   node: string,
   span: Span,
 ): RootCause | null {
