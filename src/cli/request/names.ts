@@ -175,6 +175,11 @@ export const NAMED: { readonly [section: string]: Section } = {
       name,
       description: `With --fail-on, a trial fails if its ${label} latency exceeds the limit. It counts from when a record was due, and a send without an acknowledgment exceeds any limit.`,
     })),
+    {
+      name: "disk",
+      description:
+        "With --fail-on, a trial fails if more than this share of a disk with a size was in use, as in disk>85%.",
+    },
     ...Object.entries(HEALTH).map(([name, { label }]) => ({
       name,
       description: `With --fail-on, a trial fails if this figure of its health exceeds the limit: ${label}.`,
