@@ -461,6 +461,16 @@ export const REPLICATION_PREMISES: PremiseCases = {
         excusedAs: premise ? { kind: "duplicate-log", node: 11, partition: "orders-0" } : undefined,
       }),
   },
+  "full-disk": {
+    "the disk filled by itself": (premise) =>
+      stall(
+        emitStep(cluster(), premise ? "DiskFilled" : "DiskRejectedWrite", { directory: "logs" }),
+      ),
+    "the broker has not started with enough space": (premise) => {
+      const stream = emitStep(cluster(), "DiskFilled", { directory: "logs" });
+      return stall(emit(stream, "NodeStarted", { incarnation: 2 }, premise ? 12 : 11));
+    },
+  },
   "stale-fetch-response": {
     "the release has the bug": (premise) => fetchedLate(premise, true),
     "the follower had led in between": (premise) => fetchedLate(true, premise),
