@@ -54,6 +54,11 @@ export function requireSupported(scenario: Scenario, version: string): void {
   if (scenario.quorumSteps !== undefined)
     throw new CannotRunKafka("quorumSteps: the steps of a quorum run only on the model");
   if (hasExistingData(scenario)) throw new CannotRunKafka(`size: ${whyOnlyInModel("real Kafka")}`);
+  const [limited] = Object.entries(scenario.capacity ?? {}).find(([, { disk }]) => disk) ?? [];
+  if (limited !== undefined)
+    throw new CannotRunKafka(
+      `capacity.${limited}.disk: only the model's disks have a size and a rate. Remove it, or run without --real`,
+    );
   if (combined === true) {
     throw new CannotRunKafka(
       "cluster.combined: on real Kafka, controllers need their own nodes. Use " +

@@ -27,6 +27,7 @@ import {
   type ProcessFactory,
   SECOND,
 } from "../sim/index.ts";
+import { formatSize } from "../util/format-size.ts";
 import { getOrCreate } from "../util/maps.ts";
 import { plural } from "../util/numbers.ts";
 import { type Described, describe } from "./describe.ts";
@@ -64,6 +65,8 @@ export type AdminOperation = { readonly at: Micros } & (
     }
   | { readonly kind: "describe"; readonly what: Described }
   | { readonly kind: "unregister"; readonly broker: number }
+  /** Without `broker`, all of them are meant. */
+  | { readonly kind: "enlarge-disk"; readonly broker?: number; readonly size: number }
   | { readonly kind: "delete-records"; readonly of: TopicPartition; readonly before: number }
   | { readonly kind: "move-logs"; readonly of: TopicPartition }
   | { readonly kind: "delete-group"; readonly group: string }
@@ -123,6 +126,7 @@ export interface AdminWorkloadOptions extends ProbedCluster, PlanOptions {
   /** When the operator first started, or null if it has not. */
   readonly clock: { from: Micros | null };
   readonly reconfigure: (broker: number, settings: { readonly [key: string]: unknown }) => void;
+  readonly enlargeDisks: (broker: number | undefined, size: number) => void;
   /** Called when a topic's partition count changes. */
   readonly resized: (topic: string, partitions: number) => void;
 }
@@ -323,13 +327,23 @@ function* act(
     case "describe":
       return yield* describe(admin, operation.what, options.topics, options.release);
     case "reconfigure":
-      options.reconfigure(operation.broker, operation.settings);
-      return null;
+    case "enlarge-disk":
+      return changeMachine(operation, options);
     case "probe":
       return yield* probe(context, admin, operation.what, options);
     default:
       return yield* requestByZnode(context, options.zooKeepers, operation);
   }
+}
+
+/** These operations send no request. */
+function changeMachine(
+  operation: Extract<AdminOperation, { kind: "reconfigure" | "enlarge-disk" }>,
+  options: AdminWorkloadOptions,
+): null {
+  if (operation.kind === "reconfigure") options.reconfigure(operation.broker, operation.settings);
+  else options.enlargeDisks(operation.broker, operation.size);
+  return null;
 }
 
 /** Only a broker itself accepts a change of its settings, so "every broker" leaves out those that are down. */
@@ -428,6 +442,8 @@ export function describeOperation(operation: AdminOperation): string {
       return `${describeOperation({ ...operation, kind: "elect", type: "preferred" })} via ZooKeeper`;
     case "unregister":
       return `unregister b${operation.broker}`;
+    case "enlarge-disk":
+      return `enlarge the disks of ${operation.broker === undefined ? "the brokers" : `b${operation.broker}`} to ${formatSize(operation.size)}`;
     case "remove-voter":
       return `remove ${controllerName(operation.controller)} from the voters`;
     case "reconfigure":

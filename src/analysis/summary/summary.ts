@@ -36,7 +36,8 @@ import {
 } from "./finding-rows.ts";
 import { actionLines } from "./format-actions.ts";
 import { formatCoverage } from "./format-coverage.ts";
-import { formatLoad, formatSaturation, isLoadMet } from "./format-load.ts";
+import { formatFullest, saturationLines } from "./format-disks.ts";
+import { formatLoad, isLoadMet } from "./format-load.ts";
 import {
   formatBacklog,
   formatLateMember,
@@ -106,7 +107,8 @@ export function summarize(
       outcome,
       hasLatencies(table) && isLoadMet(outcome.load) ? { ...context, brief: [] } : context,
     ),
-    { label: "Saturated", lines: [formatSaturation(outcome.saturated)] },
+    { label: "Saturated", lines: saturationLines(outcome) },
+    { label: "Disks", lines: [formatFullest(outcome.disks)] },
     ...clientRows(printing),
     ...delayRows(printing),
     { label: "Outage", lines: memberOutageLines(result, verbose) },

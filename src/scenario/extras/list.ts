@@ -3,6 +3,7 @@
 import { CLIENTS } from "./clients.ts";
 import { COORDINATORS } from "./coordinators.ts";
 import { EXISTING_DATA } from "./existing-data.ts";
+import { DISKS } from "./disks.ts";
 import type { Extras } from "./extra.ts";
 import { FAULT_EXTRAS } from "./faults.ts";
 import { LOGS } from "./logs.ts";
@@ -25,6 +26,7 @@ export const EXTRAS: Extras = {
   ...PROCEDURES,
   ...THROUGHPUT,
   ...EXISTING_DATA,
+  ...DISKS,
 };
 
 export const FOLLOWER_READS_EXTRA = "follower-reads";

@@ -53,6 +53,7 @@ import { existingReads, finalReads } from "../reader-starts.ts";
 import { consumerDelay, producerDelay } from "../settle/client-delays.ts";
 import type { Members } from "../settle/group-liveness.ts";
 import { addClientNode } from "./client-node.ts";
+import { enlargeDisks } from "./disks.ts";
 import { paddingPlaceOf } from "./padding.ts";
 import { LATE_LOAD_LIMIT } from "./size.ts";
 import { addStreams } from "./streams.ts";
@@ -247,6 +248,7 @@ export function operatorOptions(
     begun: new Set(),
     clock: { from: null },
     reconfigure: (broker, settings) => cluster.reconfigure(broker, settings),
+    enlargeDisks: (broker, size) => enlargeDisks(cluster.world, broker, size),
     resized: (topic, partitions) => {
       const known = load.find(({ name }) => name === topic);
       if (known !== undefined) known.partitions = partitions;

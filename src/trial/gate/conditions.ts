@@ -1,4 +1,5 @@
 /** Decides whether a trial had anything to measure for each condition of `--fail-on`. */
+import { hasDiskLimit } from "../../scenario/cluster/disks.ts";
 import {
   type Aspect,
   GUARANTEED,
@@ -24,7 +25,7 @@ export function aspectsOf(failOn: readonly string[]): Aspect[] {
   const aspects = conditionsIn(failOn).flatMap((text): readonly Aspect[] => {
     const of = parseFailOn(text)?.of;
     if (of === "known-bug") return [...GUARANTEED, "skip", "outage"];
-    if (of === PATIENCE || of === "resync") return ["health"];
+    if (of === PATIENCE || of === "resync" || of === "disk") return ["health"];
     return of === undefined ? [] : [of === "unavailable" ? "outage" : of];
   });
   return [...new Set(aspects)];
@@ -38,6 +39,7 @@ export function untestedConditions(
   return untestedAmong(failOn, (condition) => {
     if (condition.of === "known-bug" || condition.of === PATIENCE) return null;
     if (condition.of === "resync") return unmeasuredResync(result);
+    if (condition.of === "disk") return unmeasuredDisks(result);
     const empty = nothingMeasured(condition, result);
     if (empty !== null)
       return { ...(missingClients(condition, result.scenario) ?? empty), isOnceEnough: true };
@@ -182,6 +184,14 @@ function readsVolume({ kind, related, figures }: ScopeOutcome, { scopes = [] }: 
     (own) =>
       own.kind === "topic" && related.includes(own.name) && own.figures.volumes?.acknowledged,
   );
+}
+
+function unmeasuredDisks({ scenario, outcome }: Trial): Lack | null {
+  if (outcome.disks !== undefined) return null;
+  const early = { reason: "the trial ended before its load began", remedy: "Run another seed" };
+  const remedy = "Add capacity: { brokers: { disk: { size: 500GB } } }";
+  const lack = hasDiskLimit(scenario, "size") ? early : { reason: "no disk has a size", remedy };
+  return { ...lack, isOnceEnough: true };
 }
 
 function unreadRecords(trial: Trial): Lack | null {
