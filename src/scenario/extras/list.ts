@@ -2,8 +2,8 @@
 
 import { CLIENTS } from "./clients.ts";
 import { COORDINATORS } from "./coordinators.ts";
-import { EXISTING_DATA } from "./existing-data.ts";
 import { DISKS } from "./disks.ts";
+import { EXISTING_DATA } from "./existing-data.ts";
 import type { Extras } from "./extra.ts";
 import { FAULT_EXTRAS } from "./faults.ts";
 import { LOGS } from "./logs.ts";
