@@ -52,6 +52,17 @@ describe.each(["zookeeper", "kraft"])("a full disk with %s", (mode) => {
   });
 });
 
+it.each([1, 4])("lets the controller rest if %i partitions are offline on several brokers", (n) => {
+  const result = run({
+    mode: "zookeeper",
+    cluster: { config: { "log.dirs": "d1,d2" } },
+    topics: [{ name: "orders", partitions: n }],
+    capacity: { brokers: { disk: { size: "2MB" } } },
+    producers: [{ rate: 5, padding: "200KB", keys: 1 }],
+  });
+  expect([result.status, waiversOf(result)]).toEqual(["expected", ["full-disk"]]);
+});
+
 it("does not let a full disk excuse a stall elsewhere", () => {
   const topics = [
     { name: "orders", replicas: [[1, 2, 3]] },

@@ -188,8 +188,7 @@ export class BrokerChanges {
         const record = context.topicById(topicId)?.partitions[partitionIndex];
         if (record === undefined) continue;
         if (errorCode === ErrorCode.KAFKA_STORAGE_ERROR) {
-          context.setReplicaOffline(broker, record);
-          offline.push({ record, broker });
+          if (context.setReplicaOffline(broker, record)) offline.push({ record, broker });
         } else if (errorCode === ErrorCode.NONE && context.clearReplicaOffline(broker, record)) {
           online.push({ record, broker });
         }

@@ -114,13 +114,16 @@ export class ControllerContext {
 
   // --- replicas on failed log directories -------------------------------------------------------
 
-  setReplicaOffline(broker: number, record: PartitionRecord): void {
+  /** Returns false if it was known to be offline. */
+  setReplicaOffline(broker: number, record: PartitionRecord): boolean {
     let records = this.#offlineReplicas.get(broker);
     if (records === undefined) {
       records = new Set();
       this.#offlineReplicas.set(broker, records);
     }
+    const isNew = !records.has(record);
     records.add(record);
+    return isNew;
   }
 
   /** True if it was offline. */
