@@ -183,6 +183,7 @@ export type {
   ExistingBytes,
   ExistingLoss,
   ExistingOutcome,
+  ExistingSkip,
 } from "../trial/outcome/existing-outcome.ts";
 export type { Load, SaturatedNetwork } from "../trial/outcome/health/load.ts";
 export type {

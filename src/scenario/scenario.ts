@@ -61,6 +61,7 @@ import {
   yieldToFiles,
   yieldToLayout,
   yieldToRelease,
+  yieldToSizes,
   yieldToVoterChanges,
 } from "./settings/precedence.ts";
 import { formatPlace, remark, type SettingNote } from "./settings/read-settings.ts";
@@ -196,7 +197,8 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   );
 
   const base = isShipped ? yieldToFiles(settled.value, changes) : settled.value;
-  const applied = yieldToVoterChanges(base, yieldToLayout(base, changes, isShipped), left);
+  const layout = yieldToSizes(base, yieldToLayout(base, changes, isShipped), left);
+  const applied = yieldToVoterChanges(base, layout, left);
   const concerned = withConcerned(applyOverrides(base, applied, left), seed, variant);
   const value = withNeededSettings(
     drawValues(concerned, streams, drawn),

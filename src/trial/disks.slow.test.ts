@@ -102,6 +102,25 @@ describe("a disk with a size", () => {
     expect(["disk", "disk>85", "disk>100%", "orders:disk>85%"].filter(parseFailOn)).toEqual([]);
   });
 
+  it.each([
+    { admin: [{ at: "1s", reassign: "orders-0", to: [4, 2, 3], throttle: "100KB/s" }] },
+    {
+      cluster: { config: { "follower.replication.throttled.rate": 100_000 } },
+      faults: [{ "wipe-disk": "b2", at: "1s", for: "1s" }],
+    },
+  ])("leaves a condition untested while a throttled copy goes on (%j)", (fields) => {
+    const config = { "follower.replication.throttled.replicas": "*" };
+    const result = run({
+      topics: [{ name: "orders", replicas: [[1, 2, 3]], size: "1GB", config }],
+      producers: [{ rate: 5 }],
+      capacity: { b2: { disk: { size: "5GB" } } },
+      converge: "5s",
+      ...fields,
+      cluster: { brokers: 4, ...fields.cluster },
+    });
+    expect(untestedConditions(["disk>85%"], result)[0].reason).toContain("replicas left to copy");
+  });
+
   it("does not pass with another delay for deletions", () => {
     const untested = (delay) =>
       run({

@@ -120,6 +120,38 @@ describe("a topic's size", () => {
     expect(outcome.existing.deleted).toBeGreaterThan(due - 3.6 * MB);
   });
 
+  it.each([
+    ["its leader", [], { lost: 0, deleted: 0 }],
+    [
+      "nobody",
+      [{ "wipe-disk": "brokers", at: "5s", for: "500ms" }],
+      { lost: 100 * MB, deleted: 0 },
+    ],
+  ])("is not deleted by a follower's retention if %s keeps it", (_, faults, expected) => {
+    const brokerConfig = { 2: { ...EAGER_RETENTION, "log.retention.bytes": 20 * MB } };
+    const config = { "log.initial.task.delay.ms": 3_600_000 };
+    const topic = { replicas: [[1, 2, 3]], config: { "segment.bytes": 10 * MB } };
+    const trial = trialOf(topic, { cluster: { config, brokerConfig }, faults });
+    expect(trial.run().outcome.existing).toMatchObject(expected);
+    expect(existingOn(trial, 2)).toBeLessThan(31 * MB);
+  });
+
+  it("yields only to --set if the scenario states it", () => {
+    const file = parseScenarioFile("topics: [{ name: a, size: 5GB }, { name: b }]", "test.yaml");
+    const sizesWith = (from?: string) => {
+      const overrides = ["a", "b"].map((name) => ({
+        key: `topics[${name}].size`,
+        value: "7",
+        from,
+      }));
+      return resolveScenario(file, "1", overrides).scenario.topics.map(({ size }) => size);
+    };
+    expect([sizesWith("log-dirs.txt"), sizesWith()]).toEqual([
+      [5e9, 7],
+      [7, 7],
+    ]);
+  });
+
   it("is kept by the cleaner", () => {
     const config = { "cleanup.policy": "compact", "segment.ms": 500, "max.compaction.lag.ms": 500 };
     const cluster = { config: { "log.cleaner.backoff.ms": 300 } };
@@ -248,6 +280,23 @@ describe("a reader", () => {
       expect(result.outcome.lag.records).toBeGreaterThan(14);
     },
   );
+
+  it.each(seeds(3, 30))("either fetches or skips what it is behind (seed %i)", (seed) => {
+    const random = new RandomStreams(String(seed)).stream("skips");
+    const reset = random.pick(["earliest", "latest"]);
+    const group = seed % 2 === 0 ? { group: "g" } : {};
+    const consumers = [{ behind: "128MiB", ...group, config: { "auto.offset.reset": reset } }];
+    const admin = [
+      { at: "4s", "delete-records": "orders-0", before: random.between(7_000, 8_192) },
+    ];
+    const { result, served } = runAndCountReads(
+      trialOf(TOPIC, { consumers, admin, capacity: LINKS }),
+      8_192,
+    );
+    const [{ client, bytes }] = result.outcome.existing.skips;
+    expect([client, bytes]).toEqual([group.group ?? "c1", (8_192 - served) * 16_384]);
+    expect(brokenBy(parseFailOn("orders:skip"), result)).toContain("skipped");
+  });
 
   it("commits its progress, and resumes there after a crash", () => {
     const consumers = [{ behind: "128MiB", group: "g", commit: "after" }];

@@ -15,7 +15,7 @@ import { failsRun } from "../../trial/failure/trial-finding.ts";
 import { excusedConditions } from "../../trial/gate/question.ts";
 import { changeCoverageOf, otherTrialOf } from "../../trial/judge/change-coverage.ts";
 import { possibleBugsOf } from "../../trial/judge/possible-bugs.ts";
-import { formatExisting } from "../../trial/outcome/existing-outcome.ts";
+import { formatExisting, formatSkips } from "../../trial/outcome/existing-outcome.ts";
 import type { Backlog, Outcome } from "../../trial/outcome/outcome.ts";
 import { whyNotCounted } from "../../trial/outside-clients.ts";
 import { formatMemberOutage } from "../../trial/phrases.ts";
@@ -319,7 +319,12 @@ function clientRows({ result, findings, verbose }: Printing): SummaryRow[] {
     outages.some((own) => own.client === client && own.from <= at && at <= own.to);
   const isRoutine = !findings.some(({ harm }) => harm === "lag") && backlogs.every(isOfOutage);
   return [
-    { label: "Existing", lines: outcome.existing ? [formatExisting(outcome.existing)] : [] },
+    {
+      label: "Existing",
+      lines: outcome.existing
+        ? [formatExisting(outcome.existing), formatSkips(outcome.existing)].filter(Boolean)
+        : [],
+    },
     { label: "ZooKeeper", lines: znodes ? [formatZnodeCounts(znodes)] : [] },
     { label: "Streams", lines: streams ? [formatStreamAccount(streams)] : [] },
     {

@@ -28,8 +28,13 @@ export class ExistingPartition {
   readonly topic: string;
   readonly partition: number;
   readonly data: ExistingData;
-  /** Retention, DeleteRecords or the deletion of the topic has removed the data below this offset. */
+  /** Retention, DeleteRecords or the deletion of the topic has removed the data below this offset from a leader. */
   deletedBelow = 0;
+  /** By broker: the same for its replica. Each replica applies retention by itself. */
+  readonly deletedOn = new Map<number, number>();
+  readonly leaders = new Set<number>();
+  /** The data that consumers had yet to read when they were reset past it. */
+  readonly skips: (OffsetRange & { readonly consumer: string })[] = [];
   /** By broker, in ascending order. They include what the replica has deleted. */
   readonly held = new Map<number, OffsetRange[]>();
   /** By broker: the log directory that has the replica. */
@@ -46,10 +51,24 @@ export class ExistingPartition {
     return this.held.get(broker)?.at(-1)?.to ?? 0;
   }
 
-  /** The deletion of its topic does not hide that no replica had some of the data any longer. */
-  deleteTopic(): void {
+  /** The data from this offset on is lost, because no replica has it any longer. */
+  get #lostFrom(): number {
     const ends = [...this.held.keys()].map((broker) => this.endOn(broker));
-    this.deletedBelow = Math.max(this.deletedBelow, ...ends);
+    return Math.max(this.deletedBelow, ...ends);
+  }
+
+  deleteTopic(): void {
+    this.deletedBelow = this.#lostFrom;
+  }
+
+  countDeletionOn(broker: number): void {
+    if (this.leaders.has(broker))
+      this.deletedBelow = Math.max(this.deletedBelow, this.deletedOn.get(broker) ?? 0);
+  }
+
+  skip(consumer: string, from: number, resetTo: number): void {
+    const to = Math.min(resetTo, this.#lostFrom);
+    if (from < to) this.skips.push({ consumer, from, to });
   }
 
   remove(broker: number, from: number, to = Infinity): void {
@@ -80,6 +99,8 @@ export class ExistingDataView {
       }
       const known = this.of(o);
       if (known === undefined) return;
+      known.leaders.delete(o.broker);
+      known.deletedOn.set(o.broker, Math.min(known.deletedOn.get(o.broker) ?? 0, o.logStartOffset));
       known.remove(o.broker, o.logEndOffset);
       for (const { from, to } of o.holes ?? []) known.remove(o.broker, from, to);
     });
@@ -117,8 +138,16 @@ export class ExistingDataView {
       const known = this.of(o);
       if (known === undefined || (o.reason !== "retention" && o.reason !== "deleteRecords")) return;
       // After a loss, the log start passes other records at the lost offsets.
-      const deleted = Math.min(o.logStartOffset, known.endOn(o.broker));
-      known.deletedBelow = Math.max(known.deletedBelow, deleted);
+      known.deletedOn.set(o.broker, Math.min(o.logStartOffset, known.endOn(o.broker)));
+      known.countDeletionOn(o.broker);
+    });
+    observers.on("BecameLeader", (o) => {
+      this.of(o)?.leaders.add(o.broker);
+      this.of(o)?.countDeletionOn(o.broker);
+    });
+    observers.on("BecameFollower", (o) => void this.of(o)?.leaders.delete(o.broker));
+    observers.on("ConsumerReset", (o) => {
+      if (o.from >= 0) this.of(o)?.skip(o.consumer, o.from, o.to);
     });
     observers.on("TopicDeletionStarted", ({ topic }) => {
       for (const known of this.#topics.get(topic) ?? []) known?.deleteTopic();

@@ -2,6 +2,7 @@
 import { type DiskUse, diskName } from "../../observe/disk-use.ts";
 import { formatSize } from "../../util/format-size.ts";
 import { briefly } from "../phrases.ts";
+import type { TrialResult } from "../result.ts";
 
 /** Reads `85%`. Returns null unless a disk can exceed it. */
 export function parsePercent(text: string): number | null {
@@ -13,6 +14,14 @@ export function parsePercent(text: string): number | null {
 export function exceededDisk(percent: number, [fullest]: readonly DiskUse[] = []): string | null {
   const isExceeded = fullest !== undefined && 100 * fullest.bytes > percent * fullest.size;
   return isExceeded ? formatDiskUse(fullest) : null;
+}
+
+/** True if the trial has ended before a broker had all its replicas, so that its disk could go on filling. */
+export function hasUnfinishedCopy({
+  outcome,
+  actions,
+}: Pick<TrialResult, "outcome" | "actions">): boolean {
+  return outcome.resync?.state === "unknown" || actions.some(({ moves }) => moves?.unfinished);
 }
 
 /** The share is rounded up, so that it never seems to be within a limit that it exceeds. */

@@ -4,7 +4,7 @@ import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
 import { covered } from "../../observe/spans.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
-import { existingDamage } from "../outcome/existing-outcome.ts";
+import { existingDamage, formatSkips } from "../outcome/existing-outcome.ts";
 import type { HarmName, RecordFigure } from "../outcome/harm-names.ts";
 import { unsentByUser } from "../outcome/health/load.ts";
 import { OUTAGES_LISTED, ZOOKEEPER } from "../outcome/outages/outages.ts";
@@ -67,7 +67,8 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     description: "No consumer moves past a record without processing it.",
     occurs: "a consumer skips at least one record",
     fields: ["skipped"],
-    observe: ({ outcome }, limit) => exceeding(limit, "skipped", outcome),
+    observe: ({ outcome }, limit) =>
+      exceeding(limit, "skipped", outcome) ?? (formatSkips(outcome.existing) || null),
   },
   reprocessed: {
     description: "No record is processed twice.",

@@ -7,13 +7,11 @@ import { briefly } from "../phrases.ts";
 export function exceededResync(resync: Resync | undefined, limit: Micros): string | null {
   if (resync === undefined) return null;
   const { broker, time, state } = resync;
-  if (state === "never") return `${broker} never got back in sync after its restart`;
   if (time <= limit) return null;
   return `${broker} took ${state === "unknown" ? "at least " : ""}${briefly(time)} to be in sync after its restart`;
 }
 
 export function formatResync({ broker, time, state, brokers }: Resync): string {
-  if (state === "never") return `${broker} never in sync after its restart`;
   if (state === "unknown") return `${broker} not yet in sync ${briefly(time)} after its restart`;
   const slowest = brokers > 1 ? ` (slowest of ${brokers})` : "";
   return `${broker} in sync ${briefly(time)} after its restart${slowest}`;

@@ -1,5 +1,5 @@
 /** Narrows a trial's figures to the topic or the group that a condition is limited to. */
-import { withLosses } from "../outcome/existing-outcome.ts";
+import { withLosses, withSkips } from "../outcome/existing-outcome.ts";
 import type { Outcome, ScopeOutcome } from "../outcome/outcome.ts";
 import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 
@@ -26,7 +26,7 @@ function narrowed(outcome: Outcome, scope: ScopeOutcome): Outcome {
   const stuck = outcome.stuck?.filter(isOwn) ?? [];
   const { stuck: _stuck, ...shared } = rest;
   return {
-    ...withLosses(shared, ({ topic }) => kind === "topic" && topic === name),
+    ...withLosses(withSkips(shared, isOwn), ({ topic }) => kind === "topic" && topic === name),
     ...figures,
     ...(stuck.length > 0 && { stuck }),
     unsent: 0,

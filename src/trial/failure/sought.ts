@@ -10,6 +10,7 @@ import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
 import { PATIENCE, parseFailOn, percentileIn } from "./conditions.ts";
+import { hasUnfinishedCopy } from "./disks.ts";
 import { findingsOf, harmFindings, ofCheck, ofDemand, type TrialFinding } from "./findings.ts";
 import { formatInability, HARMS } from "./harms.ts";
 import type { Percentile } from "./latency.ts";
@@ -172,8 +173,16 @@ export function findSought(
   const isKnown = ({ cause }: TrialFinding): boolean =>
     sought.causes?.includes(cause?.name ?? null) === true;
   const { lost, unreadable } = result.outcome;
-  const mayBeHidden = sought.kind === "loss" && lost === 0 && unreadable > 0;
+  const mayBeHidden =
+    (sought.kind === "loss" && lost === 0 && unreadable > 0) ||
+    (limitsDiskUse(sought) && hasUnfinishedCopy(result));
   return isConclusive && !mayBeHidden && candidates.every(isKnown) ? false : null;
+}
+
+function limitsDiskUse(sought: Sought): boolean {
+  return (
+    sought.kind === "condition" && parseFailOn(sought.demands.failOn?.[0] ?? "")?.of === "disk"
+  );
 }
 
 function isSame(sought: Sought, { cause, reported, waived, observed }: TrialFinding): boolean {

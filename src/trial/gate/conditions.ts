@@ -8,6 +8,7 @@ import {
 } from "../../scenario/requirement.ts";
 import { plural } from "../../util/numbers.ts";
 import { type FailOn, isOfReaders, PATIENCE, parseFailOn } from "../failure/conditions.ts";
+import { hasUnfinishedCopy } from "../failure/disks.ts";
 import { failedSends } from "../failure/harms.ts";
 import { conditionsIn } from "../failure/requirements.ts";
 import { outcomesIn } from "../failure/scope.ts";
@@ -186,8 +187,16 @@ function readsVolume({ kind, related, figures }: ScopeOutcome, { scopes = [] }: 
   );
 }
 
-function unmeasuredDisks({ scenario, outcome }: Trial): Lack | null {
-  if (outcome.disks !== undefined) return null;
+function unmeasuredDisks(trial: Trial): Lack | null {
+  const { scenario, outcome } = trial;
+  if (outcome.disks !== undefined) {
+    if (!hasUnfinishedCopy(trial)) return null;
+    return {
+      reason: "the trial ended while a broker had replicas left to copy",
+      remedy: "Raise duration or converge, so that the copy ends",
+      ...(scenario.nemesis && { isOnceEnough: true }),
+    };
+  }
   const early = { reason: "the trial ended before its load began", remedy: "Run another seed" };
   const remedy = "Add capacity: { brokers: { disk: { size: 500GB } } }";
   const lack = hasDiskLimit(scenario, "size") ? early : { reason: "no disk has a size", remedy };

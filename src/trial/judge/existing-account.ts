@@ -17,16 +17,18 @@ import { brokerName } from "../../observe/state/roles.ts";
 import { bytesBetween, existingEnd } from "../../protocol/existing-data.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import { formatSize } from "../../util/format-size.ts";
+import { listOf } from "../../util/maps.ts";
 import type { Assembly } from "../assembly.ts";
 import {
   type ExistingLoss,
   type ExistingOutcome,
+  type ExistingSkip,
   sumOfLosses,
 } from "../outcome/existing-outcome.ts";
 import { causeOf, isLoss } from "./losses.ts";
 import type { HarmCause } from "./lost-records.ts";
 
-type Parts = Pick<Assembly, "cluster" | "final" | "reporter">;
+type Parts = Pick<Assembly, "cluster" | "final" | "recorder" | "reporter">;
 
 /** A range with one fate. Lost ones have the finding that states the loss. */
 interface Part extends ExistingLoss {
@@ -60,6 +62,7 @@ export class ExistingAccount {
     const { partitions } = this.#parts.cluster.view.existing;
     if (partitions.length === 0) return undefined;
     const losses = this.#damaged.reduce<ExistingLoss[]>(joinAlike, []);
+    const skips = partitions.flatMap((one) => this.#skipsIn(one));
     const sum = (bytesOf: (one: ExistingPartition) => number): number =>
       partitions.reduce((all, one) => all + bytesOf(one), 0);
     return {
@@ -67,7 +70,25 @@ export class ExistingAccount {
       deleted: sum(({ data, deletedBelow }) => bytesBetween(data, 0, deletedBelow)),
       ...sumOfLosses(losses),
       losses,
+      ...(skips.length > 0 && { skips }),
     };
+  }
+
+  /** A member that restarts before its group has committed is reset again, which counts once. */
+  #skipsIn({ topic, partition, data, skips }: ExistingPartition): ExistingSkip[] {
+    const { clients } = this.#parts.recorder;
+    const passed = new Map<string, OffsetRange[]>();
+    return skips.flatMap(({ consumer, ...range }) => {
+      const client = clients.find(({ name }) => name === consumer)?.group ?? consumer;
+      const earlier = listOf(passed, client);
+      const fresh = subtract([range], earlier);
+      earlier.push(range);
+      return fresh.map(({ from, to }) => ({
+        client,
+        partition: `${topic}-${partition}`,
+        bytes: bytesBetween(data, from, to),
+      }));
+    });
   }
 
   #damageIn(known: ExistingPartition): Part[] {

@@ -9,12 +9,7 @@ export function waitingFigures(
   end: Micros,
 ): Pick<Outcome, "resync" | "stuckProcedures"> {
   const load = phases.find(({ name }) => name === "chaos") ?? { from: end, to: end };
-  const hasSettled = phases.some(({ name }) => name === "final reads");
-  const resync = resyncs.slowest(
-    health.measured({ from: load.from, to: end }),
-    load.to,
-    hasSettled,
-  );
+  const resync = resyncs.slowest(health.measured({ from: load.from, to: end }), load.to);
   const stuck = stuckProcedures(procedures);
   return { ...(resync && { resync }), ...(stuck.length > 0 && { stuckProcedures: stuck }) };
 }

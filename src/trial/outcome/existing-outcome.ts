@@ -2,6 +2,7 @@
 
 import type { Micros } from "../../sim/index.ts";
 import { formatSize } from "../../util/format-size.ts";
+import { groupBy } from "../../util/group-by.ts";
 import type { HarmCause } from "../judge/lost-records.ts";
 
 /** The bytes of existing data, counted for one copy. */
@@ -20,6 +21,18 @@ export interface ExistingBytes {
 export interface ExistingOutcome extends ExistingBytes {
   /** The parts of `lost` and `unreadable`. */
   readonly losses: readonly ExistingLoss[];
+  /** Absent unless a consumer was reset past data that it had yet to read. */
+  readonly skips?: readonly ExistingSkip[];
+}
+
+/** Existing data that a consumer moved past, usually because it was deleted first. */
+export interface ExistingSkip {
+  /** The consumer's group, or else its name. */
+  readonly client: string;
+  /** Such as `orders-0`. */
+  readonly partition: string;
+  /** Its size. */
+  readonly bytes: number;
 }
 
 /** The existing data of one partition that one cause has lost or left unreadable. */
@@ -67,6 +80,24 @@ export function withLosses<Outcome extends { readonly existing?: ExistingOutcome
   if (existing === undefined) return outcome;
   const losses = existing.losses.filter(isKept);
   return { ...outcome, existing: { ...existing, ...sumOfLosses(losses), losses } };
+}
+
+export function withSkips<Outcome extends { readonly existing?: ExistingOutcome }>(
+  outcome: Outcome,
+  isKept: (skip: ExistingSkip) => boolean,
+): Outcome {
+  const { existing } = outcome;
+  if (existing?.skips === undefined) return outcome;
+  return { ...outcome, existing: { ...existing, skips: existing.skips.filter(isKept) } };
+}
+
+/** For example `billing skipped 1.5 GB of existing data`. Returns "" if nobody did. */
+export function formatSkips(existing: ExistingOutcome | undefined): string {
+  const sums = [...groupBy(existing?.skips ?? [], ({ client }) => client)].map(([client, own]) => {
+    const bytes = own.reduce((sum, skip) => sum + skip.bytes, 0);
+    return `${client} skipped ${formatSize(bytes)}`;
+  });
+  return sums.length === 0 ? "" : `${sums.join(", ")} of existing data`;
 }
 
 export function sumOfLosses(

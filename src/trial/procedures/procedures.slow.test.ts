@@ -181,7 +181,7 @@ faults: [{ kill: b2, at: 1s, for: 1s }]`);
     expect(reasonOf(restart("8s"))).toContain("the load ended before b2 was back in sync");
   });
 
-  test("exceeds any limit if the broker never catches up", () => {
+  test("exceeds only the limits that have passed if the broker does not catch up", () => {
     const result = run(`timeouts: fast
 duration: 8s
 converge: 10s
@@ -189,8 +189,7 @@ cluster: { config: { follower.replication.throttled.rate: 1, replica.fetch.max.b
 topics: [{ name: orders, config: { follower.replication.throttled.replicas: "*" } }]
 producers: [{ rate: 10, padding: 10KB }]
 faults: [{ stop: b2, at: 1s, for: 6s }]`);
-    expect(decided(result, "resync>1h").failed).toMatchObject([
-      { reason: "b2 never got back in sync after its restart" },
-    ]);
+    expect(decided(result, "resync>5s").failed[0].reason).toMatch(/^b2 took at least 1\d/);
+    expect(decided(result, "resync>1h")).toMatchObject({ exitCode: 2, failed: [] });
   });
 });
