@@ -500,6 +500,8 @@ export function addFinalReader(
   const { transfers, streams, apps, checks } = scenario;
   const transactions =
     transfers !== undefined || streams !== undefined || apps.length > 0 || parts.hasOutsiders;
+  // A fetch returns one large record, and the next waits for a fetch of the partitions that are done.
+  const hasLargeRecords = scenario.producers.some(({ throughput }) => throughput !== undefined);
   return cluster.world.addNode({
     name: "final",
     group: "client",
@@ -513,6 +515,7 @@ export function addFinalReader(
       config: {
         ...TIMEOUTS[scenario.timeouts].consumer,
         ...(transactions ? { "isolation.level": "read_committed" } : {}),
+        ...(hasLargeRecords && { "fetch.max.wait.ms": 20 }),
       },
       addresses: cluster.addresses,
       replaced,
