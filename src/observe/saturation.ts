@@ -34,15 +34,17 @@ export function saturationsOf(world: World, node: string, peer?: string): Satura
   });
 }
 
-/** Returns the times at which a node's writers, syncs or reads waited for the rate of one of its disks. */
-export function diskSaturationsOf(world: World, node: string): SaturatedSpan[] {
+/** Returns the times at which a node's work, or only its writing, waited for the rate of one of its disks. */
+export function diskSaturationsOf(world: World, node: string, ofWrites = false): SaturatedSpan[] {
   return disksOf(world, node).flatMap(({ name, volume }) =>
-    (volume.queue?.holdups.saturations(world.now) ?? []).map(({ from, to }) => ({
-      from,
-      to,
-      node,
-      port: diskName(name),
-    })),
+    (volume.queue?.[ofWrites ? "writeHoldups" : "holdups"].saturations(world.now) ?? []).map(
+      ({ from, to }) => ({
+        from,
+        to,
+        node,
+        port: diskName(name),
+      }),
+    ),
   );
 }
 

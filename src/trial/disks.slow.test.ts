@@ -108,6 +108,10 @@ describe("a disk with a size", () => {
       cluster: { config: { "follower.replication.throttled.rate": 100_000 } },
       faults: [{ "wipe-disk": "b2", at: "1s", for: "1s" }],
     },
+    {
+      admin: [{ at: "9s", reassign: "orders-0", to: [4, 2, 3], throttle: "50MB/s" }],
+      converge: "60s",
+    },
   ])("leaves a condition untested while a throttled copy goes on (%j)", (fields) => {
     const config = { "follower.replication.throttled.replicas": "*" };
     const result = run({
@@ -158,6 +162,22 @@ describe("a disk with a rate", () => {
       description: `${node}'s disk was saturated`,
       faults: [{ index: 0 }],
     });
+  });
+
+  it.each(["brokers", "b2"])("is not blamed for the wait for a copy if it limits %s", (node) => {
+    const result = run({
+      mode: "kraft",
+      timeouts: "default",
+      duration: "40s",
+      topics: [{ name: "orders", replicas: [[1, 2, 3]], size: "400MB" }],
+      producers: [{ rate: 5 }],
+      capacity: { [node]: { disk: { rate: "10MB/s", cache: "20MB" } } },
+      faults: [{ "wipe-disk": "b2", at: "2s", for: "2s" }],
+    });
+    const [longest] = result.outcome.outages
+      .flatMap(({ spans }) => spans)
+      .sort((a, b) => b.to - b.from - (a.to - a.from));
+    expect(longest.description).toContain("b2 to catch up outside the ISR");
   });
 
   it("limits the load to its rate", () => {

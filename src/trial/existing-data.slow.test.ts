@@ -242,6 +242,20 @@ describe("a loss of existing data", () => {
     },
   );
 
+  it.each([
+    ["zookeeper", [[1]], "b1"],
+    ["kraft", [[1]], "b1"],
+    ["kraft", [[1, 2, 3]], "brokers"],
+  ])("keeps its cause if the topic is deleted later (%s, %j)", (mode, replicas, wiped) => {
+    const topic = { replicationFactor: replicas[0].length, replicas };
+    const faults = [{ "wipe-disk": wiped, at: "1s", for: "500ms" }];
+    const lossesWith = (admin) => {
+      const { status, outcome } = trialOf(topic, { mode, faults, admin, duration: "8s" }).run();
+      return [status, outcome.existing.losses.map(({ bytes, cause }) => [bytes, cause.name])];
+    };
+    expect(lossesWith([{ at: "7s", "delete-topic": "orders" }])).toEqual(lossesWith([]));
+  });
+
   it("is a violation if nothing that Kafka documents explains it", () => {
     const trial = trialOf(
       { replicationFactor: 1, replicas: [[1]] },

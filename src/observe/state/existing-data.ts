@@ -30,7 +30,8 @@ export class ExistingPartition {
   readonly data: ExistingData;
   /** Retention, DeleteRecords or the deletion of the topic has removed the data below this offset from a leader. */
   deletedBelow = 0;
-  /** By broker: the same for its replica. Each replica applies retention by itself. */
+  topicDeletedAt: Micros | undefined;
+  /** By broker: the offset below which its replica has deleted the data. Each replica applies retention by itself. */
   readonly deletedOn = new Map<number, number>();
   readonly leaders = new Set<number>();
   /** The data that consumers had yet to read when they were reset past it. */
@@ -57,7 +58,8 @@ export class ExistingPartition {
     return Math.max(this.deletedBelow, ...ends);
   }
 
-  deleteTopic(): void {
+  deleteTopic(at: Micros): void {
+    this.topicDeletedAt ??= at;
     this.deletedBelow = this.#lostFrom;
   }
 
@@ -149,8 +151,8 @@ export class ExistingDataView {
     observers.on("ConsumerReset", (o) => {
       if (o.from >= 0) this.of(o)?.skip(o.consumer, o.from, o.to);
     });
-    observers.on("TopicDeletionStarted", ({ topic }) => {
-      for (const known of this.#topics.get(topic) ?? []) known?.deleteTopic();
+    observers.on("TopicDeletionStarted", ({ topic }, _node, at) => {
+      for (const known of this.#topics.get(topic) ?? []) known?.deleteTopic(at);
     });
   }
 }

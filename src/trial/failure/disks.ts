@@ -16,12 +16,14 @@ export function exceededDisk(percent: number, [fullest]: readonly DiskUse[] = []
   return isExceeded ? formatDiskUse(fullest) : null;
 }
 
-/** True if the trial has ended before a broker had all its replicas, so that its disk could go on filling. */
+/** True if the load ended before a broker had all its replicas, whose disk would have had more to hold. */
 export function hasUnfinishedCopy({
   outcome,
   actions,
-}: Pick<TrialResult, "outcome" | "actions">): boolean {
-  return outcome.resync?.state === "unknown" || actions.some(({ moves }) => moves?.unfinished);
+  clientWork,
+}: Pick<TrialResult, "outcome" | "actions" | "clientWork">): boolean {
+  const isMoving = actions.some(({ moves, to }) => moves && (to ?? Infinity) > clientWork.loadEnd);
+  return isMoving || outcome.resync?.afterLoad !== undefined;
 }
 
 /** The share is rounded up, so that it never seems to be within a limit that it exceeds. */

@@ -192,8 +192,8 @@ function unmeasuredDisks(trial: Trial): Lack | null {
   if (outcome.disks !== undefined) {
     if (!hasUnfinishedCopy(trial)) return null;
     return {
-      reason: "the trial ended while a broker had replicas left to copy",
-      remedy: "Raise duration or converge, so that the copy ends",
+      reason: "the load ended while a broker had replicas left to copy",
+      remedy: "Raise duration, so that the copy ends during the load",
       ...(scenario.nemesis && { isOnceEnough: true }),
     };
   }

@@ -130,7 +130,8 @@ export class ExistingAccount {
   /** Divides a lost range where the committed log was divided, because each part may have its own cause. */
   #lostParts(known: ExistingPartition, { from, to }: OffsetRange, leader: number): Part[] {
     const { invariants, waivers, world } = this.#parts.cluster;
-    const { topic, partition, data } = known;
+    // A deletion ends the waivers of its topic, so an earlier loss is judged as of then.
+    const { topic, partition, data, topicDeletedAt: judgedAt = world.now } = known;
     const losses = invariants?.shadow.partition(topic, partition).losses ?? [];
     const ranges = losses.flatMap(({ batches, at }) =>
       batches.filter(({ existing }) => existing).map((batch) => ({ ...rangeOf(batch), at })),
@@ -139,13 +140,13 @@ export class ExistingAccount {
     const starts = [...new Set([from, ...inside])].sort((a, b) => a - b);
     return starts.map((start, i): Part => {
       const end = starts[i + 1] ?? to;
-      const at = ranges.findLast((one) => one.from <= start && start < one.to)?.at ?? world.now;
+      const at = ranges.findLast((one) => one.from <= start && start < one.to)?.at ?? judgedAt;
       const size = formatSize(bytesBetween(data, start, end));
       const finding: Finding = {
         check: "NoAcknowledgedWriteLost",
         description: catalogueEntry("NoAcknowledgedWriteLost")?.description ?? "",
         observed: `${size} of existing data, at offsets ${start} to ${end - 1} of ${topic}-${partition}, is not in the final log`,
-        ...{ at: world.now, topic, partition, offset: start, writtenIn: 0, brokers: [leader] },
+        ...{ at: judgedAt, topic, partition, offset: start, writtenIn: 0, brokers: [leader] },
         excusedAs: "unseen",
       };
       const waiver = waivers?.outside(finding) ?? null;

@@ -18,12 +18,13 @@ export function limitedDisk(
   { watch, faults }: { readonly watch: ClusterWatch; readonly faults: readonly AppliedFault[] },
   node: string,
   span: Span,
+  ofWrites: boolean,
 ): RootCause | null {
   const { traffic } = watch;
   const full = traffic.fullDisks.at(node, span.to);
   if (full !== undefined)
     return { kind: "machine", nodes: [node], description: `${node}'s ${full.disk} was full` };
-  const saturations = traffic.diskSaturationsOf(node);
+  const saturations = traffic.diskSaturationsOf(node, ofWrites);
   if (saturations.length === 0) return null;
   const main =
     mainSaturation(saturations, span, MOST) ??

@@ -82,6 +82,7 @@ export class PastState {
   /** The time that is being explained. It decides whether a fault is described as over. */
   readonly #now: Micros;
   #ignoresSlight: boolean | undefined;
+  #ignoresOldReads = false;
   #quorum: RootCause | null | undefined;
   /** One chain asks about the same nodes and connections many times. */
   readonly #roots = new Map<string, RootCause | null>();
@@ -110,6 +111,14 @@ export class PastState {
   during(from: Micros, to = this.at): PastState {
     const state = new PastState(this.recorded, to, from + NOTICED_WITHIN, this.#now);
     state.#ignoresSlight = this.#hasSevereFault();
+    state.#ignoresOldReads = this.#ignoresOldReads;
+    return state;
+  }
+
+  /** Like `during`, for work that reads only from the page cache, so a disk that others read from is no cause. */
+  withoutOldReads(from: Micros): PastState {
+    const state = this.during(from);
+    state.#ignoresOldReads = true;
     return state;
   }
 
@@ -221,7 +230,7 @@ export class PastState {
     return joinRoots([
       (stop?.endedAt ?? 0) >= this.span.from ? stop : null,
       this.#shutdownForAddress(node),
-      limitedDisk(this.recorded, node, this.span),
+      limitedDisk(this.recorded, node, this.span, this.#ignoresOldReads),
       ...own.map((fault) => this.#rootOf(fault, [node])),
     ]);
   }

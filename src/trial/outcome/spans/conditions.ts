@@ -65,8 +65,16 @@ export function sessionSetting(now: Instant): string {
   return usesZooKeeper(now) ? "zookeeper.session.timeout.ms" : "broker.session.timeout.ms";
 }
 
-/** A disk's fault counts only if a sync was seen to wait. */
 export function machineTroubleOf(now: Instant, node: string): string | null {
+  const [saturated] = now.during(now.watch.traffic.diskSaturationsOf(node));
+  return (
+    machineFaultOf(now, node) ??
+    (saturated === undefined ? null : `has a saturated ${saturated.port.replace(`${node}'s `, "")}`)
+  );
+}
+
+/** A disk's fault counts only if a sync was seen to wait. */
+export function machineFaultOf(now: Instant, node: string): string | null {
   const { watch, period } = now;
   const isFelt = (fault: AppliedFault): boolean =>
     slowsSyncs(effectsOf(fault))
@@ -76,11 +84,7 @@ export function machineTroubleOf(now: Instant, node: string): string | null {
     (fault) =>
       fault.targets.includes(node) && !isSlight(fault) && isFelt(fault) && now.mayBlame(fault),
   );
-  const [saturated] = now.during(watch.traffic.diskSaturationsOf(node));
-  return (
-    firstOf(own, ({ kind }) => KINDS[kind].obstacle?.condition ?? null) ??
-    (saturated === undefined ? null : `has a saturated ${saturated.port.replace(`${node}'s `, "")}`)
-  );
+  return firstOf(own, ({ kind }) => KINDS[kind].obstacle?.condition ?? null);
 }
 
 /** For example `b1's outbound network is saturated`. Null unless that holds up the node's messages with a peer. */

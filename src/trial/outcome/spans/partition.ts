@@ -16,6 +16,7 @@ import {
   formatNodes,
   fullDiskOf,
   linkTroubleOf,
+  machineFaultOf,
   machineTroubleOf,
   saturationOf,
   sessionSetting,
@@ -277,11 +278,17 @@ export class PartitionAt {
       );
     const unready = this.#syncing(LEADING) ?? this.#unawareOfEpoch(awaited);
     if (unready !== null) return unready;
+    const copying = behind.filter((broker) =>
+      now.cause?.waits?.some(({ on, nodes }) => on === "catch-up" && nodes.includes(broker)),
+    );
+    // A copy saturates the disks, which is not what holds up records that the whole ISR already has.
+    const machineOf =
+      lagging.length === 0 && copying.length > 0 ? machineFaultOf : machineTroubleOf;
     const troubleOf = (broker: string): string | null =>
       linkTroubleOf(now, broker, leader) ??
       throttleOf(now, broker, this.name) ??
       syncOf(now, broker, ["follow", "roll"], this.name) ??
-      machineTroubleOf(now, broker);
+      machineOf(now, broker);
     const troubled = withCondition(awaited, troubleOf);
     if (troubled !== null)
       return this.#untilRemoved(
@@ -297,7 +304,7 @@ export class PartitionAt {
     if (delayed !== null) return { ...this.#waitsFor(delayed), state: "follower-backoff" };
     const saturated = this.saturated(leader, awaited.length > 0 ? awaited : behind);
     if (saturated !== null) return saturated;
-    const own = this.troubledLeader();
+    const own = this.troubledLeader(machineOf);
     if (own !== null) return own;
     if (lagging.length > 0)
       return this.#untilRemoved(
@@ -313,9 +320,6 @@ export class PartitionAt {
       (broker) => stopOf(now, broker) ?? troubleOf(broker),
     );
     if (outside !== null) return this.#waitsFor(outside);
-    const copying = behind.filter((broker) =>
-      now.cause?.waits?.some(({ on, nodes }) => on === "catch-up" && nodes.includes(broker)),
-    );
     if (copying.length > 0)
       return this.#waitsFor(`${formatNodes(copying)} to catch up outside the ISR (${LAG_TIME})`);
     return followers.length === 0 ? null : this.#waitsFor("a follower's next fetch");
@@ -338,12 +342,12 @@ export class PartitionAt {
   }
 
   /** Returns what is wrong with the machine of a leader that is running. */
-  troubledLeader(): Blockage | null {
+  troubledLeader(machineOf: typeof machineTroubleOf = machineTroubleOf): Blockage | null {
     const { leader } = this;
     if (leader === null || stopOf(this.#now, leader) !== null) return null;
     const trouble = isClosingForFault(this.#now.evidence, leader, this.#now.at)
       ? "is shutting down"
-      : machineTroubleOf(this.#now, leader);
+      : machineOf(this.#now, leader);
     return trouble === null ? null : this.blocked("no-response", `${this.#title} ${trouble}`);
   }
 

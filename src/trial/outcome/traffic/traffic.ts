@@ -138,8 +138,8 @@ export class Traffic {
   }
 
   /** Returns the times at which a node's work waited for the rate of one of its disks. */
-  diskSaturationsOf(node: string): SaturatedSpan[] {
-    return diskSaturationsOf(this.#world, node);
+  diskSaturationsOf(node: string, ofWrites = false): SaturatedSpan[] {
+    return diskSaturationsOf(this.#world, node, ofWrites);
   }
 
   diskFigures(): { disks?: DiskUse[]; saturatedDisks?: SaturatedDisk[] } {

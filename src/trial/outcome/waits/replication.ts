@@ -46,10 +46,10 @@ export function uncommitted(state: PastState, partition: string): WaitChain | nu
   if (stall === undefined || current?.leader !== stall.leader) return null;
   if (stall.awaitsMinBytes) return heldFetches(stall.behind.map(brokerName));
   const leader = brokerName(current.leader);
-  const since = state.during(stall.since);
   const inSync = current.isr.filter((id) => id !== current.leader);
   const outside = stall.behind.filter((id) => !inSync.includes(id));
   const lagging = inSync.filter((id) => stall.behind.includes(id));
+  const since = lagging.length > 0 ? state.during(stall.since) : state.withoutOldReads(stall.since);
   const isr = `the ISR${ofInternal(partition)}`;
   const awaited = (ids: readonly number[]): WaitChain | null => {
     const { nodes, root } = hinderedFollowers(since, partition, ids);
@@ -83,7 +83,10 @@ export function uncommitted(state: PastState, partition: string): WaitChain | nu
       yield { waits: [step], root: controlFault(since, leader) };
     }
     // The high watermark also waits for a replica outside the ISR that was recently caught up.
-    const { nodes, root } = hinderedFollowers(since, partition, lagging.length > 0 ? [] : outside);
+    const copy = state.during(stall.since);
+    const copying = hinderedFollowers(copy, partition, lagging.length > 0 ? [] : outside);
+    const { nodes } = copying;
+    const root = copying.root ?? (nodes.length > 0 ? copy.nodeFault(leader) : null);
     const description = `waited for ${nodes.join(", ")} to catch up outside ${isr} (replica.lag.time.max.ms)`;
     if (root !== null) yield { root, waits: [wait("catch-up", nodes, description)] };
     if (stall?.isFirstOfTerm) {
