@@ -49,7 +49,8 @@ export function uncommitted(state: PastState, partition: string): WaitChain | nu
   const inSync = current.isr.filter((id) => id !== current.leader);
   const outside = stall.behind.filter((id) => !inSync.includes(id));
   const lagging = inSync.filter((id) => stall.behind.includes(id));
-  const since = lagging.length > 0 ? state.during(stall.since) : state.withoutOldReads(stall.since);
+  const copy = state.during(stall.since);
+  const since = lagging.length > 0 ? copy : state.withoutOldReads(stall.since);
   const isr = `the ISR${ofInternal(partition)}`;
   const awaited = (ids: readonly number[]): WaitChain | null => {
     const { nodes, root } = hinderedFollowers(since, partition, ids);
@@ -83,7 +84,6 @@ export function uncommitted(state: PastState, partition: string): WaitChain | nu
       yield { waits: [step], root: controlFault(since, leader) };
     }
     // The high watermark also waits for a replica outside the ISR that was recently caught up.
-    const copy = state.during(stall.since);
     const copying = hinderedFollowers(copy, partition, lagging.length > 0 ? [] : outside);
     const { nodes } = copying;
     const root = copying.root ?? (nodes.length > 0 ? copy.nodeFault(leader) : null);
