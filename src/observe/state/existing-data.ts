@@ -28,10 +28,16 @@ export class ExistingPartition {
   readonly topic: string;
   readonly partition: number;
   readonly data: ExistingData;
-  /** Retention, DeleteRecords or the deletion of the topic has removed the data below this offset from a leader. */
+  /**
+   * Retention, DeleteRecords or the deletion of the topic has removed the data below this offset from a
+   * leader.
+   */
   deletedBelow = 0;
   topicDeletedAt: Micros | undefined;
-  /** By broker: the offset below which its replica has deleted the data. Each replica applies retention by itself. */
+  /**
+   * By broker: the offset below which its replica has deleted the data. Each replica applies retention by
+   * itself.
+   */
   readonly deletedOn = new Map<number, number>();
   readonly leaders = new Set<number>();
   /** The data that consumers had yet to read when they were reset past it. */
