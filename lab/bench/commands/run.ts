@@ -40,7 +40,8 @@ import input from "./SIZE.property.json";
 test("no write is lost", () => {
   const parts = { cluster: clusters(input.cluster), settings: settings({ acks: "all", "min.insync.replicas": 2 }) };
   const predicate = (result) => assertChecksHeld(result, "NoAcknowledgedWriteLost");
-  assertProperty(trialProperty(parts, predicate, { allowKnownBugs: true }), { seed: 1, numRuns: input.numRuns });
+  const property = trialProperty(parts, predicate, { allowKnownBugs: true });
+  assertProperty(property, { seed: 1, numRuns: input.numRuns });
 }, 3_600_000);
 `;
 
