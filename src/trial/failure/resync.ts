@@ -18,5 +18,5 @@ export function formatResync({ broker, time, state, brokers, afterLoad }: Resync
   if (state === "unknown") return `${broker} not yet in sync ${briefly(time)} after its restart`;
   const slowest = brokers > 1 ? ` (slowest of ${brokers})` : "";
   const caveat = afterLoad === broker && time >= LONG_COPY ? ", once the load had ended" : "";
-  return `${broker} in sync ${briefly(time)} after its restart${slowest}${caveat}`;
+  return `${broker} in sync after ${briefly(time)}${slowest}${caveat}`;
 }
