@@ -43,11 +43,11 @@ export function focusedLoadOf(trial: Trial, result: TrialResult, harm: Sought): 
   return { partitions: [...partitions], producers: withSends(whole, kept).scenario.producers };
 }
 
-function placesOf(harm: Sought, result: TrialResult): Place[] {
-  const { kind, partition } = harm;
-  if (harm.kind === "outage") return partition === null ? [] : [{ partition, until: harm.to }];
-  if (kind !== "loss" && kind !== "duplicate" && kind !== "reorder") return [];
-  return harmFindings(kind, result).flatMap(({ records }) =>
+function placesOf(sought: Sought, result: TrialResult): Place[] {
+  const { partition } = sought;
+  if (sought.kind === "outage") return partition === null ? [] : [{ partition, until: sought.to }];
+  if (sought.kind !== "loss" && sought.kind !== "duplicate" && sought.kind !== "reorder") return [];
+  return harmFindings(sought.kind, result).flatMap(({ records }) =>
     records ? { partition: records.partition, until: records.acknowledged?.[1] ?? Infinity } : [],
   );
 }
