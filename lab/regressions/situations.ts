@@ -300,7 +300,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
         o.transactions.some(({ state }) => state.startsWith("Prepare")),
       ),
   },
-  "coordinator-reelected-without-load": { seed: "84217533", detect: reelectedWithoutLoad },
+  "coordinator-reelected-without-load": { seed: "2", detect: reelectedWithoutLoad },
   "rewind-during-offset-fetch": { seed: "84219776", detect: rewindOverridesCommit },
   "removed-leader-restarts": { seed: "2", detect: removedLeaderRestarts },
   "voter-added-again": { seed: "2", isIdle: true },
