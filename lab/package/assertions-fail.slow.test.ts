@@ -28,8 +28,8 @@ faults: [{ stop: c1, at: 2s, for: 2s }, { clock-jump: brokers, by: 2m, at: 3s }]
   {
     fails: "an offset is looked up in the last segment that starts at or below it",
     file: "log/log.ts",
-    right: "(this.#segments[index] as LogSegment).baseOffset > offset",
-    wrong: "this.#segments[index].baseOffset >= offset",
+    right: "offset < this.#active.baseOffset",
+    wrong: "false",
   },
   {
     fails: "exactly the ISR members start a leader epoch as caught up",
