@@ -111,12 +111,12 @@ class Reader {
 /** The gate ends a long guide before the first command that has these words. */
 const LEFT_TO_SOAK: { readonly [guide: string]: string } = {
   "auditing-a-cluster.md": "audit deploy --seeds",
-  "changing-replication.md": "trial campaign",
+  "changing-replication.md": "--faults 2",
   "checking-a-claim.md": "--faults 2",
   "rehearsing-a-migration.md": "migration-revert",
   "rehearsing-a-rack-failure.md": "trial campaign",
-  "testing-a-change-to-kafka.md": "--assertions",
-  "testing-a-service.md": "trial run .",
+  "testing-a-change-to-kafka.md": "trial replay",
+  "testing-a-service.md": "trial campaign",
 };
 
 /** Real Kafka also runs on warm JVMs. A trial has other times there, so only its exit code is compared. */

@@ -18,7 +18,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { NODE_BINARIES } from "../lab/platforms/node-binaries.ts";
-import { sized } from "../src/util/testing/samples.ts";
+import { sized, subset } from "../src/util/testing/samples.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 /** Root ignores permissions, so it runs the package as the user `nobody`. */
@@ -77,47 +77,50 @@ afterAll(() => {
   rmSync(scratch, { recursive: true });
 });
 
-describe.each(NODE_BINARIES)("a read-only install on %s", (binary) => {
-  beforeAll(() => {
-    rmSync(node, { force: true });
-    copyFileSync(binary, node);
-    chmodSync(node, 0o755);
-  });
-
-  test("runs the README's scenario with an unwritable home", () => {
-    expect(trial(readOnlyHome, command)).toContain(shownOutput);
-    expect(readdirSync(readOnlyHome)).toEqual([]);
-  });
-
-  test("runs a trial alike with an unwritable home, and with a cold and a warm cache", () => {
-    const brief = "run healthy --seed 1 --set duration=1s --set load=0.1";
-    const output = trial(readOnlyHome, brief);
-    expect(trial(home, brief)).toBe(output);
-    const recorded = codeCaches();
-    expect(recorded).toContainEqual(expect.stringMatching(/^run-/));
-    expect(trial(home, brief)).toBe(output);
-    expect(codeCaches()).toEqual(recorded);
-  });
-
-  // In CI, the first is the newest release of Node, and the second is the oldest.
-  if (NODE_BINARIES.indexOf(binary) < sized(1, 2))
-    test("runs the README's property", () => {
-      expect(runProperty(home)).toMatch(/Tests +1 passed \(1\)/);
-      expect(codeCaches()).toContainEqual(expect.stringMatching(/^fast-check-\w+-warm /));
+// In CI, the first is the newest release of Node, and the second is the oldest.
+describe.each(subset(NODE_BINARIES, (_, index) => index < 2))(
+  "a read-only install on %s",
+  (binary) => {
+    beforeAll(() => {
+      rmSync(node, { force: true });
+      copyFileSync(binary, node);
+      chmodSync(node, 0o755);
     });
 
-  test("imports the library with an unwritable home, and with a cold and a warm cache", () => {
-    const script = 'import { runTrial } from "kafka-trial"; console.log(typeof runTrial);';
-    for (const folder of [readOnlyHome, home, home])
-      expect(run(folder, "--input-type=module", "-e", script)).toBe("function\n");
-  });
+    test("runs the README's scenario with an unwritable home", () => {
+      expect(trial(readOnlyHome, command)).toContain(shownOutput);
+      expect(readdirSync(readOnlyHome)).toEqual([]);
+    });
 
-  test("reuses the caches of a campaign and its worker", () => {
-    const campaign = "campaign healthy --seeds 1..2 --workers 1 --set duration=1s --json";
-    trial(home, campaign);
-    const recorded = codeCaches();
-    expect(recorded).toContainEqual(expect.stringMatching(/^worker-/));
-    expect(JSON.parse(trial(home, campaign))).toMatchObject({ held: 2 });
-    expect(codeCaches()).toEqual(recorded);
-  });
-});
+    test("runs a trial alike with an unwritable home, and with a cold and a warm cache", () => {
+      const brief = "run healthy --seed 1 --set duration=1s --set load=0.1";
+      const output = trial(readOnlyHome, brief);
+      expect(trial(home, brief)).toBe(output);
+      const recorded = codeCaches();
+      expect(recorded).toContainEqual(expect.stringMatching(/^run-/));
+      expect(trial(home, brief)).toBe(output);
+      expect(codeCaches()).toEqual(recorded);
+    });
+
+    if (NODE_BINARIES.indexOf(binary) < sized(1, 2))
+      test("runs the README's property", () => {
+        expect(runProperty(home)).toMatch(/Tests +1 passed \(1\)/);
+        expect(codeCaches()).toContainEqual(expect.stringMatching(/^fast-check-\w+-warm /));
+      });
+
+    test("imports the library with an unwritable home, and with a cold and a warm cache", () => {
+      const script = 'import { runTrial } from "kafka-trial"; console.log(typeof runTrial);';
+      for (const folder of [readOnlyHome, home, home])
+        expect(run(folder, "--input-type=module", "-e", script)).toBe("function\n");
+    });
+
+    test("reuses the caches of a campaign and its worker", () => {
+      const campaign = "campaign healthy --seeds 1..2 --workers 1 --set duration=1s --json";
+      trial(home, campaign);
+      const recorded = codeCaches();
+      expect(recorded).toContainEqual(expect.stringMatching(/^worker-/));
+      expect(JSON.parse(trial(home, campaign))).toMatchObject({ held: 2 });
+      expect(codeCaches()).toEqual(recorded);
+    });
+  },
+);

@@ -24,7 +24,7 @@ export interface StoredTrial {
 }
 
 const SWARM_SEEDS = 100;
-const SAMPLED_SEEDS = 20;
+const SAMPLED_SEEDS = 10;
 const TIMEOUT_MS = 1_200_000;
 
 function coreTrials(checkout: string): StoredTrial[] {

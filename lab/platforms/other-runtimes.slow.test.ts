@@ -51,7 +51,7 @@ for (let index = 0; index < ${AWKWARD.length}; index++) {
 }`;
 const VARIANT_CAMPAIGN =
   "campaign healthy --set duration=1s --seeds 1..2 --workers 2 --variant ./workers.ts";
-const VARIANT_SEARCH = "explore --variant ./workers.ts --faults 1 --only kill";
+const VARIANT_SEARCH = `explore --variant ./workers.ts ${sized("--faults 0", "--faults 1 --only kill")}`;
 
 const scratch = mkdtempSync(join(tmpdir(), "trial-windows-"));
 const [linux, windows] = ["on linux", "on windows"].map((name) => join(scratch, name));
@@ -189,14 +189,15 @@ describe.runIf(WINDOWS_NODE && has("wine"))("under Wine", () => {
 
   test("the README's property runs the same trials", () => {
     const [, property] = /```ts\n([^`]*trialProperty[^`]*)```/.exec(README);
+    const runs = sized(2, 4);
     // Wine 8 cannot load Vitest's compiler.
     const script = property
       .replace('import { test } from "vitest";', "const test = (_name, body) => body();")
       .replace("assertChecksHeld(result", "console.log(result.fingerprint) ?? $&")
-      .replace(/numRuns: \d+/, "numRuns: 4");
+      .replace(/numRuns: \d+/, `numRuns: ${runs}`);
     write("property.js", script);
     const [expected, actual] = [onLinux("node property.js"), onWindows("node property.js")];
-    expect(expected.out.match(/^[0-9a-f]{16}$/gm)).toHaveLength(4);
+    expect(expected.out.match(/^[0-9a-f]{16}$/gm)).toHaveLength(runs);
     expect(actual).toEqual(expected);
   });
 

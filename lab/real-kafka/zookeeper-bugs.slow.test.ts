@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { findBug } from "../../src/checks/bugs/catalog.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 
 const TRIAL = join(import.meta.dirname, "../../bin/trial.js");
 const cwd = mkdtempSync(join(tmpdir(), "zookeeper-bugs-"));
@@ -30,15 +31,17 @@ function run(name, release) {
 describe.skipIf(lacksTool)("real ZooKeeper", { timeout: 600_000 }, () => {
   test.each([
     ["3.8.4", "empty-zookeeper-log", false],
-    ["3.8.4", "zookeeper-kept-uncommitted", false],
     ["3.8.4", "zookeeper-log-gap", false],
-    ["3.8.4", "zookeeper-snapshot-overwritten", true],
-    ["3.8.4", "zookeeper-stale-log-sent", false],
-    ["3.8.4", "zookeeper-truncation-interrupted", false],
-    ["3.8.4", "zookeeper-unsynced-roll", false],
-    ["3.9.3", "zookeeper-log-header-lost", false],
     ["3.9.3", "zookeeper-open-log-deleted", true],
-    ["3.8.4", "zookeeper-unsynced-tail", false],
+    ...soakOnly(
+      ["3.8.4", "zookeeper-kept-uncommitted", false],
+      ["3.8.4", "zookeeper-snapshot-overwritten", true],
+      ["3.8.4", "zookeeper-stale-log-sent", false],
+      ["3.8.4", "zookeeper-truncation-interrupted", false],
+      ["3.8.4", "zookeeper-unsynced-roll", false],
+      ["3.9.3", "zookeeper-log-header-lost", false],
+      ["3.8.4", "zookeeper-unsynced-tail", false],
+    ),
   ])("%s shows %s", (release, name, losesWrites) => {
     const { status, violations, outside, znodes } = run(name, release);
     expect([status, violations]).toEqual(["known-bug", []]);
@@ -54,7 +57,7 @@ describe.skipIf(lacksTool)("real ZooKeeper", { timeout: 600_000 }, () => {
 
   test.each([
     ["zookeeper-epoch-before-log", "ZabLeaderLogCompleteness"],
-    ["zookeeper-diff-not-applied", "ZabCommittedLogDurability"],
+    ...soakOnly(["zookeeper-diff-not-applied", "ZabCommittedLogDurability"]),
   ])("%s violates %s on 3.8.4, and nothing on 3.9.3", (name, check) => {
     expect(run(name, "3.8.4").violations[0]?.check).toBe(check);
     expect(run(name, "3.9.3").status).toBe("passed");

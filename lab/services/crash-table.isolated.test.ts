@@ -83,7 +83,12 @@ describe("a consumer that stores no input's ID", () => {
     ["loses an update", `await commit(); ${set(1)}; await take()`, {}, "violated"],
     ["is hit after its work", ONCE, {}, "passed"],
     ["stores a constant", `${set(1)}; await commit()`, {}, "inconclusive"],
-    ["has its total ignored", ONCE, { compare: { ignore: ["stock"] } }, "inconclusive"],
+    ...soakOnly([
+      "has its total ignored",
+      ONCE,
+      { compare: { ignore: ["stock"] } },
+      "inconclusive",
+    ]),
     ["is not compared", ONCE, { compare: false }, "inconclusive"],
     ["has no fault", ONCE, { faults: [] }, "inconclusive"],
     ...soakOnly(["stores the time", `${set("new Date()")}; await commit()`, {}, "inconclusive"]),
@@ -141,8 +146,10 @@ describe("the moment of a crash", () => {
 
   describe.each([
     ["write-insert-seen", 'db.collection("seen").insertOne({ id })'],
-    ["call-post-http-bank-pay", 'fetch("http://bank/pay", { method: "POST", body: id })'],
-    ["send-done", "send(id)"],
+    ...soakOnly(
+      ["call-post-http-bank-pay", 'fetch("http://bank/pay", { method: "POST", body: id })'],
+      ["send-done", "send(id)"],
+    ),
   ])("a kill before %s", (name, step) => {
     test.each([
       ["violated", `commit(); await ${step}`],
@@ -205,12 +212,14 @@ describe("the comparison with a twin", () => {
 
   test.each([
     ["inconclusive", "await send({ id, amount: Math.random() })"],
-    ["inconclusive", `await send({ id, text: "You owe " + (${CLOCK}) + " cents" })`],
-    ["inconclusive", update("{ $inc: { owed: Math.random() } }")],
-    ["inconclusive", "await send({ id, fee: Date.now() % 1000 })"],
-    ["inconclusive", "await send({ id, prize: 'abcdefgh'[Math.floor(Math.random() * 8)] })"],
-    ["passed", "await send({ id, process: (globalThis.own ??= crypto.randomUUID()) })"],
-    ["inconclusive", "await send({ id, cents: 1.5e9 + Math.floor(Math.random() * 1e9) })"],
+    ...soakOnly(
+      ["inconclusive", `await send({ id, text: "You owe " + (${CLOCK}) + " cents" })`],
+      ["inconclusive", update("{ $inc: { owed: Math.random() } }")],
+      ["inconclusive", "await send({ id, fee: Date.now() % 1000 })"],
+      ["inconclusive", "await send({ id, prize: 'abcdefgh'[Math.floor(Math.random() * 8)] })"],
+      ["passed", "await send({ id, process: (globalThis.own ??= crypto.randomUUID()) })"],
+      ["inconclusive", "await send({ id, cents: 1.5e9 + Math.floor(Math.random() * 1e9) })"],
+    ),
     [
       "passed",
       "const from = Date.now(); await new Promise((done) => setTimeout(done, Math.random() * 90)); await send({ id, took: Date.now() - from })",
@@ -250,7 +259,7 @@ describe("the comparison with a twin", () => {
 
   test.each([
     ["violated", "owed = bills.owed + excluded.owed"],
-    ["violated", "due = bills.due + interval '30 days'"],
+    ...soakOnly(["violated", "due = bills.due + interval '30 days'"]),
     ["passed", "owed = excluded.owed, due = now()"],
     ["inconclusive", "due = greatest(bills.due, now()) + interval '1 hour'"],
     ...soakOnly(["passed", "owed = bills.owed + excluded.owed where false"]),
@@ -419,7 +428,7 @@ describe("the comparison with a twin", () => {
 
   test.each([
     ["passed", onRepeat('{ note: "again", repeats: 1 }')],
-    ["passed", "await send({ id, ...(isRepeat && { isRepeat }) })"],
+    ...soakOnly(["passed", "await send({ id, ...(isRepeat && { isRepeat }) })"]),
     ["violated", onRepeat("{ refund: -60 }")],
     [
       "violated",
@@ -545,7 +554,7 @@ describe.each(REDIS_ENGINES)("%s Redis", (engine) => {
       (row) => `{ const key = "${row[0]}:" + ${suffix}; await redis.${row[column]} }`,
     ).join(";");
 
-  test.each(["'all'", "id"])(
+  test.each(["id", ...soakOnly("'all'")])(
     "a repeated write to any type is found in the key for %s",
     (suffix) => {
       const { violations } = compare(workOf(2, suffix));
@@ -557,8 +566,10 @@ describe.each(REDIS_ENGINES)("%s Redis", (engine) => {
 
   test.each([
     ["violated", 'await redis.incrby("total", Math.ceil(Math.random() * 999))'],
-    ["violated", 'await redis.hincrby("bill:" + id, "owed", Date.now() % 86400000)'],
-    ["violated", 'await redis.set("charge:" + Date.now(), 5)'],
+    ...soakOnly(
+      ["violated", 'await redis.hincrby("bill:" + id, "owed", Date.now() % 86400000)'],
+      ["violated", 'await redis.set("charge:" + Date.now(), 5)'],
+    ),
     ["inconclusive", 'await redis.set("total", +(await redis.get("total")) + Math.random())'],
     ["passed", 'await redis.set("price:" + id, Math.random())'],
   ])("is %s if a repeat runs %s", (status, work) => {

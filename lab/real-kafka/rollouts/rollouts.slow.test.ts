@@ -78,12 +78,13 @@ describe.skipIf(lacksTool)("real Kafka", { timeout: 1_500_000 }, () => {
     expect([status, roots]).toEqual(["passed", ["the rollout shut down b2"]]);
   });
 
-  test.each(["migration", "migration-revert", "empty-migration-znode", "quotas-and-acls.yaml"])(
-    "passes %s",
-    (name) => {
-      expect(run(name).status).toBe("passed");
-    },
-  );
+  test.each([
+    "migration-revert",
+    "quotas-and-acls.yaml",
+    ...soakOnly("migration", "empty-migration-znode"),
+  ])("passes %s", (name) => {
+    expect(run(name).status).toBe("passed");
+  });
 
   test.each([
     ["edited-znode.yaml", ["DualWriteKeepsUp", "MigrationKeepsMetadata"]],
@@ -95,8 +96,10 @@ describe.skipIf(lacksTool)("real Kafka", { timeout: 1_500_000 }, () => {
 
   test.each([
     ["{ retire: controllers }", "Convergence"],
-    ["{ roll: controllers, mode: kraft }, { until: finalized }", "RolloutCompletes"],
-    ["{ roll: brokers, mode: kraft }, { retire: zookeeper }, { wait: 8s }", "DualWriteKeepsUp"],
+    ...soakOnly(
+      ["{ roll: controllers, mode: kraft }, { until: finalized }", "RolloutCompletes"],
+      ["{ roll: brokers, mode: kraft }, { retire: zookeeper }, { wait: 8s }", "DualWriteKeepsUp"],
+    ),
   ])("does not pass a migration that ends with %s", (steps, check) => {
     const file = join(cwd, "unfinished.yml");
     const start =
@@ -152,9 +155,9 @@ rollout: { controllers: 1, patience: 4s, steps: [${start}, ${steps}] }`,
 
   test.each([
     ["epoch-ahead-after-revert", ""],
-    ["version-behind-after-revert", ""],
-    // The next test shows the first four too. The last needs cold JVMs of another release.
+    // The last needs cold JVMs of another release.
     ...soakOnly(
+      ["version-behind-after-revert", ""],
       ["migration-write-unanswered", ""],
       ["controller-never-registers", ""],
       ["migration-event-dropped", ""],
@@ -167,9 +170,7 @@ rollout: { controllers: 1, patience: 4s, steps: [${start}, ${steps}] }`,
 
   test.each([
     "migration-write-unanswered",
-    "controller-never-registers",
-    "migration-event-dropped",
-    "unfencing-rolled-back",
+    ...soakOnly("controller-never-registers", "migration-event-dropped", "unfencing-rolled-back"),
   ])("works around %s, and completes", (name) => {
     const { status, steps, knownBugs } = run(`${name} --set rollout.workarounds=true`);
     expect(knownBugs.map((bug) => bug.name)).toContain(name);

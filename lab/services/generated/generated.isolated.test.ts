@@ -3,7 +3,7 @@
  * until one shows its defect. A correct one gets a sample of them, and all of them in the soak.
  */
 import { expect, test } from "vitest";
-import { sized, withFresh } from "../../../src/util/testing/samples.ts";
+import { sized, subset, withFresh } from "../../../src/util/testing/samples.ts";
 import { generate } from "./choices.ts";
 import { rightStatuses, verdictOf } from "./verdict.ts";
 
@@ -78,8 +78,7 @@ const RARE_LEDGERS = [
 
 const SERVICES = [
   ...withFresh(generate("1", 2), (seed) => generate(`${seed}`, 10)),
-  ...RARE,
-  ...RARE_LEDGERS,
+  ...subset([...RARE, ...RARE_LEDGERS], (_, index) => index % 2 === 0),
 ];
 const STRIDE = sized(36, 1);
 

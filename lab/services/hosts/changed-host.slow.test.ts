@@ -92,8 +92,8 @@ const RUNTIMES: readonly Runtime[] = [
     records: /^probe$/,
   },
   driver("librdkafka", "python3"),
-  driver("franz-go", "go"),
-  driver("java", "mvn", { cold: !isFull }),
+  // The gate has their runtimes as applications.
+  ...soakOnly(driver("franz-go", "go"), driver("java", "mvn", { cold: !isFull })),
   REAL_DATABASES,
   // Its two cold starts cost as much as the other runtimes together.
   ...soakOnly({
