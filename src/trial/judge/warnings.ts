@@ -3,6 +3,7 @@
 import type { FaultInjector } from "../../faults/injector.ts";
 import type { Fault, FaultPlan } from "../../faults/plan.ts";
 import { namesIn, parseTarget } from "../../faults/targets.ts";
+import { waitOf } from "../../faults/waits.ts";
 import { formatFault } from "../../faults/written.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { PROPERTY_DESCRIPTION } from "../../scenario/unapplied/index.ts";
@@ -71,7 +72,10 @@ function neverFired(reason: string | null): Miss | null {
 /** Returns why a scheduled fault never reached a node, or null if it did. */
 function whyNotStarted(fault: Fault, injector: FaultInjector): Miss | null {
   const stage = injector.progressOf(fault)?.stage;
-  if (stage === "waiting") return neverFired("its trigger never occurred");
+  if (stage === "waiting")
+    return neverFired(
+      waitOf(fault) === null ? "its trigger never occurred" : "it was still waiting",
+    );
   if (stage === "scheduled") return neverFired("the load had already ended");
   return neverFired(stage === "unmatched" ? "its target matched no node" : null);
 }

@@ -87,6 +87,7 @@ faults:
   const again = replay(result);
   expect(again.fingerprint).toBe(result.fingerprint);
   expect(again.outcome.stuckProcedures).toEqual([stuck]);
+  expect(JSON.stringify([result.notes, again.notes])).not.toContain("trigger");
 });
 
 test("a fault follows the one above it, whatever the state of the partitions", () => {
