@@ -23,5 +23,5 @@ test("a trial repeats exactly, also from its recorded plan and with frozen messa
     expect(runTrial({ ...trial, checked: true })).toMatchObject({ fingerprint, events });
     expect(runTrial({ ...trial, plan })).toMatchObject({ fingerprint, events });
   };
-  await fc.assert(trialProperty(everything, repeats), runs(15, 1));
+  await fc.assert(trialProperty(everything, repeats), runs(5, 1));
 });

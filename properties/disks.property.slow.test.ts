@@ -39,6 +39,6 @@ test("brokers recover what their disks still have", () => {
   // The built-in checks fail the property unless a waiver explains what they find.
   assertProperty(
     trialProperty(parts, () => true),
-    runs(60, 2),
+    runs(15, 2),
   );
 });

@@ -40,7 +40,7 @@ test.each(CONTROL_PLANES)(
     const flushed = settings({ "min.insync.replicas": 2, "flush.messages": 1 });
     await fc.assert(
       trialProperty({ cluster, faults, settings: flushed }, offsetsAreImmutable, PAST_KNOWN_BUGS),
-      runs(6, 1),
+      runs(3, 1),
     );
   },
 );

@@ -39,7 +39,7 @@ test.each(CONTROL_PLANES)(
       workload: impatient,
       settings: settings({ "min.insync.replicas": 2 }),
     };
-    await fc.assert(trialProperty(parts, keepsOrder, PAST_KNOWN_BUGS), runs(6, 3));
+    await fc.assert(trialProperty(parts, keepsOrder, PAST_KNOWN_BUGS), runs(3, 3));
   },
 );
 

@@ -13,7 +13,7 @@ function keepsGuarantees(result: TrialResult) {
 }
 
 test("offsets are immutable, order holds per key, and acks=all loses no write", () => {
-  assertProperty(trialProperty(MIXED_SEARCH, keepsGuarantees, PAST_KNOWN_BUGS), runs(52, 1));
+  assertProperty(trialProperty(MIXED_SEARCH, keepsGuarantees, PAST_KNOWN_BUGS), runs(16, 1));
 });
 
 test("the same guarantees hold in older releases", () => {

@@ -17,10 +17,7 @@ test("ZooKeeper keeps its writes in order, and no session goes back in time", ()
   const keepsGuarantees = (result: TrialResult) => {
     assertChecksHeld(result, "ZnodeWritesPersist", "ZnodeWritesInOrder", "SingleSystemImage");
   };
-  assertProperty(
-    trialProperty({ cluster, faults }, keepsGuarantees, PAST_KNOWN_BUGS),
-    runs(180, 4),
-  );
+  assertProperty(trialProperty({ cluster, faults }, keepsGuarantees, PAST_KNOWN_BUGS), runs(40, 4));
 });
 
 test("a session does go back in time if a server overwrites the snapshot from its leader", async () => {

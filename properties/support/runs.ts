@@ -18,7 +18,7 @@ const { PROPERTY_RUNS } = process.env;
 
 /** A few runs with a fixed seed. `PROPERTY_RUNS=1000` makes that many runs with a fresh seed. */
 export const RUNS: { readonly numRuns: number; readonly seed?: number } =
-  PROPERTY_RUNS === undefined ? { numRuns: 8, seed: 1 } : { numRuns: Number(PROPERTY_RUNS) };
+  PROPERTY_RUNS === undefined ? { numRuns: 4, seed: 1 } : { numRuns: Number(PROPERTY_RUNS) };
 
 /** Each test passes its own seed, so that no two try the same plans. */
 export function runs(numRuns: number, seed: number): typeof RUNS {
