@@ -41,44 +41,46 @@ function situationsOfTrial(trial) {
   return [...seen];
 }
 
-test.each([
-  ["3.9", "zookeeper"],
-  ["4.4", "kraft"],
-])("a predicate sees every leader and ISR of a trial with one fault on Kafka %s", (kafka, mode) => {
-  const searched = new Set();
-  const property = (now, before) => {
-    const down = now.replicas.filter(({ isUp }) => !isUp).map(({ broker }) => broker);
-    for (const situation of situations(now, down, before.leader)) searched.add(situation);
-    return true;
-  };
-  expect(explore({ kafka, property, faults: 1 }).verdict).toBe("held");
+test.each([...soakOnly(["3.9", "zookeeper"]), ["4.4", "kraft"]])(
+  "a predicate sees every leader and ISR of a trial with one fault on Kafka %s",
+  (kafka, mode) => {
+    const searched = new Set();
+    const property = (now, before) => {
+      const down = now.replicas.filter(({ isUp }) => !isUp).map(({ broker }) => broker);
+      for (const situation of situations(now, down, before.leader)) searched.add(situation);
+      return true;
+    };
+    expect(explore({ kafka, property, faults: 1 }).verdict).toBe("held");
 
-  const settings = {
-    kafka,
-    mode,
-    timeouts: "fast",
-    replicas: 3,
-    broker: { "leader.imbalance.check.interval.seconds": 1 },
-    topic: { "min.insync.replicas": 2 },
-    producer: {},
-  };
-  const faults = fc.tuple(
-    fc.constantFrom("kill", "stop", "pause"),
-    fc.constantFrom("b1", "b2", "b3"),
-    fc.constantFrom(500, 4000),
-  );
-  const seen = fc.sample(faults, 24).flatMap(([kind, broker, forMs], seed) =>
-    situationsOfTrial({
-      settings,
-      faults: [{ action: { [kind]: broker }, atMs: 1000, forMs }],
-      rate: 2,
-      startMs: 0,
-      seed: String(seed),
-    }),
-  );
-  expect(seen).toEqual(expect.arrayContaining(["leader 1, ISR 1,2,3, down 1", "leader 2, then 1"]));
-  expect(seen.filter((situation) => !searched.has(situation))).toEqual([]);
-});
+    const settings = {
+      kafka,
+      mode,
+      timeouts: "fast",
+      replicas: 3,
+      broker: { "leader.imbalance.check.interval.seconds": 1 },
+      topic: { "min.insync.replicas": 2 },
+      producer: {},
+    };
+    const faults = fc.tuple(
+      fc.constantFrom("kill", "stop", "pause"),
+      fc.constantFrom("b1", "b2", "b3"),
+      fc.constantFrom(500, 4000),
+    );
+    const seen = fc.sample(faults, 24).flatMap(([kind, broker, forMs], seed) =>
+      situationsOfTrial({
+        settings,
+        faults: [{ action: { [kind]: broker }, atMs: 1000, forMs }],
+        rate: 2,
+        startMs: 0,
+        seed: String(seed),
+      }),
+    );
+    expect(seen).toEqual(
+      expect.arrayContaining(["leader 1, ISR 1,2,3, down 1", "leader 2, then 1"]),
+    );
+    expect(seen.filter((situation) => !searched.has(situation))).toEqual([]);
+  },
+);
 
 test.each([["3.9", 2], ["4.4", 3], ...soakOnly(["3.9", 3])])(
   "a predicate sees the largest ISR of a move on Kafka %s with %i replicas",

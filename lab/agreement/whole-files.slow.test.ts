@@ -12,7 +12,7 @@ import { WHOLE_FILES } from "./whole-files.ts";
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 
-const COUNT = sized(4, 300);
+const COUNT = sized(2, 300);
 const HARMS = { lost: "loss", outOfOrder: "reorder", duplicated: "duplicate" };
 /** The search's own trials of the file have other seeds. */
 const SEED = "101";

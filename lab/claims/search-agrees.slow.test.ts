@@ -36,8 +36,7 @@ describe.each([
   });
 
   // A cell takes a second or two, so only the soak repeats all of them.
-  const stride = sized(40, 1);
-  it.each(searched.filter((_, index) => (index + 1) % stride === 0))(
+  it.each(searched.filter((_, index) => sized(index === 39, true)))(
     "matches the search for $name",
     async (cell) => {
       const { explored, ...sample } = stored[cell.name];

@@ -5,7 +5,7 @@ import { TestFolder } from "../../entries/testing/captured.ts";
 import { explore as exploreInTest } from "../../entries/testing.ts";
 import { exploreIn, variantIn } from "../../src/cli/testing/explore.ts";
 import { REPLICATION_PROPERTIES } from "../../src/trial/steps/checks/replication-properties.ts";
-import { sized, soakOnly } from "../../src/util/testing/samples.ts";
+import { sized, soakOnly, subset } from "../../src/util/testing/samples.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -104,12 +104,14 @@ describe("a variant", () => {
 
   it.each([
     ["needs-all", "acceptWrite: ({ isr }) => isr.length === 3"],
-    ["never-joins", "joinIsr: () => false"],
-    [
-      "hates-lag",
-      "acceptWrite: ({ replicas, maxLagMs }, kafka) => kafka() && !replicas.some(({ lagMs }) => lagMs > maxLagMs && Number.isFinite(lagMs))",
-      "4.4",
-    ],
+    ...soakOnly(
+      ["never-joins", "joinIsr: () => false"],
+      [
+        "hates-lag",
+        "acceptWrite: ({ replicas, maxLagMs }, kafka) => kafka() && !replicas.some(({ lagMs }) => lagMs > maxLagMs && Number.isFinite(lagMs))",
+        "4.4",
+      ],
+    ),
   ])("that gives up availability fails only on request (%s)", async (name, rule, kafka = "3.9") => {
     // With one fault, the last rule first differs from Kafka after it, which is inconclusive.
     const faults = name === "hates-lag" ? 2 : sized(1, 2);
@@ -125,7 +127,7 @@ describe("a variant", () => {
 });
 
 it.each([
-  ["--faults 1", []],
+  ...soakOnly(["--faults 1", []]),
   ["--faults 1 --set min.insync.replicas=3 --kafka 3.6", ["write-outage"]],
   ["--set replicationFactor=1", ["write-outage", "read-outage"]],
   ["--set replicationFactor=1 --down 0", []],
@@ -178,7 +180,7 @@ it("claims a recovery with no more brokers down than the topic can spare", async
       expect(count).toBeLessThanOrEqual(spare);
     },
   );
-  await fc.assert(property, { numRuns: sized(8, 60), endOnFailure: true });
+  await fc.assert(property, { numRuns: sized(4, 60), endOnFailure: true });
   expect(claimed).toEqual(new Set([0, 1]));
 }, 600_000);
 
@@ -198,7 +200,7 @@ it.each([2, ...soakOnly(3)])(
 it.each([
   ["--also power-off", 1],
   ["--also power-off --allow-known-bugs", 0],
-  ["--also wipe-disk --fail-on loss --set timeouts=fast", 1],
+  ...soakOnly(["--also wipe-disk --fail-on loss --set timeouts=fast", 1]),
 ])("with %s, a missed restart is in the headline, and exits with %i", async (flags, expected) => {
   const { code, screen } = await explore(`--faults 1 ${flags}`);
   expect([code, headlineOf(screen)]).toEqual([
@@ -241,15 +243,18 @@ describe("a property", () => {
     expect(screen).toContain("expected one, found EnoughCopies, LeaderInIsr");
   });
 
-  it.each(Object.keys(REPLICATION_PROPERTIES))("%s holds for Kafka", async (name) => {
-    expect((await explore(`--property ${name} --faults 1`)).code).toBe(0);
-  });
+  it.each(subset(Object.keys(REPLICATION_PROPERTIES), (_, i) => i % 4 === 0))(
+    "%s holds for Kafka",
+    async (name) => {
+      expect((await explore(`--property ${name} --faults 1`)).code).toBe(0);
+    },
+  );
 
   it.each([
     ["NoAcknowledgedWriteLost", { acknowledge: () => "acknowledge" }],
     ["EnoughCopies", { acknowledge: () => "acknowledge" }],
     ["NoCommittedRecordLost", { highWatermark: ({ logEndOffset }) => logEndOffset }],
-    ["OffsetImmutability", { highWatermark: ({ logEndOffset }) => logEndOffset }],
+    ...soakOnly(["OffsetImmutability", { highWatermark: ({ logEndOffset }) => logEndOffset }]),
     ["HighWatermarkBelowIsr", { highWatermark: ({ logEndOffset }) => logEndOffset }],
     ["ReadBelowHighWatermark", { readLimit: ({ logEndOffset }) => logEndOffset }],
     ["FollowerHighWatermark", { followerHighWatermark: ({ logEndOffset }) => logEndOffset }],
@@ -302,8 +307,11 @@ describe("a property", () => {
 it.each([
   ["--kafka 4.4 --set replicationFactor=2 --also power-off", 1],
   ["--kafka 4.4 --set replicationFactor=2 --only stall --at-most power-off=1", 0],
-  ["--only kill,power-off --mode kraft", 0],
-  ...soakOnly(["--also power-off", 1], ["--only kill --set replicationFactor=5 --faults 1", 0]),
+  ...soakOnly(
+    ["--only kill,power-off --mode kraft", 0],
+    ["--also power-off", 1],
+    ["--only kill --set replicationFactor=5 --faults 1", 0],
+  ),
 ])("the premise %s exits with %i", async (flags, expected) => {
   expect((await explore(`--faults 2 ${flags} --fail-on loss`)).code).toBe(expected);
 });

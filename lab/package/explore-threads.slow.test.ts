@@ -18,13 +18,15 @@ afterAll(() => folder.remove());
 
 it.each([
   ["unsafe", "joinIsr: () => true", 2, 2],
-  [
-    "large",
-    "joinIsr: (i, kafka) => kafka() || i.follower.logEndOffset === i.leaderEpochStartOffset + 2",
-    2,
-    3,
-  ],
-  ...soakOnly(["safe", "flush: () => true", 1, 1]),
+  ...soakOnly(
+    [
+      "large",
+      "joinIsr: (i, kafka) => kafka() || i.follower.logEndOffset === i.leaderEpochStartOffset + 2",
+      2,
+      3,
+    ],
+    ["safe", "flush: () => true", 1, 1],
+  ),
 ])(
   "gives the variant %s the same answer on any number of threads",
   (name, decisions, faults, count) => {
@@ -76,7 +78,7 @@ it.each([
 
 it.each([
   ["process.argv", 'process.argv.includes("--hasty")', "{ acknowledge }"],
-  ["a global while it loads", "globalThis.isHasty", "{ acknowledge }"],
+  ...soakOnly(["a global while it loads", "globalThis.isHasty", "{ acknowledge }"]),
   [
     "a global in a decision",
     "true",

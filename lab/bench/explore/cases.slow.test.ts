@@ -3,24 +3,28 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { explore } from "../../../entries/testing.ts";
+import { exploreWith } from "../../../src/api/explore/explore.ts";
+import { VARIANT_FILES } from "../../../src/campaign/variants/variant-files.ts";
 import { mainCounterexample } from "../../../src/explore/partition/partition-text.ts";
-import { subset } from "../../../src/util/testing/samples.ts";
+import { sized, soakOnly, subset } from "../../../src/util/testing/samples.ts";
 import { SAFE, UNSAFE } from "./cases.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "explore-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
+/** The answers are those of the search, so only the soak adds the scenario's ordinary trials. */
+const explore = (options) => exploreWith(options, [VARIANT_FILES], sized(false, true));
+
 it.each([
-  ["before-kip-101", "loss", 2],
+  ...soakOnly(["before-kip-101", "loss", 2]),
   ["majority", "loss", 1],
-  ["early-shrink", "loss", 2],
-  ["pending-expansion", "loss", 1],
-  ["join-at-once", "loss", 1],
+  ...soakOnly(
+    ["early-shrink", "loss", 2],
+    ["pending-expansion", "loss", 1],
+    ["join-at-once", "loss", 1],
+  ),
   ["remember-one-batch", "duplicate", 1],
-  ["last-replica", "loss", 2],
-  ["min-isr-1", "loss", 2],
-  ["acks-1", "loss", 1],
+  ...soakOnly(["last-replica", "loss", 2], ["min-isr-1", "loss", 2], ["acks-1", "loss", 1]),
   ["retries-without-idempotence", "reorder", 1],
 ])(
   "refutes %s with a %s after %i faults",
@@ -34,9 +38,9 @@ it.each([
 
 // Other tests of the gate search both releases of Kafka.
 it.each(subset(Object.keys(SAFE), (name) => name === "followers-flush"))(
-  "%s holds for two faults",
+  "%s holds",
   (name) => {
-    const { verdict, answers } = explore({ ...SAFE[name], faults: 2, cwd });
+    const { verdict, answers } = explore({ ...SAFE[name], faults: sized(1, 2), cwd });
     expect([verdict, ...answers[0].doubts]).toEqual(["held"]);
   },
   600_000,

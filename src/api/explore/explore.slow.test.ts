@@ -17,6 +17,8 @@ const cwd = mkdtempSync(join(tmpdir(), "explore-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
 const explore = (options) => exploreWith(options, [VARIANT_FILES]);
+/** For a test that reads only the rows of the search. The soak adds the scenario's ordinary trials. */
+const search = (options) => exploreWith(options, [VARIANT_FILES], sized(false, true));
 
 it.each([
   [{ fault: 2 }, 'no option "fault"'],
@@ -61,7 +63,8 @@ it("reports only counterexamples that need their faults, whatever the timeouts",
       expect(logs.filter((log) => !"abc".startsWith(log))).toEqual([]);
     }
   });
-  fc.assert(property, { numRuns: sized(4, 30), endOnFailure: true });
+  const examples = fc.sample(timeouts, questions.length).map((set, i) => [set, questions[i]]);
+  fc.assert(property, { numRuns: examples.length + sized(0, 30), examples, endOnFailure: true });
 }, 600_000);
 
 it.each([
@@ -87,10 +90,10 @@ it.each([
 
 it("names a known bug in every row, and exhausts the bound past it", () => {
   const set = { replicationFactor: 1, "flush.messages": 1 };
-  const [{ rows }] = explore({ set, faults: 4, also: ["power-off"], cwd }).answers;
+  const [{ rows }] = search({ set, faults: 4, also: ["power-off"], cwd }).answers;
   expect(rows[1].exhausted).toBe(4);
   expect(rows[1].counterexamples.map(({ cause }) => cause)).toEqual(["producer-state-lost"]);
-  const [wiped] = explore({ set, also: ["wipe-disk"], cwd }).answers;
+  const [wiped] = search({ set, also: ["wipe-disk"], cwd }).answers;
   expect(wiped.rows[1].counterexamples.map(({ harm }) => harm)).toEqual(["loss", "duplicate"]);
 }, 600_000);
 
@@ -110,8 +113,11 @@ it("explains the paths to a known bug by its fix, and other paths by their rules
 
 /** Each of these only waits longer, shows less or keeps more than Kafka does. */
 it.each([
-  ["readLimit", (_, kafka) => Math.max(0, kafka() - 1)],
-  ...soakOnly(["readLimit", () => 0], ["followerHighWatermark", () => 0]),
+  ...soakOnly(
+    ["readLimit", (_, kafka) => Math.max(0, kafka() - 1)],
+    ["readLimit", () => 0],
+    ["followerHighWatermark", () => 0],
+  ),
   ["acceptWrite", ({ isr }, kafka) => isr.length === 3 && kafka()],
 ])(
   "does not blame a stricter %s for Kafka's own losses",
@@ -135,10 +141,10 @@ it("confirms a loss although a later leader brings the record back", () => {
   expect([answers[0].verdict, ...answers[0].doubts]).toEqual(["violated"]);
 }, 600_000);
 
-it.each(["3.9", "4.4"])(
+it.each(["4.4", ...soakOnly("3.9")])(
   "exhausts one replica of Kafka %s for any number of faults, past a known bug",
   (kafka) => {
-    const { answers } = explore({ kafka, set: { replicationFactor: 1 }, faults: 20, cwd });
+    const { answers } = search({ kafka, set: { replicationFactor: 1 }, faults: 20, cwd });
     const [{ counterexamples, isComplete }] = answers[0].rows;
     expect(counterexamples.map(({ cause }) => cause)).toEqual(["producer-state-lost"]);
     expect(isComplete).toBe(true);
@@ -160,20 +166,23 @@ it("stops at a container's limit on memory, and reports the bound that it has fi
   expect(rows[0].exhausted).toBeGreaterThanOrEqual(0);
 }, 600_000);
 
-it.each(["acceptWrite", "kraftVote"])("ends a %s that loops on the calling thread", (decision) => {
-  const loop = () => {
-    for (;;);
-  };
-  const [{ verdict, doubts }] = explore({
-    variant: { name: "loops", [decision]: loop },
-    budget: "3s",
-    cwd,
-  }).answers;
-  expect([verdict, doubts[0]]).toEqual([
-    "unknown",
-    expect.stringContaining(`your ${decision} did not return`),
-  ]);
-});
+it.each(["acceptWrite", ...soakOnly("kraftVote")])(
+  "ends a %s that loops on the calling thread",
+  (decision) => {
+    const loop = () => {
+      for (;;);
+    };
+    const [{ verdict, doubts }] = explore({
+      variant: { name: "loops", [decision]: loop },
+      budget: "3s",
+      cwd,
+    }).answers;
+    expect([verdict, doubts[0]]).toEqual([
+      "unknown",
+      expect.stringContaining(`your ${decision} did not return`),
+    ]);
+  },
+);
 
 it("passes the default producer and names its known bugs, whatever the timeouts", () => {
   const timeouts = fc.record(
@@ -198,14 +207,17 @@ it("passes the default producer and names its known bugs, whatever the timeouts"
     expect([verdict, ...doubts]).toEqual(["held"]);
     expect(row.counterexamples.map(({ cause }) => cause)).toContain("producer-state-lost");
   });
-  const examples = ["3.2", "4.0", "4.4"].map((kafka) => [
+  const examples = ["3.2", ...soakOnly("4.0", "4.4")].map((kafka) => [
     { kafka, "delivery.timeout.ms": 2 ** 31 - 1 },
   ]);
-  examples.push([{ kafka: "4.0", timeouts: "fast" }], [{ kafka: "4.1", timeouts: "medium" }]);
-  fc.assert(property, { numRuns: examples.length + sized(1, 30), examples, endOnFailure: true });
+  examples.push(
+    [{ kafka: "4.0", timeouts: "fast" }],
+    ...soakOnly([{ kafka: "4.1", timeouts: "medium" }]),
+  );
+  fc.assert(property, { numRuns: examples.length + sized(0, 30), examples, endOnFailure: true });
 }, 600_000);
 
-it.each([10, 100, 1000])(
+it.each([100, ...soakOnly(10, 1000)])(
   "refutes with one fault a leader that ignores a lag of %i records",
   (lag) => {
     const highWatermark = ({ replicas, logEndOffset }, kafka) =>
@@ -220,11 +232,7 @@ it.each([10, 100, 1000])(
   },
 );
 
-it.each([
-  [0.5, 1],
-  [0.2, 0.5],
-  [0.75, 1],
-])(
+it.each([...soakOnly([0.5, 1], [0.2, 0.5]), [0.75, 1]])(
   "refutes a leader that ignores lags from %d to %d of the limit",
   (from, to) => {
     const highWatermark = ({ replicas, logEndOffset, maxLagMs }, kafka) =>

@@ -7,12 +7,18 @@ import { parseFailureFile } from "../../analysis/replay/failure-file.ts";
 import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
 import { VARIANT_FILES } from "../../campaign/variants/variant-files.ts";
 import { Trial } from "../../trial/trial.ts";
+import { sized } from "../../util/testing/samples.ts";
 import { exploreWith } from "./explore.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "explore-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-const explore = (options) => exploreWith({ ...options, cwd }, [VARIANT_FILES]);
+const explore = (options, hasTrials) =>
+  exploreWith({ ...options, cwd }, [VARIANT_FILES], hasTrials);
+
+/** The ordinary trials of this scenario are long. src/cli/validate/explore-quorums.slow.test.ts runs them. */
+const searchEnsemble = (faults) =>
+  explore({ scenario: "zookeeper-search", faults }, sized(false, true));
 
 function replay({ file }) {
   const recorded = parseFailureFile(readFileSync(join(cwd, file), "utf8"), file);
@@ -36,12 +42,12 @@ it("loses a record with acks=1, in a trial that replays", () => {
 });
 
 it("passes a ZooKeeper ensemble for one fault", () => {
-  const [{ verdict, rows }] = explore({ scenario: "zookeeper-search", faults: 1 }).answers;
+  const [{ verdict, rows }] = searchEnsemble(1).answers;
   expect([verdict, rows[0].exhausted]).toEqual(["held", 1]);
 });
 
 it("finds a known bug of ZooKeeper with two faults, in a trial that replays", () => {
-  const { verdict, answers } = explore({ scenario: "zookeeper-search", faults: 2 });
+  const { verdict, answers } = searchEnsemble(2);
   const [found] = answers[0].rows[0].counterexamples;
   expect([verdict, found.faults]).toEqual(["violated", 2]);
   expect(JSON.stringify(replay(found).outside)).toContain("zookeeper-kept-uncommitted");

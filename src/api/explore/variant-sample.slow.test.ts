@@ -4,17 +4,20 @@ import { describe, expect, it } from "vitest";
 import { failureFile } from "../../analysis/replay/failure-file.ts";
 import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
 import { runTrial } from "../../trial/trial.ts";
+import { soakOnly } from "../../util/testing/samples.ts";
 import { SAFE, sampleOf, UNSAFE } from "./testing/sampled-variants.ts";
 
 describe("the sample of a variant", { timeout: 120_000 }, () => {
   it.each([
     ["ignore-producer-epoch", "3.9", "loss", 1],
-    ["ignore-producer-epoch", "4.4", "loss", 1],
+    ...soakOnly(["ignore-producer-epoch", "4.4", "loss", 1]),
     ["deduplicate-single-records", "3.9", "duplicate", 1],
-    ["acknowledge-under-large-backlog", "4.4", "loss", 1],
-    ["read-ahead-in-long-logs", "3.9", "loss", 1],
-    ["join-when-close", "4.4", "loss", 2],
-    ["ignore-100-behind", "3.9", "loss", 1],
+    ...soakOnly(
+      ["acknowledge-under-large-backlog", "4.4", "loss", 1],
+      ["read-ahead-in-long-logs", "3.9", "loss", 1],
+      ["join-when-close", "4.4", "loss", 2],
+      ["ignore-100-behind", "3.9", "loss", 1],
+    ),
     ["ignore-4000-behind", "4.4", "loss", 1],
     // Only a strike finds this one. A leader is replaced sooner than the follower is ignored.
     ["ignore-long-silent", "4.4", "loss", 2],
@@ -27,8 +30,10 @@ describe("the sample of a variant", { timeout: 120_000 }, () => {
   });
 
   it.each([
-    ["await-only-members", { kafka: "4.4" }],
-    ["leave-early", { "min.insync.replicas": 1 }],
+    ...soakOnly(
+      ["await-only-members", { kafka: "4.4" }],
+      ["leave-early", { "min.insync.replicas": 1 }],
+    ),
     ["elect-last-in-isr", { kafka: "4.4", acks: 1 }],
     ["accept-every-write", { "enable.idempotence": false }],
   ])("does not blame %s with %o", (name, settings) => {

@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it } from "vitest";
+import { sized, soakOnly } from "../../util/testing/samples.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";
 
@@ -10,10 +11,10 @@ const variant = (name, decisions) => variantIn(folder, name, decisions);
 
 describe("the outages of a quorum's variant", { timeout: 300_000 }, () => {
   it.each([
-    ["zabCommit", "(p) => p.acks === p.ensembleSize", "kill zk1"],
+    ...soakOnly(["zabCommit", "(p) => p.acks === p.ensembleSize", "kill zk1"]),
     ["zabVote", "(v, kafka) => v.current.epoch === 0 && kafka()", "kill zk3"],
     ["kraftCommit", "(l) => l.voterEndOffsets.at(-1)", "kill ctl1"],
-    ["kraftVote", "(v, kafka) => v.logEnd.epoch === 0 && kafka()", "restart ctl1"],
+    ...soakOnly(["kraftVote", "(v, kafka) => v.logEnd.epoch === 0 && kafka()", "restart ctl1"]),
   ])("%s: %s is blocked by %s, until it is repaired", async (decision, code, step) => {
     const name = decision.toLowerCase();
     const flags = `${variant(name, `${decision}: ${code}`)} --faults 1`;
@@ -37,7 +38,7 @@ describe("the outages of a quorum's variant", { timeout: 300_000 }, () => {
 
   it("do not include the loss of a majority", async () => {
     const flag = variant("with-leader", "zabCommit: (p, kafka) => p.hasLeaderAck && kafka()");
-    const { code, screen, answers } = await explore(`${flag} --down 2`);
+    const { code, screen, answers } = await explore(`${flag} --down 2 --faults ${sized(2, 3)}`);
     expect([code, answers[0].outages]).toMatchObject([
       0,
       { exhausted: 2, counterexamples: [], ofKafka: [{ faults: 2, file: null }] },

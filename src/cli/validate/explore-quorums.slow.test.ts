@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { SEARCHED } from "../../explore/partition/configurations.ts";
 import { ALL_RELEASES } from "../../scenario/cluster/kafka-release.ts";
-import { soakOnly } from "../../util/testing/samples.ts";
+import { soakOnly, subset } from "../../util/testing/samples.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";
 
@@ -16,7 +16,13 @@ const variant = (name, decisions) => variantIn(folder, name, decisions);
 describe("a change to a quorum", { timeout: 300_000 }, () => {
   it.each([
     ["commits-alone", "zabCommit: ({ acks }) => acks >= 1", "", "loss", 1],
-    ["counts-unsynced", "zabCommit: (p) => p.acks + Number(!p.hasLeaderAck) >= 2", "", "loss", 1],
+    ...soakOnly([
+      "counts-unsynced",
+      "zabCommit: (p) => p.acks + Number(!p.hasLeaderAck) >= 2",
+      "",
+      "loss",
+      1,
+    ]),
     ["leader-commits", "kraftCommit: ({ logEndOffset }) => logEndOffset", "", "loss", 1],
     [
       "old-epochs-count",
@@ -25,13 +31,13 @@ describe("a change to a quorum", { timeout: 300_000 }, () => {
       "divergence",
       3,
     ],
-    [
+    ...soakOnly([
       "two-of-five",
       "kraftCommit: (l) => l.voterEndOffsets[1]",
       " --mode kraft --set cluster.controllers=5",
       "loss",
       1,
-    ],
+    ]),
     [
       "trusts-pre-vote",
       "kraftVote: (v, kafka) => (v.isPreVote ? kafka() : !v.hasVotedForOther)",
@@ -106,7 +112,7 @@ describe("a change to a quorum", { timeout: 300_000 }, () => {
     },
   );
 
-  it.each(ALL_RELEASES)(
+  it.each(subset(ALL_RELEASES, ({ name }) => ["2.8", "3.9", "4.4"].includes(name)))(
     "is searched on Kafka $name, or rejected for its lack of KRaft",
     async ({ name, modes }) => {
       const flag = variant("all-voters", "kraftCommit: (l) => l.voterEndOffsets[2]");

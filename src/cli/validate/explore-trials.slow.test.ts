@@ -1,6 +1,6 @@
 /** The ordinary trials of `trial explore` find harm that its small partition cannot have. */
 import { afterAll, describe, expect, it } from "vitest";
-import { soakOnly } from "../../util/testing/samples.ts";
+import { sized, soakOnly } from "../../util/testing/samples.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";
 
@@ -104,7 +104,7 @@ describe("an outage", { timeout: 120_000 }, () => {
     const cluster = `cluster: { brokers: 12, config: { ${config} } }`;
     const { code, screen } = await explore(
       `${group.replace("group: g", "group: billing")}\n${cluster}`,
-      flags,
+      flags + sized(" --only kill", ""),
     );
     expect(code).toBe(1);
     expect(screen).toMatch(/^VIOLATED .* billing /);

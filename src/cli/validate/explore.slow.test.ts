@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { storedExamples, trialProperty } from "../../api/fast-check/index.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { Exploration } from "../../explore/exploration.ts";
-import { soakOnly } from "../../util/testing/samples.ts";
+import { sized, soakOnly } from "../../util/testing/samples.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";
 
@@ -54,7 +54,11 @@ describe("settings", { timeout: 300_000 }, () => {
 
   it.each([
     ["--set replicationFactor=2 --only stop", 3, "3 shutdowns"],
-    ["--set replicationFactor=4 --only stall,stop --at-most stop=1", 2, "2 stalls or shutdowns"],
+    ...soakOnly([
+      "--set replicationFactor=4 --only stall,stop --at-most stop=1",
+      2,
+      "2 stalls or shutdowns",
+    ]),
   ])("with %s hold for all %i faults that were asked about", async (flags, faults, words) => {
     const { screen, answers } = await explore(`${flags} --fail-on loss --faults ${faults}`);
     expect(screen).toContain(`HOLDS no record is lost with up to ${words} `);
@@ -66,7 +70,10 @@ describe("settings", { timeout: 300_000 }, () => {
   it.each([
     ["--kafka 4.4 --set cluster.combined=true", "no controller fails with its broker"],
     ["--set producer.id.expiration.ms=1000", "no retry comes after producer.id.expiration.ms"],
-    ["--set delivery.timeout.ms=100000000", "no retry comes after producer.id.expiration.ms"],
+    ...soakOnly([
+      "--set delivery.timeout.ms=100000000",
+      "no retry comes after producer.id.expiration.ms",
+    ]),
   ])("hold with %s, and the search assumes that %s", async (flags, proviso) => {
     const { screen } = await explore(`${flags} --faults 0 --fail-on loss`);
     expect(screen).toMatch(new RegExp(`^HOLDS .* Assumed .* in the search, ${proviso}`));
@@ -89,8 +96,10 @@ describe("settings", { timeout: 300_000 }, () => {
 
   it.each([
     ["", "crash, pause or network fault"],
-    [" --also power-off", "crash, pause, network fault or power loss"],
-    [" --also wipe-disk", "crash, pause, network fault or lost disk"],
+    ...soakOnly(
+      [" --also power-off", "crash, pause, network fault or power loss"],
+      [" --also wipe-disk", "crash, pause, network fault or lost disk"],
+    ),
     [" --also wipe-disk --also power-off", "crash, pause, network fault, power loss or lost disk"],
   ])("hold with a headline that names the faults that count%s", async (flags, scope) => {
     const { screen, answers } = await explore(
@@ -206,7 +215,7 @@ describe("a variant", { timeout: 300_000 }, () => {
     const rule =
       "({ candidates, isr }, kafka) => candidates.findLast((id) => isr.includes(id)) ?? kafka()";
     const { code, answers } = await explore(
-      `${variant("last", `electLeader: ${rule}`)} --faults 2`,
+      `${variant("last", `electLeader: ${rule}`)} --faults 2${sized(" --only stall,kill,power-off,wipe-disk", "")}`,
     );
     expect([code, answers[0].rows.map(({ ofKafka }) => ofKafka.length)]).toEqual([0, [0, 1, 1]]);
   });
@@ -219,7 +228,7 @@ describe("a variant", { timeout: 300_000 }, () => {
 
   it.each([
     ["acks=1", "readLimit: ({ logEndOffset }) => logEndOffset"],
-    ["acks=0", "highWatermark: ({ logEndOffset }) => logEndOffset"],
+    ...soakOnly(["acks=0", "highWatermark: ({ logEndOffset }) => logEndOffset"]),
   ])(
     "is refuted by a consumer's loss although %s loses acknowledged records",
     async (acks, rule) => {
@@ -232,7 +241,7 @@ describe("a variant", { timeout: 300_000 }, () => {
 
   it.each([
     ["everyone", "() => true"],
-    ["behind", "({ follower, logEndOffset }) => follower.logEndOffset < logEndOffset"],
+    ...soakOnly(["behind", "({ follower, logEndOffset }) => follower.logEndOffset < logEndOffset"]),
   ])("may remove followers from the ISR without a stall (%s)", async (name, rule) => {
     const flag = variant(name, `leaveIsr: ${rule}`);
     const { code, answers } = await explore(`${flag} --set min.insync.replicas=1 --faults 1`);
@@ -241,7 +250,7 @@ describe("a variant", { timeout: 300_000 }, () => {
 
   it.each([
     ["picky", "acceptWrite: ({ logEndOffset }) => logEndOffset < 2"],
-    ["stuck", "highWatermark: (_, kafka) => Math.min(1, kafka())"],
+    ...soakOnly(["stuck", "highWatermark: (_, kafka) => Math.min(1, kafka())"]),
   ])("that stops acknowledging is inconclusive (%s)", async (name, rule) => {
     const { code, screen } = await explore(`${variant(name, rule)} --faults 1`);
     expect([code, screen]).toEqual([2, expect.stringContaining("later writes are not")]);
@@ -253,7 +262,9 @@ describe("a variant", { timeout: 300_000 }, () => {
       "acknowledge: (_, kafka) => (kafka() === 'wait' ? 'wait' : 'acknowledge')",
     );
     const settings = "--set unclean.leader.election.enable=true --set replica.lag.time.max.ms=5000";
-    const { code, screen } = await explore(`${flag} --kafka 3.6 ${settings} --faults 2`);
+    const { code, screen } = await explore(
+      `${flag} --kafka 3.6 ${settings} --faults 2${sized(" --only stall,kill", "")}`,
+    );
     expect([code, screen]).toEqual([
       1,
       expect.stringMatching(/^VIOLATED record b was acknowledged/),
@@ -262,8 +273,10 @@ describe("a variant", { timeout: 300_000 }, () => {
 
   it.each([
     ["brokers: 3, racks: [a, b, c]", "partitions: 2, replicas: [[1, 2], [3, 1]]", ["a, b", "c, a"]],
-    ["brokers: 6, racks: [a, a, a, b, b, b]", "replicationFactor: 3", ["a, b, a"]],
-    ...soakOnly(["brokers: 3, racks: [a, a, b]", "replicas: [[3, 2, 1]]", ["b, a, a"]]),
+    ...soakOnly(
+      ["brokers: 6, racks: [a, a, a, b, b, b]", "replicationFactor: 3", ["a, b, a"]],
+      ["brokers: 3, racks: [a, a, b]", "replicas: [[3, 2, 1]]", ["b, a, a"]],
+    ),
   ])("sees the racks of the replicas with %s and %s", async (cluster, topic, expected) => {
     folder.write("racks.yaml", `cluster: { ${cluster} }\ntopics: [{ name: t, ${topic} }]\n`);
     const flag = variant("local", "acceptWrite: ({ replicas }) => replicas[0].rack !== null");
@@ -279,7 +292,7 @@ describe("a variant", { timeout: 300_000 }, () => {
       "racks",
       "joinIsr: ({ follower }, kafka) => follower.rack === 'b' || kafka()",
     );
-    const { code, screen } = await explore(`${flag} --faults 2`);
+    const { code, screen } = await explore(`${flag} --faults ${sized(1, 2)}`);
     expect(code).toBe(2);
     expect(screen).toMatch(/^INCONCLUSIVE your \w+ never decided differently.* reads racks/);
   });
@@ -290,21 +303,21 @@ describe("a variant", { timeout: 300_000 }, () => {
       "--kafka 4.4 --faults 2",
       "replica.fetch.max.bytes=1",
     ],
-    [
+    ...soakOnly([
       "joinIsr: (i, kafka) => kafka() || i.follower.logEndOffset === i.leaderEpochStartOffset + 2",
       "--faults 2",
       "replica.fetch.max.bytes=1",
-    ],
+    ]),
     [
       "truncate: (i, kafka) => (i.event === 'restart' && i.highWatermark > 1 ? i.highWatermark : kafka())",
       "--set replicationFactor=1 --faults 1",
       "store their high watermarks",
     ],
-    [
+    ...soakOnly([
       "truncate: (i, kafka) => (i.event === 'restart' && i.highWatermark === 2 ? 1 : kafka())",
       "--kafka 4.4 --set replicationFactor=1 --faults 1",
       "VIOLATED",
-    ],
+    ]),
   ])("%s is refuted by a partial fetch or a checkpoint", async (decisions, flags, words) => {
     const { code, screen } = await explore(
       `${variant(`late-${decisions.length}`, decisions)} ${flags}`,

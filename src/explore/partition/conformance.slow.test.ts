@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatStep, isTimeoutStep, parseStep, STEP_KINDS } from "../../scenario/steps/steps.ts";
 import { RandomStreams } from "../../sim/index.ts";
-import { sized } from "../../util/testing/samples.ts";
+import { sized, subset } from "../../util/testing/samples.ts";
 import { ALL_CHANGES, questionWith, settingsArbitrary } from "../testing/questions.ts";
 import { Conformance } from "./conformance.ts";
 import { withTimeouts } from "./question.ts";
@@ -35,7 +35,7 @@ it("agrees for generated clusters and settings", () => {
     const question = questionWith({ ...settings, "auto.leader.rebalance.enable": false });
     for (const kind of compare(new Conformance(question), seed, 2)) kinds.add(kind);
   });
-  fc.assert(property, { numRuns: sized(40, 300), endOnFailure: true });
+  fc.assert(property, { numRuns: sized(12, 300), endOnFailure: true });
   const expected = STEP_KINDS.filter(
     (kind) =>
       !isTimeoutStep(kind) &&
@@ -71,7 +71,7 @@ it("agrees when writes time out, for generated settings and variants", () => {
       for (const kind of compare(conformance, seed, 1, 2, start)) kinds.add(kind);
     },
   );
-  fc.assert(property, { numRuns: sized(150, 750), endOnFailure: true });
+  fc.assert(property, { numRuns: sized(130, 750), endOnFailure: true });
   expect(STEP_KINDS.filter((kind) => isTimeoutStep(kind) && !kinds.has(kind))).toEqual([]);
 }, 3_600_000);
 
@@ -169,7 +169,7 @@ it("agrees on reassignments, for generated settings and variants", () => {
   expect([...kinds]).toEqual(expect.arrayContaining(["reassign", "cancel-reassignment"]));
 }, 3_600_000);
 
-it.each(ALL_CHANGES)(
+it.each(subset(ALL_CHANGES, (change) => change[1] === 0 || change.join(" ") in OF_VARIANTS))(
   "agrees with another %s (%i), on ZooKeeper and on KRaft",
   (...change) => {
     const kinds = ["3.9", "4.4"].flatMap((kafka) =>

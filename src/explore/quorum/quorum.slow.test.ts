@@ -38,7 +38,7 @@ describe.each(QUORUMS)("the small quorum of %s", { timeout: 600_000 }, (quorum) 
         disagreement && { ...disagreement, steps: disagreement.steps.map(formatQuorumStep) },
       ).toBeNull();
     });
-    fc.assert(property, { numRuns: sized(15, 300), endOnFailure: true });
+    fc.assert(property, { numRuns: sized(8, 300), endOnFailure: true });
   });
 
   it("has only conflicts that fail a trial of the full model", () => {
@@ -71,7 +71,7 @@ describe("the search of the KRaft quorum", { timeout: 600_000 }, () => {
       small.isSymmetric = false;
       expect(summary(small)).toEqual(reduced);
     });
-    fc.assert(property, { seed: 3, numRuns: 15, endOnFailure: true });
+    fc.assert(property, { seed: 3, numRuns: sized(5, 15), endOnFailure: true });
   });
 
   it.each([

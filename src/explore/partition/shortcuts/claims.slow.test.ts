@@ -90,7 +90,7 @@ it("refutes a random predicate with as few faults and steps as a search without 
       );
     },
   );
-  fc.assert(property, { numRuns: sized(10, 100), endOnFailure: true });
+  fc.assert(property, { numRuns: sized(6, 100), endOnFailure: true });
   expect(results.size).toBe(2);
 }, 3_600_000);
 
@@ -106,7 +106,7 @@ it("finds an outage with as few faults and steps as a search without shortcuts",
       results.add(compare(questionWith(settings, changed), outageHarms(down)[access], damage));
     },
   );
-  fc.assert(property, { numRuns: sized(10, 60), endOnFailure: true });
+  fc.assert(property, { numRuns: sized(6, 60), endOnFailure: true });
   expect(results.size).toBe(2);
 }, 3_600_000);
 
@@ -118,7 +118,7 @@ it("gives a property the same snapshots as the full model does", () => {
     );
     expect(found?.full, found?.steps.map(formatStep).join(", ")).toBe(found?.small);
   });
-  fc.assert(property, { numRuns: sized(30, 250), endOnFailure: true });
+  fc.assert(property, { numRuns: sized(12, 250), endOnFailure: true });
 }, 3_600_000);
 
 it("says that clients recover after a random path exactly if they do on the full model", () => {
@@ -150,6 +150,6 @@ it("says that clients recover after a random path exactly if they do on the full
     );
     results.add(isBlocked);
   });
-  fc.assert(property, { numRuns: sized(20, 80), endOnFailure: true });
+  fc.assert(property, { numRuns: sized(8, 80), endOnFailure: true });
   expect(results.size).toBe(2);
 }, 3_600_000);

@@ -53,7 +53,7 @@ it("keeps every kind of harm, with its fewest faults and steps, under each reduc
       }
     },
   );
-  fc.assert(property, { numRuns: sized(16, 32), endOnFailure: true });
+  fc.assert(property, { numRuns: sized(4, 32), endOnFailure: true });
   expect([...harms].sort()).toEqual(["duplicate", "loss", "reorder"]);
   expect([...effective].sort()).toEqual([...REDUCTIONS].sort());
 }, 3_600_000);

@@ -98,7 +98,7 @@ it("finds the same harm as a search that skips nothing, with reassignments", () 
       for (const harm of Object.keys(found)) harms.add(harm);
     },
   );
-  fc.assert(property, { numRuns: sized(5, 24), endOnFailure: true });
+  fc.assert(property, { numRuns: sized(3, 24), endOnFailure: true });
   expect([...harms]).toEqual(expect.arrayContaining(["duplicate", "loss"]));
 }, 3_600_000);
 

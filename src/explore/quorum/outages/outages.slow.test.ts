@@ -4,6 +4,7 @@ import { resolveScenario } from "../../../scenario/scenario.ts";
 import { formatQuorumStep, QUORUMS, serverName } from "../../../scenario/steps/quorum-steps.ts";
 import { RandomStreams, SECOND } from "../../../sim/index.ts";
 import { Trial } from "../../../trial/trial.ts";
+import { sized } from "../../../util/testing/samples.ts";
 import { QuorumConformance } from "../quorum-conformance.ts";
 import { serverIds, stateAfter } from "../small-quorum.ts";
 import { outageSearch } from "./outage-search.ts";
@@ -82,7 +83,7 @@ describe.each(QUORUMS)("the search for outages of %s", { timeout: 600_000 }, (qu
       ]);
       outcomes.add(isBlocked);
     });
-    fc.assert(property, { seed: 1, numRuns: 16, endOnFailure: true });
+    fc.assert(property, { seed: 1, numRuns: sized(8, 16), endOnFailure: true });
     expect(outcomes.size).toBe(2);
   });
 
@@ -101,7 +102,7 @@ describe.each(QUORUMS)("the search for outages of %s", { timeout: 600_000 }, (qu
       // A server that never votes may be unable to rejoin after the check.
       if (recovers && question.lastEpoch > 0) expect(failed, steps).toEqual([]);
     });
-    fc.assert(property, { seed: 2, numRuns: 40, endOnFailure: true });
+    fc.assert(property, { seed: 2, numRuns: sized(12, 40), endOnFailure: true });
   });
 });
 
