@@ -10,6 +10,7 @@ import { TIMEOUTS } from "../src/scenario/cluster/timeouts.ts";
 import { resolveScenario } from "../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../src/scenario/scenario-file.ts";
 import { runTrial } from "../src/trial/trial.ts";
+import { subset } from "../src/util/testing/samples.ts";
 
 const SIGNS = [
   "ControllerResigned",
@@ -49,7 +50,7 @@ function disturbances(scenario) {
 
 const names = readdirSync(import.meta.dirname).filter((name) => name.endsWith(".yaml"));
 
-it.each(names)("%s is calm without its faults", (name) => {
+it.each(subset(names, (_, i) => i % 4 === 0))("%s is calm without its faults", (name) => {
   expect(disturbances(resolved(name, "1"))).toEqual([]);
 });
 

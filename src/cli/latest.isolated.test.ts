@@ -2,6 +2,7 @@ import { cpSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { soakOnly } from "../util/testing/samples.ts";
 import { TestFolder } from "./testing/captured.ts";
 
 const host = vi.hoisted(() => ({ allows: (_type) => true }));
@@ -28,7 +29,7 @@ it.each([
   ["symbolic links", () => true],
   ["only junctions", (type) => type === "junction" || deny()],
   ["no links", deny],
-  ["links that silently fail", () => false],
+  ...soakOnly(["links that silently fail", () => false]),
 ])("store/latest leads to the newest failure on a file system with %s", async (name, allows) => {
   host.allows = allows;
   const isCopy = !/symbolic|junctions/.test(name);

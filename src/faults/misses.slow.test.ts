@@ -8,6 +8,7 @@ import { faultPlans, trialProperty, workloads } from "../api/fast-check/index.ts
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { runTrial } from "../trial/trial.ts";
+import { soakOnly } from "../util/testing/samples.ts";
 
 function run(faults, plan = null, pace = "timeouts: fast\nscaleTcp: false") {
   const text = `name: t
@@ -126,12 +127,15 @@ test("a nemesis never strikes before its lead-in has passed", () => {
   );
 });
 
-test.each([true, false])("no property passes on faults that never fire (dense: %s)", (dense) => {
-  const faults = faultPlans({ dense, kinds: ["crash-point"], targets: ["clients"] });
-  const cwd = mkdtempSync(join(tmpdir(), "unfired-"));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
-  const workload = workloads({ duration: "1s" });
-  const property = trialProperty({ faults, workload }, () => true, { cwd });
-  const { errorInstance } = fc.check(property, { seed: 1, numRuns: 1, endOnFailure: true });
-  expect(String(errorInstance)).toMatch(/No fault fired|never took effect/);
-});
+test.each([false, ...soakOnly(true)])(
+  "no property passes on faults that never fire (dense: %s)",
+  (dense) => {
+    const faults = faultPlans({ dense, kinds: ["crash-point"], targets: ["clients"] });
+    const cwd = mkdtempSync(join(tmpdir(), "unfired-"));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    const workload = workloads({ duration: "1s" });
+    const property = trialProperty({ faults, workload }, () => true, { cwd });
+    const { errorInstance } = fc.check(property, { seed: 1, numRuns: 1, endOnFailure: true });
+    expect(String(errorInstance)).toMatch(/No fault fired|never took effect/);
+  },
+);

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { subset } from "../util/testing/samples.ts";
 import { runScript, supportsMode } from "./script.ts";
 import { findVersion, type KafkaVersion } from "./versions.ts";
 
@@ -96,7 +97,8 @@ describe("a story for one cluster", () => {
     const reported = texts.filter(
       (text) => supportsMode(text, "kraft") && supportsMode(text, "zookeeper"),
     );
-    for (const text of reported) runScript(text, { features: {}, mode: "kraft" });
+    for (const text of subset(reported, (_, i) => i % 4 === 0))
+      runScript(text, { features: {}, mode: "kraft" });
     expect(reported.length).toBeGreaterThan(40);
   });
 

@@ -145,8 +145,10 @@ it("recovers from a metadata snapshot when the rest of the log is gone [KRA-25]"
 
 it.each([
   ["{ controllers: 3, combined: true, brokers: 3 }", "brokers"],
-  ["{ controllers: 3, brokers: 3 }", "controllers"],
-  ...soakOnly(["{ controllers: 5, brokers: 3 }", "controllers"]),
+  ...soakOnly(
+    ["{ controllers: 3, brokers: 3 }", "controllers"],
+    ["{ controllers: 5, brokers: 3 }", "controllers"],
+  ),
 ])("blames no vote on a quorum that has lost every disk: %s", (cluster, target) => {
   const scenario = resolve(cluster, `{ wipe-disk: ${target}, at: 1s, for: 2s }`);
   for (const seed of ["1", "2", "3"]) {

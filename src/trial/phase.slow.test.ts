@@ -68,7 +68,7 @@ const GATES = ["3.9", "4.4"].flatMap((kafka) =>
   ].map((fault) => [kafka, fault]),
 );
 
-test.each(subset(GATES, ([, fault]) => fault === "kill: leader(orders-0)"))(
+test.each(subset(GATES, (_, i) => i === 0))(
   "on %s, moving { %s } changes the longest outage of all seeds by less than a tenth",
   (kafka, fault) => {
     const longest = [5_000, 6_000, 8_000].slice(0, sized(2, 3)).map((at) => {

@@ -8,6 +8,7 @@ import { clusters, trialProperty } from "../api/fast-check/index.ts";
 import { TestFolder } from "../cli/testing/captured.ts";
 import { FINDING_KINDS } from "../trial/failure/trial-finding.ts";
 import { HARM_NAMES } from "../trial/outcome/harm-names.ts";
+import { subset } from "../util/testing/samples.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -165,6 +166,11 @@ test("every kind of finding has a case", () => {
   expect(new Set(FAILURES.map(({ kind }) => kind))).toEqual(new Set(FINDING_KINDS));
 });
 
+/** The gate shrinks each kind of finding, one harm that damages records, and one that does not. */
+const SHRUNK = subset(FAILURES, ({ kind, check }) =>
+  kind === "harm" ? ["duplicate", "failed-send"].includes(check) : !check.includes("lag"),
+);
+
 describe.each(FAILURES)("$kind: $check", (failure) => {
   const { kind, check, fault, fields, flags = [], cure, predicate } = failure;
   const faults = [fault].flat();
@@ -215,6 +221,8 @@ describe.each(FAILURES)("$kind: $check", (failure) => {
       expect({ code, trials }).toEqual({ code: exitCode, trials: exitCode === 1 ? 1 : 2 });
     },
   );
+
+  if (!SHRUNK.includes(failure)) return;
 
   test("shrink keeps it and its fault, and explain --why proves that fault", async () => {
     const shrunk = await trial("shrink", file);

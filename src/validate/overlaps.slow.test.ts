@@ -12,6 +12,7 @@ import { siteOf } from "../scenario/overlaps/site.ts";
 import { lossesOf } from "../trial/judge/losses.ts";
 import { runTrial } from "../trial/trial.ts";
 import { groupBy } from "../util/group-by.ts";
+import { subset } from "../util/testing/samples.ts";
 
 const overridesOf = (set) =>
   Object.entries(set).map(([key, value]) => ({ key, value: String(value) }));
@@ -30,7 +31,11 @@ function newFolder() {
 test.each(["kraft", "zookeeper"])(
   "a cell of each operation is reached and holds with %s",
   (mode) => {
-    for (const name of oneOfEach({ mode })) {
+    // The gate has each operation once, and those that only KRaft has with KRaft.
+    const operationOf = (name) => name.split(".")[0];
+    const shared = oneOfEach({ mode: "zookeeper" }).map(operationOf);
+    const isInGate = (name) => shared.indexOf(operationOf(name)) % 3 <= 0 === (mode === "kraft");
+    for (const name of subset(oneOfEach({ mode }), isInGate)) {
       const { verdict, overlap } = runTrial(trialOf(name, { mode }));
       expect({ verdict, overlap }, name).toEqual({ verdict: "held", overlap: { reached: true } });
     }

@@ -13,6 +13,7 @@ import { Trials } from "../api/fast-check/trials.ts";
 import { workloads } from "../api/fast-check/workloads.ts";
 import { TestFolder } from "../cli/testing/captured.ts";
 import { parseDuration } from "../sim/index.ts";
+import { soakOnly } from "../util/testing/samples.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -40,9 +41,11 @@ describe("generated faults", () => {
   // In seconds: request, max.block, delivery and transaction for producers, and session and poll for consumers.
   test.each([
     ["fast", "records", {}, ["p1", "brokers"], [3, 6, 12]],
-    ["fast", "group", {}, ["c1"], [4, 25]],
-    ["fast", "transactions", {}, ["t1"], [60]],
-    ["default", "records", {}, ["p1", "brokers"], [30, 60, 120]],
+    ...soakOnly(
+      ["fast", "group", {}, ["c1"], [4, 25]],
+      ["fast", "transactions", {}, ["t1"], [60]],
+      ["default", "records", {}, ["p1", "brokers"], [30, 60, 120]],
+    ),
     ["default", "group", {}, ["c1"], [45, 300]],
     ["default", "transactions", {}, ["t1"], [60]],
     ["fast", "records", { "delivery.timeout.ms": 200_000 }, ["p1", "brokers"], [200]],
@@ -57,14 +60,17 @@ describe("generated faults", () => {
     expect(limits.filter(isOutlasted)).toEqual(limits);
   });
 
-  test.each(["records", "group", "transactions"])("lengthen a load of %s only a little", (kind) => {
-    // With transactions, one load in 50 lasts 84 seconds. The mean of 400 loads would vary by 0.6 seconds.
-    const runs = kind === "transactions" ? 4_000 : 400;
-    const loads = sample({ workload: workloads({ kind }) }, runs).map(({ workload }) =>
-      seconds(workload.duration),
-    );
-    expect(loads.reduce((sum, load) => sum + load) / loads.length).toBeLessThan(1.35 * 8);
-  });
+  test.each(["records", "group", ...soakOnly("transactions")])(
+    "lengthen a load of %s only a little",
+    (kind) => {
+      // With transactions, one load in 50 lasts 84 seconds. The mean of 400 loads would vary by 0.6 seconds.
+      const runs = kind === "transactions" ? 4_000 : 400;
+      const loads = sample({ workload: workloads({ kind }) }, runs).map(({ workload }) =>
+        seconds(workload.duration),
+      );
+      expect(loads.reduce((sum, load) => sum + load) / loads.length).toBeLessThan(1.35 * 8);
+    },
+  );
 
   const cluster = clusters({ timeouts: "default" });
 
@@ -142,12 +148,8 @@ describe("a passing property", () => {
 
   test.each([
     "outages",
-    "longestOutage",
-    "downtime",
-    "failover",
     "latency",
-    "available",
-    "longestLeaderless",
+    ...soakOnly("longestOutage", "downtime", "failover", "available", "longestLeaderless"),
   ])("cannot read %s under timeouts that it did not choose", (name) => {
     expect(errorOf({}, ({ outcome }) => outcome[name])).toContain(`reads ${name}`);
   });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../cli/testing/captured.ts";
-import { sized } from "../util/testing/samples.ts";
+import { sized, subset } from "../util/testing/samples.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -34,7 +34,7 @@ async function trial(...argv) {
   return { ...JSON.parse(out), screen: err.replace(/\s+/g, " ") };
 }
 
-test.each(cases)(
+test.each(subset(cases, (_, i) => i > 0))(
   "%j keeps its premises, and --why agrees with shrink: %j",
   async ([variant, quorum, fault], chosen) => {
     const { seed, at, rate, consumers, ofTopic, fromScenario } = chosen;

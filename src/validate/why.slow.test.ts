@@ -101,8 +101,7 @@ test.each([7, ...soakOnly(0)])(
 
 test.each([
   ["controllers,brokers", { brokers: 2, controllers: 2, combined: true }, "b1"],
-  ["controllers", { controllers: 1 }, "ctl1"],
-  ["zookeeper", { zookeeper: 2 }, "zk2"],
+  ...soakOnly(["controllers", { controllers: 1 }, "ctl1"], ["zookeeper", { zookeeper: 2 }, "zk2"]),
 ])("a lost quorum is answered with more %s", async (counts, cluster, voter) => {
   const { remedies } = await why({
     duration: "8s",
@@ -205,7 +204,10 @@ test.each([
     "fetch.min.bytes",
     { consumers: [{ config: { "fetch.min.bytes": 1e5, "fetch.max.wait.ms": 2500 } }] },
   ],
-  ["max.request.size", { producers: [{ rate: 4, config: { "max.request.size": 20 } }] }],
+  ...soakOnly([
+    "max.request.size",
+    { producers: [{ rate: 4, config: { "max.request.size": 20 } }] },
+  ]),
   ["max.message.bytes", { topics: [{ ...BASE.topics[0], config: { "max.message.bytes": 20 } }] }],
   ...soakOnly([
     "message.max.bytes",

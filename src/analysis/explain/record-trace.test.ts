@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial, type Trial, type TrialOptions } from "../../trial/trial.ts";
+import { soakOnly } from "../../util/testing/samples.ts";
 import { type RecordEventKind, traceRecord } from "./record-trace.ts";
 import { momentOf } from "./snapshot.ts";
 
@@ -143,7 +144,7 @@ describe("a moment", () => {
 describe("a record that its producer retries on a new leader", () => {
   test.each([
     ["3.9", "all", "pause: b1", 1],
-    ["4.4", "all", "partition: b1, peers: 'b2, b3, ctl1'", 2],
+    ...soakOnly(["4.4", "all", "partition: b1, peers: 'b2, b3, ctl1'", 2]),
     ["3.9", "1", "pause: b1", 2],
   ])(
     "on Kafka %s with acks=%s after %s, only the acknowledged copy can be lost",
@@ -216,26 +217,26 @@ producers:
     config: { acks: "${acks}", enable.idempotence: false }
 `;
 
-  test.each([
-    ["3.9", "all"],
-    ["4.4", "1"],
-  ])("after held responses and an unclean election, on Kafka %s with acks=%s", (kafka, acks) => {
-    const fates = ["4s", "12s"].flatMap((held) =>
-      [
-        ["2s", "5s"],
-        ["2s", "21s"],
-        ["3500ms", "21s"],
-      ].flatMap(([cut, killed]) =>
-        tracedCopies(`${common(kafka, acks)}faults:
+  test.each([["3.9", "all"], ...soakOnly(["4.4", "1"])])(
+    "after held responses and an unclean election, on Kafka %s with acks=%s",
+    (kafka, acks) => {
+      const fates = ["4s", "12s"].flatMap((held) =>
+        [
+          ["2s", "5s"],
+          ["2s", "21s"],
+          ["3500ms", "21s"],
+        ].flatMap(([cut, killed]) =>
+          tracedCopies(`${common(kafka, acks)}faults:
   - { partition: b1, peers: p1, direction: out, at: 2s, for: ${held} }
   - { partition: b1, peers: b2, at: ${cut}, for: 20s }
   - { kill: b1, at: ${killed}, for: 8s }`),
-      ),
-    );
-    expect(fates).toContain("dropped");
-  });
+        ),
+      );
+      expect(fates).toContain("dropped");
+    },
+  );
 
-  test.each(["3.9", "4.4"])("after its topic is deleted, on Kafka %s", (kafka) => {
+  test.each(["3.9", ...soakOnly("4.4")])("after its topic is deleted, on Kafka %s", (kafka) => {
     for (const faults of ["[]", "[{ kill: b2, at: 4s, for: 10s }]", "[{ kill: b2, at: 4s }]"]) {
       const text = `${common(kafka, "all")}admin: [{ delete-topic: orders, at: 8s }]\nfaults: ${faults}`;
       expect(tracedCopies(text)).toEqual(["deleted", "deleted"]);

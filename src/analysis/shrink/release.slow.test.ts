@@ -2,12 +2,13 @@ import { expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial } from "../../trial/trial.ts";
+import { soakOnly } from "../../util/testing/samples.ts";
 import { scenarioText } from "./regression.ts";
 import { shrink } from "./shrink.ts";
 
 const load = (text, seed) => resolveScenario(parseScenarioFile(text, "file.yaml"), seed);
 
-test.each(["4.4", "{ version: 4.4, from: 4.0 }"])(
+test.each([...soakOnly("4.4"), "{ version: 4.4, from: 4.0 }"])(
   "the file of a trial that was shrunk on Kafka %s runs the same trial",
   (kafka) => {
     const text = `

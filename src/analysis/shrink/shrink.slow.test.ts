@@ -6,7 +6,7 @@ import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { contradictions } from "../../scenario/validation/contradictions.ts";
 import { runTrial } from "../../trial/trial.ts";
-import { sized } from "../../util/testing/samples.ts";
+import { sized, soakOnly } from "../../util/testing/samples.ts";
 import { NotReproduced, Shrinker, type ShrinkRequest, shrink } from "./shrink.ts";
 
 const SCENARIOS = join(import.meta.dirname, "../../../scenarios");
@@ -32,7 +32,10 @@ function request(
   clause: string | null = null,
 ): ShrinkRequest {
   const text = readFileSync(join(SCENARIOS, `${name}.yaml`), "utf8");
-  const overrides = name === "swarm" ? [{ key: "focus", value: "none" }] : [];
+  const overrides =
+    name === "swarm"
+      ? [{ key: "focus", value: "none" }]
+      : [{ key: "load", value: sized("0.1", "1") }];
   const scenario = resolveScenario(parseScenarioFile(text, name), seed, overrides, [], variant);
   return { scenario, seed, variant, plan: null, target: { check, clause } };
 }
@@ -127,14 +130,17 @@ faults: [{ kill: leader(orders-0), at: 500ms }]`;
     ).toBe(true);
   });
 
-  test("an anomaly found by a history checker", () => {
-    const rewinds = "consumer-rewinds";
-    const found = firstSeed(rewinds, "nonmonotonic-poll");
-    const requested = request("swarm", found, rewinds, "nonmonotonic-poll");
-    const result = shrink(requested);
-    expect(result.faultsAfter).toBeLessThanOrEqual(4);
-    expect(result.opsAfter).toBeLessThanOrEqual(10);
-  });
+  test.each(["leader-crash", ...soakOnly("swarm")])(
+    "an anomaly that a history checker finds in %s",
+    (name) => {
+      const rewinds = "consumer-rewinds";
+      const found = name === "swarm" ? firstSeed(rewinds, "nonmonotonic-poll") : "1";
+      const requested = request(name, found, rewinds, "nonmonotonic-poll");
+      const result = shrink(requested);
+      expect(result.faultsAfter).toBeLessThanOrEqual(4);
+      expect(result.opsAfter).toBeLessThanOrEqual(10);
+    },
+  );
 
   test("lowers a limit that takes thousands of records to reach", () => {
     // The consumer skips records when a fetch response stops short of the log end, at a segment

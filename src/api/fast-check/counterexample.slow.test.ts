@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { parseFailureFile } from "../../analysis/replay/failure-file.ts";
 import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
-import { seeds } from "../../util/testing/samples.ts";
+import { seeds, soakOnly } from "../../util/testing/samples.ts";
 import { runTrial, shrink } from "../index.ts";
 import { clusters, faultPlans, settings, trialProperty, workloads } from "./index.ts";
 
@@ -20,7 +20,7 @@ function refute(parts, predicate, parameters = {}) {
   return { trial: details.counterexample[0], path, file };
 }
 
-test.each(["zookeeper", "kraft"])(
+test.each(["zookeeper", ...soakOnly("kraft")])(
   "a dense loss on %s shrinks to a few faults, and keeps its quorum",
   (mode) => {
     const parts = {
@@ -61,20 +61,21 @@ test("properties that differ only in a captured value get their own folders", ()
   expect(new Set(paths).size).toBe(3);
 });
 
-test.each([{ kinds: ["kill"] }, { kinds: ["pause", "delay-messages"] }, { dense: true }])(
-  "shrinking %j leaves no fault that never fires",
-  (options) => {
-    const { file } = refute({ faults: faultPlans(options) }, () => false);
-    expect(file.scenario.faults).toHaveLength(1);
-    expect(String(file.warnings)).not.toContain("never fired");
-  },
-);
+test.each([
+  { kinds: ["kill"] },
+  ...soakOnly({ kinds: ["pause", "delay-messages"] }),
+  { dense: true },
+])("shrinking %j leaves no fault that never fires", (options) => {
+  const { file } = refute({ faults: faultPlans(options) }, () => false);
+  expect(file.scenario.faults).toHaveLength(1);
+  expect(String(file.warnings)).not.toContain("never fired");
+});
 
 // With Kafka's own timeouts, a session would need six losses of one packet in a row.
 test.each([
   { mode: "zookeeper", timeouts: "fast" },
   { mode: "kraft", timeouts: "fast" },
-  { mode: "zookeeper", timeouts: "medium" },
+  ...soakOnly({ mode: "zookeeper", timeouts: "medium" }),
 ])("12%% packet loss moves no leader with %j", (choices) => {
   const parts = {
     cluster: clusters(choices),
@@ -103,10 +104,10 @@ test.each([
 });
 
 test.each([
-  ["zookeeper", "bit-rot"],
+  ...soakOnly(["zookeeper", "bit-rot"]),
   ["zookeeper", "wipe-disk"],
   ["kraft", "bit-rot"],
-  ["kraft", "wipe-disk"],
+  ...soakOnly(["kraft", "wipe-disk"]),
 ])("a quorum of %s under dense %s faults raises no false alarm", (mode, kind) => {
   const parts = {
     cluster: clusters({ mode, quorum: 3, brokers: 3, partitions: 1 }),

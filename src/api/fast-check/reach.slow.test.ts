@@ -1,10 +1,10 @@
 /** A pass is worth only as much as its runs have reached, so each rate has a floor. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { sized, soakSeed } from "../../util/testing/samples.ts";
+import { sized, soakOnly, soakSeed } from "../../util/testing/samples.ts";
 import { clusters, faultPlans, settings, TrialStatistics, trialProperty } from "./index.ts";
 
-const RUNS = 30;
+const RUNS = sized(15, 30);
 
 function search(mode, faults) {
   const statistics = new TrialStatistics();
@@ -54,13 +54,16 @@ test.each(["zookeeper", "kraft"])(
   },
 );
 
-test.each(["kill", "power-off", "pause"])("a session that a long %s expires is counted", (kind) => {
-  const statistics = new TrialStatistics();
-  const faults = [{ [kind]: "b2", at: "1s", for: "5s" }];
-  const property = trialProperty({ faults }, () => true, { statistics });
-  fc.assert(property, { seed: 1, numRuns: 6 });
-  expect(statistics.counts.get("expired session")).toBe(6);
-});
+test.each(["kill", ...soakOnly("power-off", "pause")])(
+  "a session that a long %s expires is counted",
+  (kind) => {
+    const statistics = new TrialStatistics();
+    const faults = [{ [kind]: "b2", at: "1s", for: "5s" }];
+    const property = trialProperty({ faults }, () => true, { statistics });
+    fc.assert(property, { seed: 1, numRuns: 6 });
+    expect(statistics.counts.get("expired session")).toBe(6);
+  },
+);
 
 test("mixed faults raise no false alarm on a compacted topic", () => {
   const compacted = settings({
@@ -84,7 +87,7 @@ test("shortened sessions survive the death of one ZooKeeper server, as Kafka's o
   };
   fc.assert(
     trialProperty(parts, () => true, { statistics }),
-    { seed: 1, numRuns: 100 },
+    { seed: 1, numRuns: sized(30, 100) },
   );
   expect(statistics.counts.get("expired session") ?? 0).toBe(0);
 });

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { parseDuration } from "../../sim/index.ts";
 import { Trial } from "../../trial/trial.ts";
-import { sized } from "../../util/testing/samples.ts";
+import { sized, soakOnly, subset } from "../../util/testing/samples.ts";
 import { clusters, faultPlans, settings, trialProperty, workloads } from "./index.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "shrinking-"));
@@ -32,36 +32,39 @@ function propertyOf(claim, plan, parts = {}, [predicate, options] = CLAIMS[claim
 
 const fingerprintOf = (details) => /fingerprint +(\w+)/i.exec(fc.defaultReportMessage(details))[1];
 
-test.each(Object.keys(CLAIMS))("a path repeats a counterexample with %s", (claim) => {
-  const repeats = (plan, seed, cutOff) => {
-    const property = propertyOf(claim, plan);
-    const found = fc.check(property, { seed });
-    const path = found.counterexamplePath;
-    for (const [again, endOnFailure] of [
-      [propertyOf(claim, plan), true],
-      [property, false],
-    ]) {
-      const repeated = fc.check(again, { seed, path, endOnFailure });
-      expect(repeated.counterexample).toEqual(found.counterexample);
-      expect(repeated.counterexamplePath).toBe(path);
-      expect(fingerprintOf(repeated)).toBe(fingerprintOf(found));
-    }
-    // An interrupted search reports one of the steps.
-    const steps = path.split(":");
-    const early = steps.slice(0, 1 + (cutOff % steps.length)).join(":");
-    const interrupted = fc.check(property, { seed, path: early, endOnFailure: true });
-    expect(interrupted.counterexamplePath).toBe(early);
-    // A user who has changed the claim must still get the same trial.
-    const other = propertyOf(claim, plan, {}, [() => false, {}]);
-    const changed = fc.check(other, { seed, path, endOnFailure: true });
-    expect(changed.counterexample).toEqual(found.counterexample);
-  };
-  const plans = fc.constantFrom(...Object.keys(PLANS));
-  fc.assert(fc.property(plans, fc.noBias(fc.nat()), fc.nat(), repeats), {
-    numRuns: sized(1, 6),
-    endOnFailure: true,
-  });
-});
+test.each(subset(Object.keys(CLAIMS), (claim) => claim !== "loss"))(
+  "a path repeats a counterexample with %s",
+  (claim) => {
+    const repeats = (plan, seed, cutOff) => {
+      const property = propertyOf(claim, plan);
+      const found = fc.check(property, { seed });
+      const path = found.counterexamplePath;
+      for (const [again, endOnFailure] of [
+        [propertyOf(claim, plan), true],
+        [property, false],
+      ]) {
+        const repeated = fc.check(again, { seed, path, endOnFailure });
+        expect(repeated.counterexample).toEqual(found.counterexample);
+        expect(repeated.counterexamplePath).toBe(path);
+        expect(fingerprintOf(repeated)).toBe(fingerprintOf(found));
+      }
+      // An interrupted search reports one of the steps.
+      const steps = path.split(":");
+      const early = steps.slice(0, 1 + (cutOff % steps.length)).join(":");
+      const interrupted = fc.check(property, { seed, path: early, endOnFailure: true });
+      expect(interrupted.counterexamplePath).toBe(early);
+      // A user who has changed the claim must still get the same trial.
+      const other = propertyOf(claim, plan, {}, [() => false, {}]);
+      const changed = fc.check(other, { seed, path, endOnFailure: true });
+      expect(changed.counterexample).toEqual(found.counterexample);
+    };
+    const plans = fc.constantFrom(...Object.keys(PLANS));
+    fc.assert(fc.property(plans, fc.noBias(fc.nat()), fc.nat(), repeats), {
+      numRuns: sized(1, 6),
+      endOnFailure: true,
+    });
+  },
+);
 
 test("the load is cut first, and no trial runs twice", () => {
   const runs = new Map();
@@ -190,7 +193,7 @@ test("shrinking never shortens what the user wrote, and warns of nothing that it
 
 test.each([
   ["has a failover", ({ outcome }) => outcome.failover.count > 0],
-  ["shrinks the ISR", ({ outcome }) => outcome.health.isrShrinks > 0],
+  ...soakOnly(["shrinks the ISR", ({ outcome }) => outcome.health.isrShrinks > 0]),
 ])("a loss stays in the counterexample to a claim that a trial also %s", (_, isBusy) => {
   let hasLost = false;
   const claim = (result) => {
@@ -211,10 +214,13 @@ test.each([
     expect(fc.stringify(trial)).toMatch(/[1-9]\d* acknowledged records? (was|were) lost|Lost/);
 });
 
-test.each(["ignoreEqualValues", "skipEqualValues"])("%s changes no counterexample", (name) => {
-  const find = (parameters) => fc.check(propertyOf("loss", "mixed"), { seed: 1, ...parameters });
-  expect(find({ [name]: true }).counterexample).toEqual(find({}).counterexample);
-});
+test.each(["skipEqualValues", ...soakOnly("ignoreEqualValues")])(
+  "%s changes no counterexample",
+  (name) => {
+    const find = (parameters) => fc.check(propertyOf("loss", "mixed"), { seed: 1, ...parameters });
+    expect(find({ [name]: true }).counterexample).toEqual(find({}).counterexample);
+  },
+);
 
 test.each([
   [0, 0],

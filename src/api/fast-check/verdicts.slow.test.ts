@@ -5,7 +5,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { parseFailureFile } from "../../analysis/replay/failure-file.ts";
-import { sized, subset } from "../../util/testing/samples.ts";
+import { sized, soakOnly, subset } from "../../util/testing/samples.ts";
 import { defineVariant } from "../index.ts";
 import {
   assertChecksHeld,
@@ -219,7 +219,7 @@ describe("a run does not refute a variant", () => {
   };
 
   describe.each([unchanged, harmless])("that is $name", (variant) => {
-    const rows = subset(Object.entries(claims), (_, i) => variant === harmless || i === 1);
+    const rows = subset(Object.entries(claims), (_, i) => (variant === harmless) === (i !== 1));
     test.each(rows)("by %s that Kafka has too", (_, [predicate, options]) => {
       const cut = [...isolated, { kill: "brokers", at: "4s", for: "1500ms" }];
       const parts = { ...SMALL, settings: { acks: 1 }, faults: cut };
@@ -240,7 +240,7 @@ describe("a run does not refute a variant", () => {
 
   test.each([
     ["a duplicate", ({ outcome }) => outcome.duplicated === 0, {}],
-    ["a truncation", () => true, { invariants: [noTruncation] }],
+    ...soakOnly(["a truncation", () => true, { invariants: [noTruncation] }]),
   ])("by %s that Kafka has under some timings", (_, predicate, options) => {
     const parts = {
       cluster: { ...CLUSTER, kafka: "3.9", mode: "zookeeper", quorum: 3 },
@@ -336,7 +336,11 @@ describe("assertProperty", () => {
   });
 
   test("says that a single replica never lost a record", () => {
-    const text = passOf({ ...MIXED, cluster: clusters({ replicationFactor: 1 }) }, {}, 15);
+    const text = passOf(
+      { ...MIXED, cluster: clusters({ replicationFactor: 1 }) },
+      {},
+      sized(5, 15),
+    );
     expect(text).toMatch(/no fault destroyed data|no broker restarted without a committed/);
   });
 
@@ -356,7 +360,7 @@ describe("assertProperty", () => {
       vi.restoreAllMocks();
       return text.includes("lost record") === text.includes("without some committed records");
     };
-    fc.assert(fc.property(losses, agrees), { numRuns: sized(20, 100) });
+    fc.assert(fc.property(losses, agrees), { numRuns: sized(10, 100) });
   });
 
   test("fails if no run counted", () => {

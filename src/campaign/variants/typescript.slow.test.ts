@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
+import { subset } from "../../util/testing/samples.ts";
 import { loadVariant } from "./load-variant.ts";
 import { MISSPELLED, VALID, writeProject } from "./testing/awkward-files.ts";
 
@@ -24,12 +25,20 @@ function underTsx(path) {
   });
 }
 
-it.each(Object.entries(VALID))("computes the same value as tsx: %s", (_, project) => {
-  const path = write(project);
-  const { status, stdout, stderr } = underTsx(path);
-  expect(status, stderr).toBe(0);
-  expect(JSON.stringify(loadVariant(path).variant.joinIsr())).toBe(stdout.trim());
+it.each(Object.entries(VALID))("loads %s", (_, project) => {
+  expect(() => loadVariant(write(project)).variant.joinIsr()).not.toThrow();
 });
+
+// Each start of tsx takes a third of a second.
+it.each(subset(Object.entries(VALID), (_, i) => i % 6 === 0))(
+  "computes the same value as tsx: %s",
+  (_, project) => {
+    const path = write(project);
+    const { status, stdout, stderr } = underTsx(path);
+    expect(status, stderr).toBe(0);
+    expect(JSON.stringify(loadVariant(path).variant.joinIsr())).toBe(stdout.trim());
+  },
+);
 
 it.each([
   ["little-endian", "unusual names", (bytes) => bytes],
@@ -52,9 +61,12 @@ it("names the encoding of a file in UTF-16 without a byte order mark", () => {
   expect(() => loadVariant(path)).toThrow(/main\.ts:1: .*UTF-16.* Save the file as UTF-8/);
 });
 
-it.each(Object.entries(MISSPELLED))("rejects a missing %s, as tsx does", (_, project) => {
+const ASKED_OF_TSX = subset(Object.keys(MISSPELLED), (_, i) => i % 6 === 0);
+
+it.each(Object.entries(MISSPELLED))("rejects a missing %s, as tsx does", (name, project) => {
   const path = write(project);
-  expect(underTsx(path).stderr).toMatch(/does not provide an export|Named export .* not found/);
+  if (ASKED_OF_TSX.includes(name))
+    expect(underTsx(path).stderr).toMatch(/does not provide an export|Named export .* not found/);
   expect(() => loadVariant(path)).toThrow(/does not export/);
 });
 

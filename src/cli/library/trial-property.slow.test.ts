@@ -18,6 +18,7 @@ import { MODEL_FAULT_KINDS } from "../../faults/plan.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { parseDuration } from "../../sim/index.ts";
+import { soakOnly } from "../../util/testing/samples.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -238,8 +239,10 @@ describe("a property cannot pass by accident", () => {
 
   test.each([
     [{ faults: [] }, "No fault fired"],
-    [{ faults: [{ kill: "b1", at: "1m" }] }, "No fault fired"],
-    [{ faults: [{ kill: "b1", when: "isr(orders-0) is 1" }] }, "No fault fired"],
+    ...soakOnly(
+      [{ faults: [{ kill: "b1", at: "1m" }] }, "No fault fired"],
+      [{ faults: [{ kill: "b1", when: "isr(orders-0) is 1" }] }, "No fault fired"],
+    ),
     [{ faults: [{ kill: "leader(order-0)", at: "1s" }] }, "order"],
     [{ settings: { "min.insync.replica": 2 } }, "min.insync.replicas"],
     [{ settings: { acks: 2 } }, "acks"],
@@ -298,14 +301,18 @@ describe("a property cannot pass by accident", () => {
     expect(errorOf({ ...short, ...arbitraries }, () => true, { failOnUnused })).toContain(message);
   });
 
-  test.each([
-    ["ZkApplied", "kraft"],
-    ["BrokerFenced", "zookeeper"],
-  ])("with an invariant on %s in the mode %s", (kind, mode) => {
-    const invariants = [{ name: "own", attach: (observers) => observers.on(kind, () => false) }];
-    const arbitraries = { cluster: clusters({ kafka: "3.9", mode }), faults: [kill] };
-    expect(errorOf(arbitraries, () => true, { invariants })).toContain(`never receives ${kind}`);
-  });
+  test.each([...soakOnly(["ZkApplied", "kraft"]), ["BrokerFenced", "zookeeper"]])(
+    "with an invariant on %s in the mode %s",
+    (kind, mode) => {
+      const invariants = [{ name: "own", attach: (observers) => observers.on(kind, () => false) }];
+      const arbitraries = {
+        cluster: clusters({ kafka: "3.9", mode }),
+        workload: { duration: "2s", producers: [{ rate: 2 }] },
+        faults: [kill],
+      };
+      expect(errorOf(arbitraries, () => true, { invariants })).toContain(`never receives ${kind}`);
+    },
+  );
 
   test("with an asynchronous predicate", () => {
     expect(errorOf({}, async () => false)).toContain("must be synchronous");

@@ -104,7 +104,7 @@ describe("shrink", () => {
   });
 
   test("shrinks a waived finding by its clause, and prints a narrative [C-8]", async () => {
-    const command = "shrink jepsen-2013 --seed 1 --clause C-8".split(" ");
+    const command = "shrink jepsen-2013 --seed 1 --clause C-8 --set load=0.1".split(" ");
     const { code, out: short } = await folder.trial(...command);
     expect(code).toBe(0);
     expect(short).toMatch(

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { soakOnly } from "../../util/testing/samples.ts";
 import { TestFolder } from "../testing/captured.ts";
 
 const folder = new TestFolder();
@@ -33,7 +34,7 @@ expect: { verdict: held, outside: [] }
   expect((await folder.trial(...campaign, "--fail-on", "loss")).code).toBe(1);
 });
 
-test.each(["loss", "duplicate", "skip,unavailable>100ms"])(
+test.each([...soakOnly("loss"), "duplicate", "skip,unavailable>100ms"])(
   "the command that reproduces a run with --fail-on %s has its exit code",
   async (condition) => {
     const first = await folder.trial(
@@ -52,7 +53,7 @@ test.each(["loss", "duplicate", "skip,unavailable>100ms"])(
   },
 );
 
-test.each(["loss", "skip,unavailable>100ms"])(
+test.each(["loss", ...soakOnly("skip,unavailable>100ms")])(
   "the command that reproduces a campaign's failure with --fail-on %s fails too",
   async (condition) => {
     const flags = ["--seeds", "1..1", "--workers", "0", "--set", "producers.rate=3"];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seeds } from "../../util/testing/samples.ts";
+import { seeds, sized } from "../../util/testing/samples.ts";
 import { type ChaosResult, chaos } from "./testing/chaos.ts";
 import type { EnsembleOptions } from "./testing/ensemble.ts";
 
@@ -19,7 +19,7 @@ function lostWrites({ ensemble, acknowledged }: ChaosResult): string[] {
 
 describe("random kills, power losses, partitions, pauses and resets [I-15] [ZFS-3]", () => {
   it("one history, nothing lost, progress after healing", () => {
-    for (const seed of seeds(25, 500)) {
+    for (const seed of seeds(sized(10, 25), 500)) {
       const result = chaos(options(seed));
       const { ensemble, ghost, progressed } = result;
       expect(ghost.violations, `seed ${seed}`).toEqual([]);

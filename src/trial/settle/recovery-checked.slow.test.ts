@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { shrink } from "../../analysis/shrink/shrink.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { sized } from "../../util/testing/samples.ts";
 import { runTrial } from "../trial.ts";
 
 const variant = "former-transaction-coordinator-asked";
@@ -40,7 +41,9 @@ test("a focused trial checks recovery", () => {
 test("a shrunk trial, which has no nemesis, still fails", () => {
   const scenario = moved("nemesis: { kinds: [latency], intensity: low }");
   const target = { check: "EverybodyGoesOn", clause: null };
-  const shrunk = shrink({ scenario, seed: "1", variant, plan: null, target });
+  const budget = { attempts: sized(8, Infinity) };
+  const shrunk = shrink({ scenario, seed: "1", variant, plan: null, target, budget });
+  expect(shrunk.scenario.nemesis).toBeUndefined();
   expect(checksOf({ scenario: shrunk.scenario, drawn: [] }, shrunk.seed)).toContain(
     "EverybodyGoesOn",
   );

@@ -7,6 +7,7 @@ import { parseSource } from "../../campaign/library.ts";
 import { TRANSACTIONS_VARIANTS } from "../../model/variants/transactions.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { runTrial } from "../../trial/trial.ts";
+import { subset } from "../../util/testing/samples.ts";
 import { claimSource } from "../claims/exhibit.ts";
 
 type OfTransactions = keyof typeof TRANSACTIONS_VARIANTS;
@@ -38,7 +39,17 @@ const SHOWN: { readonly [id in OfTransactions]: readonly [scenario: string, seed
 
 const UNMODIFIED = new Map<string, string>();
 
-it.each(Object.entries(SHOWN))("%s is caught in %s", (variant, [name, number]) => {
+/** The gate has the last variant that each check catches. */
+const checksOf = (variant: string): readonly string[] =>
+  TRANSACTIONS_VARIANTS[variant as OfTransactions].caughtBy;
+const ROWS = subset(Object.entries(SHOWN), ([variant], i) => {
+  const ofLater = Object.keys(SHOWN)
+    .slice(i + 1)
+    .flatMap(checksOf);
+  return checksOf(variant).some((check) => !ofLater.includes(check));
+});
+
+it.each(ROWS)("%s is caught in %s", (variant, [name, number]) => {
   const seed = String(number);
   const scenario = resolveScenario(parseSource(claimSource(name)), seed);
   const { violations } = runTrial({ scenario, seed, variant });

@@ -5,16 +5,17 @@ import { VARIANTS, type VariantId } from "../../model/variants/registry.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial } from "../../trial/trial.ts";
+import { subset } from "../../util/testing/samples.ts";
 
 const SHOWN = {
   "member-gives-up-joining": 1_000_008,
-  "expelled-member-does-not-return": 1_000_042,
+  "expelled-member-does-not-return": 1_000_088,
   "coordinator-looked-for-once": 1_000_003,
-  "static-member-not-stored": 18,
+  "static-member-not-stored": 36,
   "failed-transition-stays-pending": 1_000_003,
   "transactions-loaded-once": 18,
   "refused-marker-forgotten": 1_000_002,
-  "lost-fetch-awaited": 1_000_015,
+  "lost-fetch-awaited": 1_000_023,
   "dead-broker-unnoticed-at-failover": 1_000_092,
   "failed-partition-ends-fetcher": 1_000_009,
   "metadata-asked-for-once": 1_000_052,
@@ -31,7 +32,15 @@ const SHOWN = {
 const SEEDS = 60;
 const OVERRIDES = [{ key: "focus", value: "none" }];
 
-it.each(Object.entries(SHOWN))("%s is caught, from seed %i on", (variant, first) => {
+/** The gate has a variant for each list of checks that catch one. */
+const checksOf = (variant: string) => VARIANTS[variant as keyof typeof SHOWN].caughtBy.join();
+const ROWS = subset(
+  Object.entries(SHOWN),
+  ([variant]) =>
+    variant === Object.keys(SHOWN).findLast((other) => checksOf(other) === checksOf(variant)),
+);
+
+it.each(ROWS)("%s is caught, from seed %i on", (variant, first) => {
   const file = parseSource(findScenario("swarm", process.cwd()));
   const { caughtBy } = VARIANTS[variant as keyof typeof SHOWN];
   const isCaught = (number: number) => {

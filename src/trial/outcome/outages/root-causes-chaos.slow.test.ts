@@ -8,13 +8,13 @@ import { expect, test } from "vitest";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { type Micros, SECOND, type SimNode, type World } from "../../../sim/index.ts";
-import { seeds } from "../../../util/testing/samples.ts";
+import { seeds, sized } from "../../../util/testing/samples.ts";
 import { Trial } from "../../trial.ts";
 import type { Cause } from "../outcome.ts";
 import { causesOf } from "./outages.ts";
 import type { RootCause } from "./root-causes.ts";
 
-const SEEDS = seeds(12, 200);
+const SEEDS = seeds(sized(4, 12), 200);
 const SWARM = new URL("../../../../scenarios/swarm.yaml", import.meta.url);
 /** These faults leave no lasting state on a node or link, so the injector's record stands in for it. */
 const STATELESS = /^(half-open|stop|slow|.*-messages)$/;

@@ -8,6 +8,7 @@ import { formatSummary, summarize } from "../../../analysis/summary/summary.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { SECOND } from "../../../sim/index.ts";
+import { sized } from "../../../util/testing/samples.ts";
 import { brokenBy } from "../../failure/conditions.ts";
 import { runTrial } from "../../trial.ts";
 import { Tally } from "../tally.ts";
@@ -193,6 +194,11 @@ faults: [{ ${fault}, at: 2s, for: 45s }, { kill: b2, at: 6s, for: 5s }]`);
       ),
       seconds: fc.constantFrom(3, 5, 50),
     });
+    // The quorum's loss prolongs only the first of these outages.
+    const examples = [
+      [{ mode: "controllers", fault: "pause: b1", seconds: 50 }],
+      [{ mode: "zookeeper", fault: "pause: b3", seconds: 3 }],
+    ];
     const property = fc.property(cases, ({ mode, fault, seconds }) => {
       const [alone, both] = ["", `, { kill: majority(${mode}), at: 4s, for: 55s }`].map((quorum) =>
         trial(`duration: 60s
@@ -207,7 +213,7 @@ faults: [{ ${fault}, at: 5s, for: ${seconds}s }${quorum}]`),
         else if (fault.startsWith("pause")) expect(text).toContain("no quorum");
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 16 });
+    fc.assert(property, { seed: 1, numRuns: examples.length + sized(0, 16), examples });
   });
 
   test.each([1500, 4000])("counts each of the outages that linger.ms=%i causes in a row", (ms) => {
