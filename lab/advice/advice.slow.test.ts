@@ -1,7 +1,7 @@
 /** Tests a small sample of printed advice. The soak and the benchmarks `advice` and `why-advice` run larger ones. */
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
-import { withFresh } from "../../src/util/testing/samples.ts";
+import { soakOnly, subset, withFresh } from "../../src/util/testing/samples.ts";
 import { followAdvice, unsoundClusters } from "./printed-advice.ts";
 import { followRemedies, weakScenarios } from "./printed-remedies.ts";
 
@@ -12,7 +12,7 @@ test.each(withFresh(unsoundClusters(1, 1), (seed) => unsoundClusters(5, seed)))(
   "the changes on the screen do what it says (%#)",
   async (cluster) => {
     const { screen, changes, promises, problems } = await followAdvice(cluster, [
-      "broker-crash",
+      ...soakOnly("broker-crash"),
       "double-failure",
     ]);
     expect(problems, screen).toEqual([]);
@@ -41,7 +41,8 @@ test("no change that --why recommends stops the writes", async () => {
     topics: [{ ...lone.topics[0], replicas: [[1]] }],
   };
   const found = [];
-  for (const scenario of [...others, placed]) found.push(await followRemedies(scenario, folder));
+  for (const scenario of [...subset(others, (_, i) => i === 0), placed])
+    found.push(await followRemedies(scenario, folder));
   expect(found.flatMap((one) => one?.problems ?? [])).toEqual([]);
   expect(found.flatMap((one) => one?.recommended ?? [])).toContainEqual(
     expect.stringContaining("replicas=[[1,2,3]]"),

@@ -5,6 +5,7 @@ import { packageRoot, parseSource } from "../../src/campaign/library.ts";
 import { inlineRunner } from "../../src/campaign/workers/runners.ts";
 import { CATALOGUE } from "../../src/checks/catalogue.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
+import { subset } from "../../src/util/testing/samples.ts";
 import { CLAIMS, exhibitsOf } from "../../src/validate/claims/catalogue.ts";
 import {
   claimSource,
@@ -83,7 +84,9 @@ describe("claims as data", () => {
 
 describe("exhibits reproduce their clause with the stored seed", () => {
   const { exhibits } = readMeasured();
-  it.each(exhibitsOf(CLAIMS))("$file: $description [$clause]", (exhibit) => {
+  const all = exhibitsOf(CLAIMS);
+  const isFirstOfClause = ({ clause }, i) => all.findIndex((one) => one.clause === clause) === i;
+  it.each(subset(all, isFirstOfClause))("$file: $description [$clause]", (exhibit) => {
     const seed = exhibits[exhibit.file]?.seed;
     expect(seed, "run npx --no -- tsx lab/bench/claims/run.ts to find seeds").toBeDefined();
     expect(showExhibit(exhibit, seed as string)).not.toBe(null);

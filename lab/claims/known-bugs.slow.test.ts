@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
 import { bugEntry, KNOWN_BUGS } from "../../src/checks/bugs/catalog.ts";
 import { waiversOf } from "../../src/checks/waivers/table.ts";
+import { subset } from "../../src/util/testing/samples.ts";
 
 /** Without a command that runs its scenario, a bug is tried with seed 1. */
 const RUNS = KNOWN_BUGS.flatMap(({ name, command = "", scenario, versions, evidence }) => {
@@ -17,7 +18,7 @@ const RUNS = KNOWN_BUGS.flatMap(({ name, command = "", scenario, versions, evide
   if (versions.startsWith("ZooKeeper")) return { name, words, product: "ZOOKEEPER" };
   if (evidence !== "real") return { name, words, isSuspected: evidence === "model" };
   const stated = versions.match(/\b(3\.9|4\.\d)\b/g);
-  return stated.map((one) => ({
+  return subset(stated, (_, i) => i === stated.length - 1).map((one) => ({
     name,
     words: `${words.replace(/ --kafka \S+/, "")} --kafka ${one}`,
   }));

@@ -13,6 +13,7 @@ import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../src/scenario/scenario-file.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import { runTrial } from "../../src/trial/trial.ts";
+import { subset } from "../../src/util/testing/samples.ts";
 import { CLAIMS as CATALOG } from "../../src/validate/claims/catalogue.ts";
 import { claimSource, overridesOf } from "../../src/validate/claims/exhibit.ts";
 
@@ -51,7 +52,7 @@ describe("claims", () => {
   it.each(CLAIMS)("%s is demonstrated by a story, a scenario, an exhibit or a search", (id) => {
     const cites = (text: string) => new RegExp(`\\b${id}(?![0-9])`).test(text);
     const claim = CATALOG.find((one) => one.id === id);
-    // lab/claims/claims.slow.test.ts runs every exhibit.
+    // lab/claims/claims.slow.test.ts runs an exhibit of every clause.
     if (titles.some(cites) || expectedClauses.some(cites) || claim?.exhibits.length) return;
 
     const [search] = claim?.searches ?? [];
@@ -83,11 +84,18 @@ describe("scenarios", () => {
     },
   );
 
-  it.each(scenarios.map(({ name }) => name))("%s gives no warning", (name) => {
+  // The gate runs those that expect a harm, which demonstrate claims, and a quarter of the others.
+  const names = subset(scenarios, ({ name, text }, i) => {
+    const { verdict, outside } = resolveScenario(parseScenarioFile(text, name), "1").scenario
+      .expect;
+    return verdict !== "held" || outside.length > 0 || i % 4 === 0;
+  }).map(({ name }) => name);
+
+  it.each(names)("%s gives no warning", (name) => {
     expect(run(name).warnings).toEqual([]);
   });
 
-  it.each(scenarios.map(({ name }) => name))("%s ends as its file expects", (name) => {
+  it.each(names)("%s ends as its file expects", (name) => {
     const result = run(name);
     const { verdict, outside } = result.scenario.expect;
     expect(result.verdict, result.violations.map(({ observed }) => observed).join("; ")).toBe(

@@ -35,6 +35,7 @@ import { settingWarnings } from "../../src/scenario/settings/names/relevance.ts"
 import { isSimulated } from "../../src/scenario/settings/names/spelling.ts";
 import { adminOperations } from "../../src/scenario/validation/admin-operations.ts";
 import { ignoredReconfigurations, unusedProducerSettings } from "../../src/trial/judge/warnings.ts";
+import { subset } from "../../src/util/testing/samples.ts";
 import { MODEL_CLIENTS } from "../../src/workloads/client-factory.ts";
 
 const DEFAULTS: { readonly [owner in SettingOwner]: Fields } = {
@@ -316,10 +317,12 @@ describe.each(PLACES)("in $name", (place) => {
   if (place.hasFile) ways.push("--config");
 
   test("each setting takes effect or gets a warning", () => {
-    const problems = CLUSTERS.flatMap((cluster, i) => [
-      ...problemsOf({ ...cluster, timeouts: "default" }, place, "scenario"),
-      ...problemsOf({ ...cluster, timeouts: "fast" }, place, ways[i % ways.length] as Way),
-    ]);
+    const problems = subset(CLUSTERS, ({ kafka }) => ["3.9", "4.4"].includes(kafka)).flatMap(
+      (cluster, i) => [
+        ...problemsOf({ ...cluster, timeouts: "default" }, place, "scenario"),
+        ...problemsOf({ ...cluster, timeouts: "fast" }, place, ways[i % ways.length] as Way),
+      ],
+    );
     expect(problems).toEqual([]);
   });
 

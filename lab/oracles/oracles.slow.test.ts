@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { lossesOf } from "../../src/trial/judge/losses.ts";
 import { runTrial, Trial } from "../../src/trial/trial.ts";
-import { sized, withFresh } from "../../src/util/testing/samples.ts";
+import { sized, soakOnly, withFresh } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
 import counterexamples from "./counterexamples.json";
 import { countOnDisks } from "./disks.ts";
@@ -107,7 +107,7 @@ test("the disks contradict a loss that did not happen", () => {
   expect(countOnDisks(trial, { history, outcome })).toMatchObject([{ lost: 3, onNoDisk: 0 }]);
 });
 
-test.each(["3.9", "4.4"])(
+test.each(["3.9", ...soakOnly("4.4")])(
   "no bug of Kafka %s is blamed for records whose every copy was destroyed",
   (kafka) => {
     const cell = envelopeCells().find(

@@ -75,8 +75,9 @@ function run({ partitions, broker, results, second, ...fields }, duration) {
   return runTrial({ scenario: resolved({ text, seed: "1" }), seed: "1" });
 }
 
-// The gate has each way to commit with each kind of trouble in turn, and all the other clients.
-test.each(subset(CASES, (_, i) => i >= 16 || i % 5 === 0))(
+// The gate has each way to commit with each kind of trouble in turn, streams with one
+// guarantee, and all the other clients.
+test.each(subset(CASES, (_, i) => i >= 18 || i % 5 === 0))(
   "%s is named if it keeps failing: %j",
   (client, fields) => {
     const { history } = run(fields, "12s");

@@ -5,7 +5,7 @@ import { SECOND } from "../../src/sim/index.ts";
 import { unmetDemands } from "../../src/trial/failure/requirements.ts";
 import { formatShrink } from "../../src/trial/story/partition-sentences.ts";
 import { runTrial } from "../../src/trial/trial.ts";
-import { seeds } from "../../src/util/testing/samples.ts";
+import { seeds, subset } from "../../src/util/testing/samples.ts";
 import { screenOf } from "../causes/screen-oracle.ts";
 import { resolved } from "../recount/scenarios.ts";
 import { opaqueSpans, overlookedObstacles, spanProblems } from "./confirm.ts";
@@ -198,15 +198,17 @@ const FAILURES = [
   [["partition: b2", "partition: b3, peers: brokers"], "under-min-isr>8s"],
 ];
 
-test.each(RELEASES.flatMap((kafka) => BLINDING.map((fault) => [kafka, fault])))(
-  "on Kafka %s, %s hides no other failure",
-  (kafka, blinding) => {
-    const missed = FAILURES.filter(
-      ([failure, condition]) => !meets(run(kafka, [blinding, failure].flat()), condition),
-    );
-    expect(missed).toEqual([]);
-  },
-);
+test.each(
+  subset(
+    RELEASES.flatMap((kafka) => BLINDING.map((fault) => [kafka, fault])),
+    (_, i) => i % 2 === 0,
+  ),
+)("on Kafka %s, %s hides no other failure", (kafka, blinding) => {
+  const missed = FAILURES.filter(
+    ([failure, condition]) => !meets(run(kafka, [blinding, failure].flat()), condition),
+  );
+  expect(missed).toEqual([]);
+});
 
 test.each(RELEASES)(
   "on Kafka %s, an ordinary failover counts as it does in Kafka's metrics",

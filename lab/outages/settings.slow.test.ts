@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { MILLISECOND, type Micros, RandomStreams, SECOND } from "../../src/sim/index.ts";
 import type { Outage } from "../../src/trial/outcome/outcome.ts";
 import { runTrial } from "../../src/trial/trial.ts";
-import { seeds } from "../../src/util/testing/samples.ts";
+import { seeds, sized } from "../../src/util/testing/samples.ts";
 import { resolved } from "../recount/scenarios.ts";
 import { opaqueSpans, spanProblems } from "./confirm.ts";
 
@@ -43,7 +43,7 @@ function gainFrom(setting: string, values: number[], scenario: object, seed: str
 }
 
 test("a wait that a shorter session would shorten names the session's timeout", () => {
-  const gains = [...seeds(10, 100)].map((seed) => {
+  const gains = [...seeds(sized(4, 10), 100)].map((seed) => {
     const random = new RandomStreams(String(seed)).stream("settings");
     const kafka = random.pick(["3.9", "4.4"]);
     const config = { "unclean.leader.election.enable": random.chance(2, 3) };
@@ -63,7 +63,7 @@ test("a wait that a shorter session would shorten names the session's timeout", 
 }, 600_000);
 
 test("a client that starts without a controller waits for the last one's session", () => {
-  const gains = [...seeds(6, 60)].map((seed) => {
+  const gains = [...seeds(sized(3, 6), 60)].map((seed) => {
     const scenario = {
       topics: [{ name: "orders", replicas: [[2, 3]] }],
       producers: [{ rate: 2 }],

@@ -298,7 +298,7 @@ describe("however a loss was recorded", () => {
     ["with --fail-on", {}, "--fail-on loss", ""],
     ["without a condition", {}, "", " --fail-on loss"],
     ["with an expected status", { expect: "passed" }, "", ""],
-    ["with no expected waiver", { expect: { outside: [] } }, "", ""],
+    ...soakOnly(["with no expected waiver", { expect: { outside: [] } }, "", ""]),
   ])("%s, only its fix passes", async (_, fields, flags, added) => {
     await save(fields, flags);
     await expectReplay(`own.json${added}`, 1, /^FAILED/);
@@ -501,7 +501,7 @@ test("no added decision passes by keeping a faulty one away from its situation",
   }
 });
 
-test.each(["at(-1)", "at(0)"])(
+test.each(["at(-1)", ...soakOnly("at(0)")])(
   "the steps of the search stay red if the variant elects the candidate %s",
   async (choice) => {
     const majority =

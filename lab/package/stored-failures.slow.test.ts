@@ -112,8 +112,7 @@ function shell(script: string) {
 test.each([
   ["--out", 1, symlinkSync],
   ["--history", 1, linkSync],
-  ["--junit", 0, symlinkSync],
-  ["--report", 1, symlinkSync],
+  ...soakOnly(["--junit", 0, symlinkSync], ["--report", 1, symlinkSync]),
 ])("%s keeps the old file if there is no room for the new one", (flag, blocks, link) => {
   shell(`run ${flag} old`);
   // The new file must be longer than the old one, and the old one must still show its kind.

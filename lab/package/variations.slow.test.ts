@@ -97,12 +97,9 @@ function replayInNewProcess(file) {
 /** The test edits the file, so it is no longer trusted. */
 const REPLAY = ["replay", "failure.json", "--workers", "0", "--budget", "10m", "--run-code"];
 
-// A fix needs all of its variations to pass, so the gate tries only one fix.
-const WITH_FIX = subset(Object.keys(BUGS), (_, i) => i === 0);
-
-test.each(Object.entries(BUGS))(
+test.each(subset(Object.entries(BUGS), (_, i) => i === 0))(
   "%s",
-  async (name, [step, buggy, fixed]) => {
+  async (_, [step, buggy, fixed]) => {
     folder.write("trial.yaml", scenario({ at: "2s", when: `app(service1) ${step}` }));
     const recorded = await trial(buggy, "run", "trial.yaml", "--seed", "1");
     expect(recorded.code, recorded.screen).toBe(1);
@@ -119,11 +116,9 @@ test.each(Object.entries(BUGS))(
     const again = replayInNewProcess(moved.variations.failed.file);
     expect([again.verdict, again.replay.sameFingerprint]).toEqual(["violated", true]);
 
-    if (WITH_FIX.includes(name)) {
-      const cured = await trial(fixed, ...REPLAY);
-      expect(cured.code, cured.screen).toBe(0);
-      expect(cured.variations.passed).toBeGreaterThanOrEqual(15);
-    }
+    const cured = await trial(fixed, ...REPLAY);
+    expect(cured.code, cured.screen).toBe(0);
+    expect(cured.variations.passed).toBeGreaterThanOrEqual(15);
 
     // Here the bug remains only for the first order, long before the recorded fault.
     failure.plan.faults[0].at += 2_000_000;

@@ -27,8 +27,8 @@ afterAll(() => folder.remove());
 test.each([
   "run lossy.yaml --seed 1",
   "campaign lossy.yaml --seeds 1 --workers 0",
-  "replay kept/lossy.json",
-  "replay kept",
+  "replay kept/lossy.json --variations 1",
+  "replay kept --variations 1",
   "explore lossy.yaml --faults 1",
 ])("%s takes --fail-on, --set, --config and --junit", async (command) => {
   for (const [fix, failures] of [

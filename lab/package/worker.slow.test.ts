@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findScenario } from "../../src/campaign/library.ts";
 import { inlineRunner, workerRunner } from "../../src/campaign/workers/runners.ts";
 import type { Batch, BatchRunner } from "../../src/campaign/workers/task.ts";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "trial-worker-"));
 let runner: BatchRunner;
@@ -45,7 +46,7 @@ function batch(scenario: string, seeds: readonly string[], text?: string): Batch
 describe("worker threads", () => {
   test("fingerprints, verdicts and goals match those of the main thread", async () => {
     for (const scenario of ["leader-crash", "swarm"]) {
-      const seeds = ["1", "2", "some text"];
+      const seeds = [...soakOnly("1", "2"), "some text"];
       const there = await runner.run(batch(scenario, seeds));
       const here = await inlineRunner().run(batch(scenario, seeds));
       const facts = (trials: typeof here) =>

@@ -2,8 +2,8 @@
  * Thirty generated failures, from all five sources, are red until their cause is fixed.
  *
  * REPLAY_SEED chooses other failures, and adds what takes too long for CI: it shrinks every cause to the end,
- * gives each fix all of its variations, and counts the partial fixes that stay red. Without it, twenty of the
- * files reach the command only through `testFailureFiles`.
+ * gives each fix all of its variations, and counts the partial fixes that stay red. Without it, the gate has ten of
+ * the files, and in the soak the other twenty reach the command only through `testFailureFiles`.
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -11,11 +11,16 @@ import { TestFolder } from "../../entries/testing/captured.ts";
 import { testFailureFiles } from "../../entries/testing.ts";
 import { variantIn } from "../../src/cli/testing/explore.ts";
 import { RandomStream } from "../../src/sim/index.ts";
+import { subset } from "../../src/util/testing/samples.ts";
 import { CAUSES, FIXED_SETTINGS, UNRELATED_DECISION, UNRELATED_SETTINGS } from "./causes.ts";
 import { folderOf, recordFailures, setFlags } from "./sources.ts";
 
 const seed = process.env.REPLAY_SEED;
 const random = new RandomStream("replay", seed ?? "1");
+const SAMPLES = { variants: "no-deduplication", settings: "acks-1" };
+const RECORDED = seed
+  ? CAUSES
+  : subset(CAUSES, ({ name }) => Object.values(SAMPLES).includes(name));
 const project = new TestFolder();
 afterAll(() => project.remove());
 beforeAll(() => project.enter());
@@ -23,7 +28,7 @@ beforeAll(() => project.enter());
 // Vitest needs the files to collect the tests.
 const leave = project.enter();
 try {
-  for (const cause of CAUSES)
+  for (const cause of RECORDED)
     await recordFailures(
       project,
       cause,
@@ -52,11 +57,11 @@ describe.each([
   });
 
   describe.each([
-    ["variants", {}, "no-deduplication"],
-    ["settings", settings, "acks-1"],
-  ])("for %s", (folder, set, sample) => {
+    ["variants", {}],
+    ["settings", settings],
+  ])("for %s", (folder, set) => {
     test("on the command line", async () => {
-      const replays = await replay(seed ? folder : `${folder}/${sample}`, set, variations);
+      const replays = await replay(seed ? folder : `${folder}/${SAMPLES[folder]}`, set, variations);
       expect(replays).toHaveLength(seed ? 15 : 5);
       const wrong = replays.filter(({ exitCode }) => exitCode !== expected);
       expect(wrong.map(({ file, exitCode, summary }) => [file, exitCode, ...summary])).toEqual([]);

@@ -4,6 +4,7 @@ import { createRequire } from "node:module";
 import { build } from "esbuild";
 import { beforeAll, expect, test } from "vitest";
 import { EXTERNAL } from "../../scripts/entries.mjs";
+import { soakOnly } from "../../src/util/testing/samples.ts";
 import { reword } from "./testing/reword.ts";
 
 const ENTRY = `
@@ -73,8 +74,7 @@ function trialOf(product, name: string, seed = "1", variant: string | null = nul
 
 /** Each is `NAME` or `NAME:SEED`. */
 const SCENARIOS = process.env.REWORDED_SCENARIOS?.split(/\s+/) ?? [
-  "unclean-election-on-request",
-  "topic-deletion-with-broker-down",
+  ...soakOnly("unclean-election-on-request", "topic-deletion-with-broker-down"),
   "swarm:5",
 ];
 

@@ -10,6 +10,7 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { storedExamples } from "../../entries/fast-check.ts";
 import { TestFolder } from "../../entries/testing/captured.ts";
+import { subset } from "../../src/util/testing/samples.ts";
 import { MODULES, PLANTS, PROGRAMS } from "./plants.ts";
 
 // The page is the only part of a report that needs a build.
@@ -157,7 +158,23 @@ function unneededBy({ fields: [field], file }) {
   return [...(file.variant || file.real ? ["confirm"] : []), ...(file.real ? ["merge"] : [])];
 }
 
+/** The gate replays every plant. These, which differ in how commands reach them, get the other commands and a journal too. */
+const FOR_EVERY_COMMAND = [
+  "variant",
+  "scenario.stepCheck",
+  "property",
+  "scenario.checks",
+  "scenario.apps.command",
+  "patch",
+  "overrides",
+];
+
 describe.each(PLANTS)("$fields naming $shown", (plant) => {
+  const names = subset(
+    Object.keys(COMMANDS),
+    (name) => name === "replay" || FOR_EVERY_COMMAND.includes(plant.fields[0]),
+  );
+
   test("in a failure file", async () => {
     for (const name of ["failure.json", "suite/failure.json"]) write(name, failureWith(plant));
     write("suite/failure.property.mjs", MODULES["failure.property.mjs"]);
@@ -170,16 +187,16 @@ describe.each(PLANTS)("$fields naming $shown", (plant) => {
       lines.map(({ kind, ...rest }) => `${JSON.stringify({ kind, ...rest })}\n`).join(""),
     );
     const unneeded = [];
-    for (const [name, command] of Object.entries(COMMANDS)) {
-      if (!(await expectGuarded(command, plant.shown, plant.isRelease))) unneeded.push(name);
+    for (const name of names) {
+      if (!(await expectGuarded(COMMANDS[name], plant.shown, plant.isRelease))) unneeded.push(name);
     }
-    expect(unneeded).toEqual(unneededBy(plant));
+    expect(unneeded).toEqual(unneededBy(plant).filter((name) => names.includes(name)));
   });
 
   // A journal has no property. Its scenario is a scenario file, which rejects most classes in settings.
   const isOnlyInFailure =
     plant.file.property || (plant.file.real && Object.keys(plant.scenario).length > 0);
-  if (isOnlyInFailure) return;
+  if (isOnlyInFailure || names.length === 1) return;
 
   test("in a journal", async () => {
     write("named.yaml", { ...SCENARIO, ...plant.scenario, name: "small" });
