@@ -24,7 +24,7 @@ const generators = {
 test.each([
   { variant: commitOnMajority, seed: 1, check: "NoAcknowledgedWriteLost" },
   { variant: followFromHighWatermark, seed: 2, check: "NoAcknowledgedWriteLost" },
-  { variant: electLongestLog, seed: 2, check: "NoAcknowledgedWriteLost" },
+  { variant: electLongestLog, seed: 4, check: "NoAcknowledgedWriteLost" },
   { variant: rememberOneBatch, seed: 2, check: "duplicate" },
   { variant: voteForAnyLog, seed: 2, check: "QuorumKeepsCommitted" },
 ])(

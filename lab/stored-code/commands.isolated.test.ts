@@ -158,7 +158,10 @@ function unneededBy({ fields: [field], file }) {
   return [...(file.variant || file.real ? ["confirm"] : []), ...(file.real ? ["merge"] : [])];
 }
 
-/** The gate replays every plant. These, which differ in how commands reach them, get the other commands and a journal too. */
+/**
+ * The gate replays every plant. Those in these fields, which commands reach in different ways, also get the
+ * other commands and a journal.
+ */
 const FOR_EVERY_COMMAND = [
   "variant",
   "scenario.stepCheck",

@@ -3,17 +3,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { exploreWith } from "../../../src/api/explore/explore.ts";
-import { VARIANT_FILES } from "../../../src/campaign/variants/variant-files.ts";
+import { explore } from "../../../entries/testing.ts";
 import { mainCounterexample } from "../../../src/explore/partition/partition-text.ts";
 import { sized, soakOnly, subset } from "../../../src/util/testing/samples.ts";
 import { SAFE, UNSAFE } from "./cases.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "explore-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
-
-/** The answers are those of the search, so only the soak adds the scenario's ordinary trials. */
-const explore = (options) => exploreWith(options, [VARIANT_FILES], sized(false, true));
 
 it.each([
   ...soakOnly(["before-kip-101", "loss", 2]),
