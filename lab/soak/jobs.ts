@@ -8,7 +8,7 @@ export const SWARM = "swarm";
 /** Each job gets this many seeds, so that no two jobs share one. */
 export const SEEDS_PER_JOB = 1000;
 const SWARM_TRIALS = 500;
-const PROPERTY_RUNS = 40;
+const PROPERTY_RUNS = 100;
 /** The number of test files between two campaigns of the swarm. */
 const FILES_PER_SWARM = 3;
 
