@@ -135,6 +135,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
       value: value === null ? null : this.#valueSerializer(value, topic),
       headers: record.headers ?? NO_HEADERS,
     };
+    if (record.alias !== undefined) wire.alias = record.alias;
     const partition = record.partition ?? -1;
     if (partition < -1) throw new RangeError(`partition ${partition}`);
     if (!this.#closed) this.#transactions?.checkSend();
