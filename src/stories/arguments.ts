@@ -16,7 +16,7 @@ export class StoryError extends ClusterError {
 export function noSuch(what: string, word: string, known: readonly string[]): StoryError {
   const near = nearest(word, known);
   const hint = near === null ? `Known: ${known.join(", ")}.` : `Did you mean "${near}"?`;
-  return new StoryError(`no ${what} "${word}". ${hint}`);
+  return new StoryError(`no ${what} "${word}". ${hint}`, word, near);
 }
 
 export class Arguments {
@@ -117,7 +117,8 @@ export class Arguments {
   /** Throws StoryError if an argument was not consumed. */
   finish(): void {
     const [word] = this.#words;
-    if (word !== undefined) throw new StoryError(`${this.command}: unexpected argument "${word}"`);
+    if (word !== undefined)
+      throw new StoryError(`${this.command}: unexpected argument "${word}"`, word);
     for (const key of this.#options.keys()) {
       if (!this.#consumed.has(key))
         throw noSuch(`option of ${this.command}`, key, [...this.#consumed]);

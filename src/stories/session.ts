@@ -43,7 +43,7 @@ export class Session<Driver extends ClusterDriver = ClusterDriver> {
   client<Client extends { readonly type: string }>(args: Arguments, type: Client["type"]): Client {
     const name = args.word(`a ${type}`);
     const client = this.driver.clients.get(name);
-    if (client?.type !== type) throw new StoryError(`no ${type} "${name}" in this story`);
+    if (client?.type !== type) throw new StoryError(`no ${type} "${name}" in this story`, name);
     return client as Client;
   }
 }

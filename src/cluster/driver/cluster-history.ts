@@ -132,10 +132,10 @@ function keyOf({ broker, topic, partition }: Replica): string {
 
 /** The records of a batch, without those that compaction removed. */
 export function recordsOf(batch: RecordBatch): StoredRecord[] {
-  return batch.records.flatMap(({ key, value }, i) => {
+  return batch.records.flatMap(({ key, value, alias }, i) => {
     if (isRemoved(batch, i)) return [];
     const position = { offset: batch.baseOffset + i, epoch: batch.partitionLeaderEpoch };
-    if (!batch.isControl) return { ...position, key, value };
+    if (!batch.isControl) return { ...position, key, value, ...(alias !== undefined && { alias }) };
     return { ...position, key: null, value: readMarker(batch)?.committed ? "(commit)" : "(abort)" };
   });
 }

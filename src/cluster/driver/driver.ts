@@ -6,7 +6,9 @@
  * the extension. Methods throw a ClusterError if a target matches no node or a wait times out.
  */
 import { type Finding, toPublic } from "../../checks/finding.ts";
+import type { AppliedFault } from "../../faults/injector.ts";
 import { LinkEffects } from "../../faults/link-effects.ts";
+import type { Fault } from "../../faults/plan.ts";
 import type { ResetTarget } from "../../model/clients/admin/reset-offsets.ts";
 import type { GroupDescription, TopicPartition } from "../../model/clients/api.ts";
 import type { Leadership } from "../../model/kafka/zookeeper/znodes.ts";
@@ -41,10 +43,12 @@ export abstract class ClusterDriver {
   readonly clients = new Map<string, { readonly type: string }>();
   /** Active network faults. `label` is the `of` list of a link fault, or null for a message rule. */
   networkFaults: { readonly label: string | null; readonly undo: () => void }[] = [];
+  /** Every network fault so far, in the form in which a trial's explanations read them. */
+  readonly appliedFaults: AppliedFault[] = [];
   /** Every check that has failed so far, in order. */
   readonly findings: readonly T.DriverFinding[];
   readonly history: ClusterHistory;
-  protected readonly facts: LiveFacts;
+  readonly facts: LiveFacts;
   readonly #report: (finding: Finding) => void;
   readonly #links: LinkEffects;
   #isFinished = false;
@@ -253,11 +257,14 @@ export abstract class ClusterDriver {
 
   /** Adds `by` to the latency of the links until `heal`. */
   slowLinks({ of, from, direction = "both" }: T.Links, by: Micros): void {
-    const links = this.#links.between(this.#nodesOf(of), from ? this.#nodesOf(from) : null);
+    const [near, far] = [this.#nodesOf(of), from ? this.#nodesOf(from) : null];
+    const links = this.#links.between(near, far);
     const slowed = links.change(direction, (setting) => {
       setting.minimum += by;
     });
-    this.networkFaults.push({ label: of.join(","), undo: () => slowed.undo() });
+    const peers = far && namesOf(far);
+    const fault = { kind: "latency", peers, direction, by, jitter: 0 } as const;
+    this.#addNetworkFault(of.join(","), near, fault, () => slowed.undo());
   }
 
   /** Resets the connections on the links. Messages in flight are lost. */
@@ -277,7 +284,34 @@ export abstract class ClusterDriver {
     const active = new ActiveRule({ ...rule, perMille: 1000 });
     rules.push(active);
     const undo = () => void rules.splice(rules.indexOf(active), 1);
-    this.networkFaults.push({ label: null, undo });
+    const { from, to, action } = rule;
+    const kind = `${action.kind === "hold" ? "delay" : action.kind}-messages` as const;
+    const peers = from === null ? null : this.world.node(from).name;
+    const fault = { ...active.rule, by: 0, ...action, kind, peers };
+    this.#addNetworkFault(
+      null,
+      to === null ? this.world.nodes : [this.world.node(to)],
+      fault,
+      undo,
+    );
+  }
+
+  #addNetworkFault(
+    label: string | null,
+    nodes: readonly SimNode[],
+    fields: Pick<Fault, "kind">,
+    undo: () => void,
+  ): void {
+    const at = this.world.now;
+    const fault = { ...fields, at, duration: null, target: namesOf(nodes) } as Fault;
+    const targets = nodes.map(({ name }) => name);
+    const applied = { fault, origin: fault, kind: fault.kind, at, end: null, targets, note: null };
+    const index = this.appliedFaults.push(applied) - 1;
+    const end = (): void => {
+      this.appliedFaults[index] = { ...applied, end: this.world.now };
+      undo();
+    };
+    this.networkFaults.push({ label, undo: end });
   }
 
   /** Ends all network faults, or only the link faults that were created with `of`. Starts no process. */
@@ -306,7 +340,9 @@ export abstract class ClusterDriver {
     const undo = () => {
       for (const path of paths) network[`un${verb}`](...path);
     };
-    this.networkFaults.push({ label: of.join(","), undo });
+    const kind = verb === "block" ? "partition" : "clog";
+    const fault = { kind, shape: "cut", peers: namesOf(far), direction } as const;
+    this.#addNetworkFault(of.join(","), near, fault, undo);
   }
 
   #nodesOf(targets: readonly T.Target[]): SimNode[] {
@@ -420,6 +456,10 @@ export abstract class ClusterDriver {
     const response = this.request(this.adminBroker(), "ElectLeaders", body, 15 * SECOND);
     return statusOf(response?.replicaElectionResults[0]?.partitionResult[0]);
   }
+}
+
+function namesOf(nodes: readonly SimNode[]): string {
+  return nodes.map(({ name }) => name).join(",");
 }
 
 export function statusOf(result: { readonly errorCode: number } | null | undefined): T.Status {

@@ -51,12 +51,22 @@ export class ModelProducer implements T.DrivenProducer {
   readonly #node: SimNode;
   readonly #settled: T.SendOutcome[] = [];
   readonly #inFlight = new Set<T.OutgoingRecord>();
+  readonly #facts: LiveFacts;
+  readonly #onSend: T.SendListener;
   #config: T.Settings;
   #context!: ProcessContext;
   #producer!: Producer<string, string>;
 
-  constructor(cluster: Cluster, clientId: string, config: T.Settings, facts: LiveFacts) {
+  constructor(
+    cluster: Cluster,
+    clientId: string,
+    config: T.Settings,
+    facts: LiveFacts,
+    onSend: T.SendListener,
+  ) {
     this.#cluster = cluster;
+    this.#facts = facts;
+    this.#onSend = onSend;
     this.#config = config;
     this.#node = startClient(cluster, clientId, (context) => {
       facts.setProducer(clientId, this.#config);
@@ -86,7 +96,21 @@ export class ModelProducer implements T.DrivenProducer {
   }
 
   #send(record: T.OutgoingRecord): void {
-    const { partition, ...rest } = record;
+    const { partition, ...content } = record;
+    let outcome: T.SendOutcome | null = null;
+    const settle = (result: T.SendOutcome): void => {
+      outcome = result;
+      this.#settled.push(result);
+    };
+    const client = this.#node.name;
+    const alias = this.#onSend({
+      client,
+      record,
+      acks: this.#facts.facts.producers.find(({ name }) => name === client)?.acks ?? -1,
+      kind: this.#config["transactional.id"] ? "transactional" : "plain",
+      outcome: () => outcome,
+    });
+    const rest = alias === undefined ? content : { ...content, alias };
     const failed = (error: string) => ({ record, error, partition: partition ?? -1, offset: -1 });
     try {
       const completion = this.#producer.send(partition === null ? rest : { ...rest, partition });
@@ -94,7 +118,7 @@ export class ModelProducer implements T.DrivenProducer {
       completion.onSettled(() => {
         this.#inFlight.delete(record);
         const { value: stored, error } = completion;
-        this.#settled.push(
+        settle(
           stored === undefined
             ? failed(errorCodeOf(error))
             : { record, error: null, partition: stored.partition, offset: stored.offset },
@@ -102,7 +126,7 @@ export class ModelProducer implements T.DrivenProducer {
       });
     } catch (error) {
       // A transactional producer rejects records outside of a transaction and while one is ending.
-      this.#settled.push(failed(errorCodeOf(error)));
+      settle(failed(errorCodeOf(error)));
     }
   }
 

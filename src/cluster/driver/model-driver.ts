@@ -20,7 +20,7 @@ import { type Flow, type Micros, type ProcessContext, SECOND } from "../../sim/i
 import type { ClusterSpec } from "../backend.ts";
 import { ClusterError } from "../cluster.ts";
 import { modelBackend } from "../model-backend.ts";
-import { ClusterDriver, GROUP_QUIET_TIME } from "./driver.ts";
+import { ClusterDriver, GROUP_QUIET_TIME, statusOf } from "./driver.ts";
 import { LiveFacts } from "./live-facts.ts";
 import {
   errorCodeOf,
@@ -34,6 +34,7 @@ import type * as T from "./types.ts";
 const ADMIN_LIMIT: Micros = 60 * SECOND;
 
 export class ModelDriver extends ClusterDriver {
+  onSend: T.SendListener = () => undefined;
   /** The process that sends raw requests. It exists once a cluster with brokers has booted. */
   #probe: ProcessContext | null = null;
 
@@ -67,10 +68,10 @@ export class ModelDriver extends ClusterDriver {
     if (named !== undefined) return [named];
     try {
       const nodes = resolveTarget(parseTarget(target), world, roles, world.random.stream("story"));
-      if (nodes.length === 0) throw new ClusterError(`no node matches ${target}`);
+      if (nodes.length === 0) throw new ClusterError(`no node matches ${target}`, target);
       return nodes;
     } catch (error) {
-      throw error instanceof TargetError ? new ClusterError(error.message) : error;
+      throw error instanceof TargetError ? new ClusterError(error.message, target) : error;
     }
   }
 
@@ -84,6 +85,24 @@ export class ModelDriver extends ClusterDriver {
         pending.response = response;
       });
     });
+    return pending;
+  }
+
+  override produce(to: TopicPartition, content: T.KeyValue, options: T.ProduceOptions) {
+    const { topic, partition } = to;
+    const { acks } = options;
+    const outcome: T.Send["outcome"] = () => {
+      if (acks === 0) return { error: null, partition, offset: -1 };
+      if (pending.response === undefined) return null;
+      const result = pending.response?.responses[0]?.partitionResponses[0];
+      const status = statusOf(result) ?? "NETWORK_EXCEPTION";
+      if (status !== "NONE") return { error: status, partition, offset: -1 };
+      return { error: null, partition, offset: result?.baseOffset ?? -1 };
+    };
+    const record = { topic, partition, ...content };
+    const alias = this.onSend({ client: "probe", record, acks, kind: "raw", outcome });
+    const aliased = alias === undefined ? content : { ...content, alias };
+    const pending = super.produce(to, aliased, options);
     return pending;
   }
 
@@ -120,7 +139,10 @@ export class ModelDriver extends ClusterDriver {
   }
 
   addProducer(name: string, config: T.Settings): T.DrivenProducer {
-    return this.keep(name, new ModelProducer(this.cluster, name, config, this.facts));
+    return this.keep(
+      name,
+      new ModelProducer(this.cluster, name, config, this.facts, (send) => this.onSend(send)),
+    );
   }
 
   addConsumer(name: string, from: TopicPartition, config: T.Settings): T.DrivenConsumer {

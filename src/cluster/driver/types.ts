@@ -33,6 +33,8 @@ export interface StoredRecord extends KeyValue {
   readonly offset: number;
   /** The leader epoch in which it was written. */
   readonly epoch: number;
+  /** See `Record.alias`. */
+  readonly alias?: string;
 }
 
 /** A broker's own belief about a partition, which may be stale. */
@@ -84,6 +86,21 @@ export interface SendOutcome {
   /** -1 after an error and with `acks=0`. */
   readonly offset: number;
 }
+
+/** A record that was handed to a producer, or sent in a raw request. */
+export interface Send {
+  /** The name of the sender's node. */
+  readonly client: string;
+  readonly record: OutgoingRecord;
+  /** -1 for `all`. */
+  readonly acks: number;
+  readonly kind: "plain" | "transactional" | "raw";
+  /** Returns null until the sender has learned the outcome. */
+  outcome(): Omit<SendOutcome, "record"> | null;
+}
+
+/** Called before each send. It may return an alias for the record. See `Record.alias`. */
+export type SendListener = (send: Send) => string | undefined;
 
 export type TransactionStep = "init" | "begin" | "commit" | "abort";
 

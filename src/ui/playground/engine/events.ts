@@ -4,7 +4,8 @@ import type { TopicPartition } from "../../../model/clients/api.ts";
 import type { ClientObservation } from "../../../model/clients/observations.ts";
 import type { KafkaObservation } from "../../../model/kafka/observations.ts";
 import type { NodeObservation, Observation } from "../../../sim/index.ts";
-import { formatBytes, isUserTopic } from "./messages.ts";
+import { formatBytes } from "../../../stories/status/record-tracker.ts";
+import { isUserTopic } from "./messages.ts";
 import type { News, NodeStatus } from "./tape.ts";
 
 type Fact = KafkaObservation | ClientObservation | NodeObservation;
@@ -31,6 +32,9 @@ const SEEN = new Set([
   "GenerationBegan",
   "OffsetCommitAnswered",
   "ControllerResigned",
+  "TopicConfigApplied",
+  "MemberReconciled",
+  "RecordsPolled",
 ]);
 
 export function changesPicture(fact: Observation): boolean {
@@ -62,10 +66,6 @@ function clientNews(fact: Fact): Untimed | null {
     }
     case "RecordFailed":
       return { kind: "failed", word: formatBytes(fact.key, fact.value), code: fact.code };
-    case "RecordsProcessed": {
-      const { consumer: member, firstOffset: offset } = fact;
-      return { kind: "processed", member, partition: nameOf(fact), offset, word: "" };
-    }
     default:
       return null;
   }

@@ -2,14 +2,14 @@
  * One live cluster of the playground, defined by a scene and a list of timed actions.
  *
  * It only runs forward. To go back, the worker replays it from the start. Everything that happens
- * is recorded on a reel, and each response carries the new part.
+ * is recorded on a reel, and each response carries the new part. The reel depends only on the scene and
+ * the actions, and not on where the cluster was paused.
  */
 import type { ModelDriver } from "../../../cluster/driver/model-driver.ts";
-import { Arguments } from "../../../stories/arguments.ts";
 import { modelSession } from "../../../stories/commands/cluster.ts";
 import { execute } from "../../../stories/commands/index.ts";
-import { formatRecord, readPartition } from "../../../stories/notation.ts";
 import type { Session } from "../../../stories/session.ts";
+import { StatusWatch } from "../../../stories/status/status-watch.ts";
 import { changesPicture, eventOf } from "./events.ts";
 import { drawn } from "./messages.ts";
 import { Pictures } from "./picture.ts";
@@ -17,21 +17,32 @@ import type { Action, Flight, Frame, News, Reel, Scene } from "./tape.ts";
 
 /** When stepping, events within this many microseconds of the next one are shown together. */
 const AT_ONCE = 40_000;
+/** A message repeated within this time is not shown again. */
+const REPEATED_WITHIN = 5_000_000;
+/** A wait shows only as time passes, so the status is read this often even if nothing is observed. */
+const STATUS_EVERY = 250_000;
 
 export class Live {
   readonly scene: Scene;
   readonly done: Action[] = [];
+  /** The index of the action that is being executed, or -1. It stays set if the action throws. */
+  executing = -1;
   readonly #session: Session<ModelDriver>;
   readonly #driver: ModelDriver;
+  readonly #status: StatusWatch;
   readonly #pictures: Pictures;
-  readonly #zero: number;
+  /** The simulator's time at which the scene was ready. Until then, the clock stays at 0. */
+  #zero = Number.POSITIVE_INFINITY;
   readonly #inFlight = new Map<unknown, Flight[]>();
+  /** When each kind of message was last sent. */
+  readonly #lastSent = new Map<string, number>();
   readonly #frames: Frame[] = [];
   readonly #flights: Flight[] = [];
   readonly #arrivals: (readonly [number, number])[] = [];
   readonly #news: News[] = [];
+  readonly #ends: number[] = [];
   #changed = true;
-  #acts = false;
+  #keptAt = 0;
   /** The lengths of the lists at the last response. */
   #reported = { frames: 0, flights: 0, arrivals: 0, news: 0 };
 
@@ -41,16 +52,19 @@ export class Live {
     const [cluster, ...commands] = scene;
     this.#session = modelSession(cluster ?? "");
     this.#driver = this.#session.driver;
-    this.#pictures = new Pictures(this.#driver);
+    this.#status = new StatusWatch(this.#driver);
+    this.#pictures = new Pictures(this.#driver, this.#status);
+    this.#watchReaders();
     this.#driver.boot();
     for (const command of commands) execute(this.#session, command);
     this.#zero = this.#driver.world.now;
-    this.#watch();
+    this.#watchCluster();
+    this.#watchMessages();
     this.#keep();
   }
 
   get now(): number {
-    return this.#driver.world.now - this.#zero;
+    return Math.max(0, this.#driver.world.now - this.#zero);
   }
 
   /** True if these actions extend those already done, so that no replay is needed. */
@@ -61,7 +75,7 @@ export class Live {
       return false;
     }
     const next = actions[done.length];
-    return next === undefined || next[0] < 0 || next[0] >= this.now;
+    return next === undefined || Math.max(next[0], this.#ends.at(-1) ?? 0) >= this.now;
   }
 
   /** Runs until `until`, executing each action at its time. Throws a ClusterError. */
@@ -69,40 +83,25 @@ export class Live {
     for (const action of actions.slice(this.done.length)) {
       const [at, command] = action;
       if (at > until) break;
-      this.run(at, false);
-      this.done.push(action);
-      this.#handedOver(command);
-      // A command may advance time, and frames must be recorded while it does.
-      this.#acts = true;
+      this.#run(at, false);
+      this.executing = this.done.push(action) - 1;
       const lines = execute(this.#session, command);
-      this.#acts = false;
+      this.executing = -1;
+      this.#ends.push(this.now);
       if (lines.length > 0) this.#news.push({ t: this.now, kind: "printed", command, lines });
       this.#keep();
     }
-    this.run(until, next);
+    this.#run(until, next);
   }
 
-  /** Reports records as sent when the producer accepts them, even if it cannot reach a broker. */
-  #handedOver(command: string): void {
-    const args = new Arguments(command);
-    if (args.command !== "send") return;
-    const [, , ...words] = args.rest();
-    for (const word of words) {
-      this.#news.push({ t: this.now, kind: "sent", word, attempt: 0, partition: "" });
-    }
-  }
-
-  /** Advances time and records a frame at each change. */
-  run(until: number, next: boolean): void {
+  /** With `next`, it stops soon after the first thing that is worth showing. */
+  #run(until: number, next: boolean): void {
     const { world } = this.#driver;
-    const happened = () => this.#flights.length + this.#news.length;
+    if (until <= this.now) return;
+    const happened = (): number => this.#flights.length + this.#news.length;
     const before = happened();
-    let end = until;
-    while (this.now < end) {
-      world.runUntilCondition(() => this.#changed, this.#zero + end);
-      if (this.#changed) this.#keep();
-      if (next && end === until && happened() > before) end = Math.min(until, this.now + AT_ONCE);
-    }
+    if (next) world.runUntilCondition(() => happened() > before, this.#zero + until);
+    world.runUntil(this.#zero + (next ? Math.min(until, this.now + AT_ONCE) : until));
   }
 
   /** Returns what is new since the last call, or everything. */
@@ -120,62 +119,76 @@ export class Live {
       flights: this.#flights.slice(since.flights),
       arrivals: this.#arrivals.slice(since.arrivals),
       news: this.#news.slice(since.news),
+      ends: [...this.#ends],
     };
   }
 
-  #change(): void {
-    this.#changed = true;
-    if (this.#acts) this.#keep();
-  }
-
+  /** Records a frame, unless it is the same as the last one. */
   #keep(): void {
     this.#changed = false;
-    const frame = this.#pictures.take(this.now);
+    this.#keptAt = this.now;
+    const frame = this.#pictures.take(this.#zero);
     const last = this.#frames.at(-1);
-    const { t: _, ...rest } = frame;
-    if (
-      last !== undefined &&
-      Object.entries(rest).every(([k, v]) => last[k as keyof Frame] === v)
-    ) {
-      return;
-    }
+    const { t, ...rest } = frame;
+    if (Object.entries(rest).every(([key, value]) => last?.[key as keyof Frame] === value)) return;
     this.#frames.push(frame);
-  }
-
-  /** Looks up a consumed record on any replica that still has it. */
-  #wordAt({
-    partition: name,
-    offset,
-  }: {
-    readonly partition: string;
-    readonly offset: number;
-  }): string {
-    const { topic, partition } = readPartition(name);
-    const { history, cluster } = this.#driver;
-    for (let broker = 1; broker <= cluster.brokers.length; broker++) {
-      const found = history
-        .records({ topic, partition, broker })
-        .find((one) => one.offset === offset);
-      if (found !== undefined) return formatRecord(found);
+    if (last === undefined) return;
+    for (const { id, word, state } of frame.records) {
+      if (state === "lost" && last.records[id]?.state !== "lost")
+        this.#news.push({ t, kind: "lost", word });
     }
-    return "";
+    if (frame.status !== last.status) this.#news.push({ t, kind: "status" });
   }
 
-  #watch(): void {
-    const { world } = this.#driver;
+  #watchReaders(): void {
+    this.#driver.world.observers.on("RecordsProcessed", (fact) => {
+      const { consumer: member, firstOffset: offset } = fact;
+      const partition = `${fact.topic}-${fact.partition}`;
+      const { word = "", id = -1 } = this.#status.records.polledBy(member, partition, offset) ?? {};
+      this.#news.push({
+        t: this.now,
+        kind: "processed",
+        member,
+        partition,
+        offset,
+        word,
+        record: id,
+      });
+      this.#changed = true;
+    });
+  }
+
+  #watchCluster(): void {
+    const { world, view } = this.#driver.cluster;
+    const change = (): void => {
+      this.#changed = true;
+    };
     world.observers.onAny((fact, node) => {
       const event = eventOf(fact, world.node(node).name);
-      if (event !== null || changesPicture(fact)) this.#change();
-      if (event === null) return;
-      const word = event.kind === "processed" ? { word: this.#wordAt(event) } : {};
-      this.#news.push({ t: this.now, ...event, ...word });
+      if (event !== null || changesPicture(fact)) change();
+      if (event !== null) this.#news.push({ t: this.now, ...event });
     });
-    this.#driver.cluster.view.onState(() => this.#change());
+    view.onState(change);
+    view.onAssigned(change);
+    view.onRegistration(change);
+    view.settings.onChanged(change);
+    world.afterEvent = () => {
+      const hasOutcomes = this.#status.records.takeOutcomes();
+      if (this.#changed || hasOutcomes || this.now - this.#keptAt >= STATUS_EVERY) this.#keep();
+    };
+  }
+
+  #watchMessages(): void {
+    const { world } = this.#driver;
     world.network.tap = {
       sent: (from, to, _service, message) => {
         const seen = from === to ? null : drawn(message);
         const names = { from: world.node(from).name, to: world.node(to).name };
         if (seen === null || /operator/.test(names.from + names.to)) return;
+        const key = JSON.stringify([names, seen]);
+        const before = this.#lastSent.get(key) ?? -Infinity;
+        this.#lastSent.set(key, this.now);
+        if (this.now - before <= REPEATED_WITHIN) return;
         const id = this.#flights.length;
         const flight: Flight = { id, ...names, sent: this.now, arrived: null, ...seen };
         this.#flights.push(flight);
@@ -190,7 +203,6 @@ export class Live {
         if (left.length > 0) this.#inFlight.set(message, left);
         else this.#inFlight.delete(message);
         this.#arrivals.push([flight.id, this.now]);
-        this.#change();
       },
     };
   }

@@ -1,9 +1,8 @@
 /** Selects the messages that the playground animates, and their labels. */
-import { textOf } from "../../../model/clients/serializers.ts";
 import type { Frame } from "../../../model/protocol/frame.ts";
 import type { FetchMetadataResponse } from "../../../model/protocol/quorum-messages.ts";
-import type { Bytes, RecordBatch } from "../../../protocol/records.ts";
-import { formatRecord } from "../../../stories/notation.ts";
+import type { RecordBatch } from "../../../protocol/records.ts";
+import { formatBytes } from "../../../stories/status/record-tracker.ts";
 import type { FlightKind } from "./tape.ts";
 
 export interface Drawn {
@@ -108,8 +107,4 @@ function words(batches: readonly RecordBatch[]): string {
     batch.isControl ? ["✓"] : batch.records.map(({ key, value }) => formatBytes(key, value)),
   );
   return all.length > 3 ? `${all.slice(0, 2).join(" ")} … ${all.at(-1)}` : all.join(" ");
-}
-
-export function formatBytes(key: Bytes | null, value: Bytes | null): string {
-  return formatRecord({ key: key && textOf(key), value: value && textOf(value) });
 }

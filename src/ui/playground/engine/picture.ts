@@ -7,10 +7,9 @@ import { ModelMember } from "../../../cluster/driver/model-clients.ts";
 import type { ModelDriver } from "../../../cluster/driver/model-driver.ts";
 import type { PartitionView, ReplicaView } from "../../../observe/state/cluster-view.ts";
 import type { SimNode } from "../../../sim/index.ts";
-import { formatRecord } from "../../../stories/notation.ts";
-import { getOrCreate } from "../../../util/maps.ts";
-import { isUserTopic } from "./messages.ts";
-import type { Frame, Group, Member, NodeStatus, Partition, Replica } from "./tape.ts";
+import { formatBytes } from "../../../stories/status/record-tracker.ts";
+import type { StatusWatch } from "../../../stories/status/status-watch.ts";
+import type { Frame, InForce, NodeStatus, Partition, Replica } from "./tape.ts";
 
 /** How many records of each log are shown. */
 const LAST_RECORDS = 14;
@@ -21,56 +20,30 @@ export function statusOf({ running, paused }: SimNode): NodeStatus {
 
 export class Pictures {
   readonly #driver: ModelDriver;
+  readonly #watch: StatusWatch;
   readonly #known = new Map<string, { readonly text: string; readonly value: unknown }>();
-  readonly #groups = new Map<
-    string,
-    { members: readonly Member[]; committed: Map<string, number> }
-  >();
 
-  constructor(driver: ModelDriver) {
+  constructor(driver: ModelDriver, watch: StatusWatch) {
     this.#driver = driver;
-    const { observers } = driver.world;
-    observers.on("GroupAssigned", ({ group, members }) => {
-      this.#group(group).members = members
-        .map(({ clientId, partitions }) => ({
-          name: clientId,
-          partitions: (partitions ?? []).map((one) => `${one.topic}-${one.partition}`).sort(),
-        }))
-        .sort((a, b) => (a.name < b.name ? -1 : 1));
-    });
-    // With the consumer protocol, members change one at a time.
-    observers.on("MemberReconciled", ({ group, member, assigned, revoking }) => {
-      const partitions = [...assigned, ...revoking].map((one) => `${one.topic}-${one.partition}`);
-      const others = this.#group(group)
-        .members.filter(({ name }) => name !== member.clientId)
-        .map((one) => ({
-          ...one,
-          partitions: one.partitions.filter((p) => !partitions.includes(p)),
-        }));
-      this.#group(group).members = [
-        ...others,
-        { name: member.clientId, partitions: partitions.sort() },
-      ].sort((a, b) => (a.name < b.name ? -1 : 1));
-    });
-    observers.on("OffsetCommitAnswered", (o) => {
-      if (o.errorCode !== 0) return;
-      this.#group(o.group).committed.set(`${o.topic}-${o.partition}`, o.offset);
-    });
+    this.#watch = watch;
   }
 
-  #group(name: string) {
-    return getOrCreate(this.#groups, name, () => ({ members: [], committed: new Map() }));
-  }
-
-  take(t: number): Frame {
-    const { view, roles, world } = this.#driver.cluster;
-    const topics = [...view.topics].filter(([name]) => isUserTopic(name));
+  /** `zero` is the simulator's time at which the playground's clock starts. */
+  take(zero: number): Frame {
+    const { view, roles, world, brokers } = this.#driver.cluster;
+    const watch = this.#watch;
+    const status = watch.update();
     const machines = world.nodes.filter(({ name }) => !/^(probe|operator)/.test(name));
     const lives = Object.fromEntries(machines.map((node) => [node.name, statusOf(node)]));
+    const started = brokers.flatMap(({ incarnation }, i) => (incarnation > 0 ? i + 1 : []));
+    const records = watch.records.records.map((record) =>
+      this.#same(`record ${record.id}`, { ...record, sentAt: record.sentAt - zero }),
+    );
     return {
-      t,
+      t: world.now - zero,
       controller: roles.controller()?.name ?? null,
       registered: this.#same("registered", [...view.liveBrokers].sort()),
+      brokers: this.#same("brokers", started),
       lives: this.#same("lives", lives),
       clients: this.#same("clients", this.#clients()),
       cut: this.#same("cut", [
@@ -78,12 +51,34 @@ export class Pictures {
       ]),
       partitions: this.#same(
         "partitions",
-        topics.flatMap(([, partitions]) => partitions.map((one) => this.#partition(one))),
+        watch.partitions.map((one) => this.#partition(one)),
       ),
-      groups: this.#same(
-        "groups",
-        [...this.#groups.keys()].sort().map((name) => this.#groupPicture(name)),
-      ),
+      groups: this.#same("groups", watch.groups.groups),
+      records: this.#same("records", records),
+      totals: this.#same("totals", watch.records.totals),
+      status: this.#same("status", status),
+      settings: this.#same("settings", this.#settings(started)),
+    };
+  }
+
+  #settings(brokers: readonly number[]): InForce {
+    const { cluster, clients, facts, world } = this.#driver;
+    const { view, config } = cluster;
+    const { partitions } = this.#watch;
+    const listed = (values: readonly unknown[]): string => [...new Set(values)].join(", ");
+    const members = [...clients].filter(
+      ([name, { type }]) => type === "member" && world.nodeNamed(name)?.running,
+    );
+    const timeout = view.isKRaft ? "broker.session.timeout.ms" : "zookeeper.session.timeout.ms";
+    return {
+      mode: view.isKRaft ? "kraft" : "zookeeper",
+      brokers: String(brokers.length),
+      partitions: String(partitions.length),
+      replicas: listed(partitions.map(({ assignment }) => assignment?.replicas.length)),
+      min: listed(partitions.map(({ topic }) => view.settings.minIsrOn(1, topic))),
+      acks: listed(facts.facts.producers.map(({ acks }) => (acks === -1 ? "all" : acks))),
+      members: String(members.length),
+      sessionTimeout: config[timeout] / 1000,
     };
   }
 
@@ -97,7 +92,8 @@ export class Pictures {
     );
   }
 
-  #partition({ name, topic, partition, state, assignment, replicas }: PartitionView): Partition {
+  #partition(view: PartitionView): Partition {
+    const { name, topic, partition, state, assignment, replicas } = view;
     const assigned = assignment?.replicas ?? [];
     const shown = [...assigned].sort((a, b) => a - b).map((id) => replicas[id]);
     return this.#same(name, {
@@ -106,6 +102,7 @@ export class Pictures {
       leader: state?.leader ?? -1,
       epoch: state?.leaderEpoch ?? -1,
       isr: state?.isr ?? [],
+      minIsr: this.#watch.minIsrOf(view),
       replicas: shown
         .filter((replica) => replica !== undefined)
         .map((replica) => this.#replica({ topic, partition }, replica)),
@@ -126,21 +123,9 @@ export class Pictures {
       ...{ start: logStartOffset, end: logEndOffset, highWatermark: view.highWatermark },
       log: records
         .slice(-LAST_RECORDS)
-        .map((record) => [record.offset, formatRecord(record), record.epoch] as const),
-    });
-  }
-
-  #groupPicture(name: string): Group {
-    const groups = this.#driver.cluster.view.groups.coordinators;
-    const { members, committed } = this.#group(name);
-    // A member that has left is hidden, even if no new assignment followed because the group is
-    // empty.
-    const present = groups.members(name);
-    return this.#same(`group ${name}`, {
-      name,
-      rebalances: groups.rebalances(name),
-      members: present === null ? members : members.filter((one) => present.includes(one.name)),
-      committed: Object.fromEntries([...committed].sort(([a], [b]) => (a < b ? -1 : 1))),
+        .map(
+          (record) => [record.offset, formatBytes(record.key, record.value), record.epoch] as const,
+        ),
     });
   }
 

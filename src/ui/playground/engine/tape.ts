@@ -1,4 +1,7 @@
 /** The data that the engine sends to the page about one cluster, in time order. */
+import type { GroupStatus } from "../../../stories/status/group-tracker.ts";
+import type { RecordTotals, TrackedRecord } from "../../../stories/status/record-tracker.ts";
+import type { Status } from "../../../stories/status/status.ts";
 
 /**
  * A story command and its time, in microseconds since the scene was ready. -1 means right after the
@@ -40,21 +43,9 @@ export interface Partition {
   readonly leader: number;
   readonly epoch: number;
   readonly isr: readonly number[];
+  /** The smallest ISR that accepts writes with acks=all. */
+  readonly minIsr: number;
   readonly replicas: readonly Replica[];
-}
-
-export interface Member {
-  readonly name: string;
-  /** Names such as `orders-0`. */
-  readonly partitions: readonly string[];
-}
-
-export interface Group {
-  readonly name: string;
-  readonly rebalances: boolean;
-  readonly members: readonly Member[];
-  /** The next offset to read, by partition. */
-  readonly committed: { readonly [partition: string]: number };
 }
 
 /** A client application. `group` is set for a member of a consumer group. */
@@ -70,13 +61,33 @@ export interface Frame {
   readonly controller: string | null;
   /** The brokers that the controller considers alive. */
   readonly registered: readonly number[];
+  /** The brokers that have ever been started. */
+  readonly brokers: readonly number[];
   /** The status of each node, by name. */
   readonly lives: { readonly [machine: string]: NodeStatus };
   readonly clients: { readonly [name: string]: Client };
   /** The nodes whose links are cut. */
   readonly cut: readonly string[];
   readonly partitions: readonly Partition[];
-  readonly groups: readonly Group[];
+  readonly groups: readonly GroupStatus[];
+  /** Every record that has been sent. Those of the scene have a negative `sentAt`. */
+  readonly records: readonly Readonly<TrackedRecord>[];
+  readonly totals: RecordTotals;
+  readonly status: Status;
+  readonly settings: InForce;
+}
+
+/** The settings that the cluster runs with. Where partitions differ, a setting lists their values. */
+export interface InForce {
+  readonly mode: "kraft" | "zookeeper";
+  readonly brokers: string;
+  readonly partitions: string;
+  readonly replicas: string;
+  readonly min: string;
+  readonly acks: string;
+  readonly members: string;
+  /** The seconds of silence after which a broker's session ends. */
+  readonly sessionTimeout: number;
 }
 
 export type FlightKind =
@@ -109,7 +120,6 @@ export type News = { readonly t: number } & (
       readonly kind: "sent";
       readonly word: string;
       readonly attempt: number;
-      /** Such as `orders-0`. Empty until the producer has chosen a partition. */
       readonly partition: string;
     }
   | {
@@ -126,7 +136,11 @@ export type News = { readonly t: number } & (
       readonly partition: string;
       readonly offset: number;
       readonly word: string;
+      /** The ID of the record in `Frame.records`. */
+      readonly record: number;
     }
+  | { readonly kind: "lost"; readonly word: string }
+  | { readonly kind: "status" }
   | { readonly kind: "node"; readonly node: string; readonly life: NodeStatus }
   | {
       readonly kind: "leads";
@@ -157,6 +171,8 @@ export interface Reel {
   readonly flights: readonly Flight[];
   readonly arrivals: readonly (readonly [id: number, at: number])[];
   readonly news: readonly News[];
+  /** When each action so far has finished. */
+  readonly ends: readonly number[];
 }
 
 export interface Ask {
@@ -180,5 +196,15 @@ export interface Answer {
   readonly reel: Reel | null;
   /** A counter of responses, which the page sends back as `known`. */
   readonly reported: number;
-  readonly error: string | null;
+  readonly failure: Failure | null;
+}
+
+/** Why a cluster could not go on. */
+export interface Failure {
+  /** The index of the action that failed, or -1 if it was none of them. */
+  readonly action: number;
+  /** The core's message, in English. */
+  readonly message: string;
+  /** The word that was not understood, and the closest known one. */
+  readonly unknown: { readonly word: string; readonly near: string | null } | null;
 }

@@ -14,7 +14,7 @@ export const CONTROLLERS: Chapter = {
             [0.3, "send p1 orders d"],
           ],
           lasts: 6,
-          right: 0,
+          right: "yes",
           fact: (seen) =>
             seen.took("d") < 0.01 &&
             seen.frame.controller !== "ctl1" &&
@@ -37,7 +37,7 @@ export const CONTROLLERS: Chapter = {
         {
           acts: [[0.5, "kill b1"]],
           lasts: 20,
-          right: 1,
+          right: "nobody",
           fact: (seen) => seen.partition().leader === 1 && seen.frame.lives["b1"] === "down",
         },
         {
@@ -58,7 +58,7 @@ export const CONTROLLERS: Chapter = {
             [2, "send p1 orders d"],
           ],
           lasts: 1,
-          right: 0,
+          right: "works",
           fact: (seen) => seen.outcome("d") === "acknowledged",
         },
         {
@@ -88,7 +88,7 @@ export const GROUPS: Chapter = {
         {
           acts: [[0.2, "member c2 orders group=billing"]],
           lasts: 8,
-          right: 1,
+          right: "two-each",
           fact: (seen) => seen.shareOf("c1").length === 2 && seen.shareOf("c2").length === 2,
         },
         {
@@ -106,7 +106,7 @@ export const GROUPS: Chapter = {
         {
           acts: [[0.2, "member c3 orders group=billing"]],
           lasts: 8,
-          right: 2,
+          right: "idle",
           fact: (seen) =>
             ["c1", "c2", "c3"]
               .map((one) => seen.shareOf(one).length)
@@ -131,9 +131,9 @@ export const GROUPS: Chapter = {
         {
           acts: [[0.5, "start c1"]],
           lasts: 6,
-          right: 1,
+          right: "committed-offset",
           fact: (seen) =>
-            seen.processed("a").length === 0 &&
+            seen.processed("a").length === 1 &&
             seen.processed("d").length === 1 &&
             seen.frame.groups[0]?.committed["orders-0"] === 6,
         },
@@ -157,7 +157,7 @@ export const GROUPS: Chapter = {
         {
           acts: [[0.5, "member c2 orders group=billing work=2s session.timeout.ms=10000"]],
           lasts: 20,
-          right: 2,
+          right: "again",
           fact: (seen) => seen.processed("a").length === 2,
         },
       ],
@@ -174,16 +174,20 @@ export const GROUPS: Chapter = {
             [0.3, "member c2 orders group=billing"],
           ],
           lasts: 20,
-          right: 1,
+          right: "twice",
           fact: (seen) => seen.processed("a").length === 2,
         },
       ],
     },
     {
       id: "consumer-protocol",
-      story: "consumer-protocol",
       settings: { partitions: 2 },
-      stage: { cluster: "kafka=4.4", member: "group.protocol=consumer work=20s", first: [] },
+      stage: {
+        cluster: "kafka=4.4",
+        member: "group.protocol=consumer work=20s",
+        first: [],
+        needs: { mode: "kraft" },
+      },
       steps: [
         {
           acts: [
@@ -191,7 +195,7 @@ export const GROUPS: Chapter = {
             [0.5, "member c2 orders group=billing group.protocol=consumer"],
           ],
           lasts: 10,
-          right: 2,
+          right: "waits",
           fact: (seen) => seen.shareOf("c1").length === 2 && seen.shareOf("c2").length === 0,
         },
         {
@@ -208,7 +212,7 @@ export const GROUPS: Chapter = {
             [0.1, "send p1 orders-1 d"],
           ],
           lasts: 20,
-          right: 1,
+          right: "one-waits",
           fact: (seen) => seen.processed("c").length === 0 && seen.processed("d").length === 1,
         },
         {
@@ -235,7 +239,7 @@ export const ONCE: Chapter = {
             [0.1, "send p1 orders d"],
           ],
           lasts: 5,
-          right: 1,
+          right: "twice",
           fact: (seen) => seen.log(1) === "a b c d d" && seen.outcome("d") === "acknowledged",
         },
       ],
@@ -251,8 +255,8 @@ export const ONCE: Chapter = {
             [0.1, "send p1 orders d"],
           ],
           lasts: 5,
-          right: 0,
-          fact: (seen) => seen.log(1) === "a b c d" && seen.sent("d")?.attempts === 2,
+          right: "once",
+          fact: (seen) => seen.log(1) === "a b c d" && seen.attempts("d") === 2,
         },
       ],
     },
@@ -262,6 +266,7 @@ export const ONCE: Chapter = {
       scenario: "clicks-counted",
       stage: {
         cluster: "transaction.state.log.num.partitions=1",
+        needs: { acks: "all", brokers: 3 },
         producer: "transactional.id=till",
         member: "isolation.level=read_committed",
         first: [
@@ -276,7 +281,7 @@ export const ONCE: Chapter = {
             [0.1, "send p1 orders a"],
           ],
           lasts: 1,
-          right: 1,
+          right: "hidden",
           fact: (seen) =>
             seen.log(1) === "a" &&
             seen.replica(1).highWatermark === 1 &&

@@ -2,8 +2,9 @@
  * The structure of a lesson: a scene and a list of steps. Each step has a fact that it teaches,
  * which the tests verify.
  */
+import type { TrackedRecord } from "../../../stories/status/record-tracker.ts";
 import type { Action, Frame, Partition, Replica } from "../engine/tape.ts";
-import type { Course, Processed, RecordOnBoard } from "../state/course.ts";
+import type { Course, Of } from "../state/course.ts";
 import type { Settings, Stage } from "../state/settings.ts";
 
 export interface Step {
@@ -11,8 +12,9 @@ export interface Step {
   readonly acts: readonly (readonly [after: number, command: string])[];
   /** Seconds to keep playing after the last action. */
   readonly lasts: number;
-  /** Zero-based index of the correct answer, for steps that begin with a question. */
-  readonly right?: number;
+  /** The ID of the correct answer in the text files, for steps that begin with a question. */
+  readonly right?: string;
+  /** The page shows the step's result only if this holds. */
   readonly fact: (seen: Seen) => boolean;
 }
 
@@ -36,25 +38,31 @@ export interface Chapter {
 
 const SECOND = 1_000_000;
 
-/** Returns the timed actions of a step that starts at `from`, and its end time. */
-export function timesOf({ acts, lasts }: Step, from: number): { actions: Action[]; end: number } {
-  let at = from;
-  const actions = acts.map(([after, command]): Action => {
-    at = Math.round(at + after * SECOND);
-    return [at, command];
-  });
-  return { actions, end: Math.round(at + lasts * SECOND) };
+/** A step's actions, with the times at which it starts and ends. */
+export interface TimedStep {
+  readonly from: number;
+  readonly actions: readonly Action[];
+  readonly end: number;
+}
+
+/** Each step starts when the one before it ends, so a lesson always is the run that its tests check. */
+export function timesOf({ steps }: Lesson): TimedStep[] {
+  let at = 0;
+  const after = (seconds: number): number => (at = Math.round(at + seconds * SECOND));
+  return steps.map(({ acts, lasts }) => ({
+    from: at,
+    actions: acts.map(([delay, command]): Action => [after(delay), command]),
+    end: after(lasts),
+  }));
 }
 
 /** The state at the end of a step, with helpers for writing facts. */
 export class Seen {
   readonly course: Course;
-  readonly from: number;
   readonly t: number;
 
-  constructor(course: Course, from: number, t: number) {
+  constructor(course: Course, t: number) {
     this.course = course;
-    this.from = from;
     this.t = t;
   }
 
@@ -77,24 +85,27 @@ export class Seen {
       .join(" ");
   }
 
-  sent(word: string): RecordOnBoard | undefined {
-    return this.course.sentAt(this.t).find((one) => one.word === word);
+  sent(word: string): TrackedRecord | undefined {
+    return this.frame.records.find((one) => one.word === word);
   }
 
-  /** The outcome of a send, or `waiting` if it has none yet. */
+  /** How many times a record has left the producer. */
+  attempts(word: string): number {
+    return this.course.of("sent", this.t).filter((one) => one.word === word).length;
+  }
+
   outcome(word: string): string {
-    const outcome = this.sent(word)?.outcome;
-    return outcome?.is === "failed" ? outcome.code : (outcome?.is ?? "not sent");
+    return this.sent(word)?.outcome ?? "not sent";
   }
 
-  /** Seconds until the producer got a response. */
+  /** Seconds until the record was acknowledged. */
   took(word: string): number {
-    const outcome = this.sent(word)?.outcome;
-    return outcome === undefined || outcome.is === "waiting" ? Number.NaN : outcome.took / SECOND;
+    const sent = this.sent(word);
+    return sent?.outcome === "acknowledged" ? sent.took / SECOND : Number.NaN;
   }
 
-  processed(word: string): Processed[] {
-    return this.course.processedAt(this.t).filter((one) => one.word === word);
+  processed(word: string): Of<"processed">[] {
+    return this.course.of("processed", this.t).filter((one) => one.word === word);
   }
 
   /** The partitions assigned to a group member. */

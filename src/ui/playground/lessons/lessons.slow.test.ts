@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Live } from "../engine/live.ts";
 import { actsFor, actsOf, readStory } from "../state/story.ts";
-import { why } from "../state/why.ts";
 import { LANGUAGES } from "../texts/languages.ts";
 import { SEEN_IN } from "./glossary.ts";
 import { LESSONS, lessonNamed } from "./lessons.ts";
@@ -22,15 +21,10 @@ describe("lessons", () => {
     expect(printed.flatMap(({ lines }) => lines).join()).toMatch(
       /^(requested|(init|begin|commit|abort): done|,)*$/,
     );
-  });
-
-  it("end by naming the acknowledged records that were lost, and only those", () => {
-    const endings = LESSONS.flatMap((lesson) => {
-      const { course } = playLesson(lesson).at(-1);
-      const { name, value } = why(course, course.now, 2);
-      return name === "lost" ? [`${lesson.id}: ${value}`] : [];
-    });
-    expect(endings).toEqual(["unclean-election: d", "acks-1: d"]);
+    const { records } = seen.at(-1).frame;
+    const harmed = records.filter(({ state, isDuplicated }) => state === "lost" || isDuplicated);
+    const harmsD = ["unclean-election", "acks-1", "duplicates"].includes(lesson.id);
+    expect(harmed.map(({ word }) => word)).toEqual(harmsD ? ["d"] : []);
   });
 
   it("cover every glossary term", () => {
@@ -48,7 +42,7 @@ describe("lessons", () => {
       const { blocks } = readStory(id, readFileSync(join(folder, file ?? id), "utf8"));
       expect(blocks.length, id).toBeGreaterThan(block);
       for (const { stories } of Object.values(LANGUAGES)) {
-        expect(stories[id]?.answers.length, id).toBeGreaterThan(right);
+        expect(stories[id]?.answers, id).toHaveProperty([right]);
       }
     }
   });
@@ -68,18 +62,27 @@ describe("lessons", () => {
     ]);
   });
 
-  it.each(Object.entries(LANGUAGES))(
-    "have texts in %s with the same number of answers",
-    (_, texts) => {
-      for (const { id, steps } of LESSONS) {
-        const words = texts.lessons[id];
-        expect(words?.steps.length, id).toBe(steps.length);
-        steps.forEach(({ right }, i) => {
-          const answers = words?.steps[i]?.answers ?? [];
-          if (right === undefined) expect(answers, id).toEqual([]);
-          else expect(answers.length, id).toBeGreaterThan(right);
-        });
-      }
-    },
-  );
+  it("link only to stories that the page has", () => {
+    const ids = STORIES.map(({ id }) => id);
+    expect(LESSONS.filter(({ story }) => story !== undefined && !ids.includes(story))).toEqual([]);
+  });
+
+  it.each(Object.entries(LANGUAGES))("have the same answers and messages in %s", (_, texts) => {
+    const paths = (value: unknown): string[] =>
+      typeof value === "object"
+        ? Object.entries(value).flatMap(([key, part]) =>
+            paths(part).map((rest) => `${key}.${rest}`),
+          )
+        : [""];
+    expect(paths(texts).sort()).toEqual(paths(LANGUAGES["en"]).sort());
+    for (const { id, steps } of LESSONS) {
+      const words = texts.lessons[id];
+      expect(words?.steps.length, id).toBe(steps.length);
+      steps.forEach(({ right }, i) => {
+        const answers = words?.steps[i]?.answers;
+        if (right === undefined) expect(answers, id).toBeUndefined();
+        else expect(answers, id).toHaveProperty([right]);
+      });
+    }
+  });
 });

@@ -1,21 +1,18 @@
-/** Plays a lesson headlessly from start to finish, for tests and the build. */
+/** Plays a lesson headlessly from start to finish, for tests. */
 import { Live } from "../engine/live.ts";
 import { Course } from "../state/course.ts";
 import { sceneOf, USUAL } from "../state/settings.ts";
 import { type Lesson, Seen, timesOf } from "./lesson.ts";
 
 /** Returns the state at the end of each step. */
-export function playLesson({ settings, stage, steps }: Lesson): Seen[] {
-  const live = new Live(sceneOf({ ...USUAL, ...settings }, stage));
+export function playLesson(lesson: Lesson): Seen[] {
+  const live = new Live(sceneOf({ ...USUAL, ...lesson.settings }, lesson.stage));
+  const steps = timesOf(lesson);
+  live.play(
+    steps.flatMap(({ actions }) => actions),
+    steps.at(-1)?.end ?? 0,
+  );
   const course = new Course();
-  const actions: (readonly [number, string])[] = [];
-  let id = 0;
-  return steps.map((step) => {
-    const from = live.now;
-    const times = timesOf(step, from);
-    actions.push(...times.actions);
-    live.play(actions, times.end);
-    course.take({ id: ++id, anew: false, reel: live.reel(), reported: id, error: null });
-    return new Seen(course, from, live.now);
-  });
+  course.take({ id: 1, anew: false, reel: live.reel(), reported: 1, failure: null });
+  return steps.map(({ end }) => new Seen(course, end));
 }

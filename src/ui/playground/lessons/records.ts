@@ -11,7 +11,7 @@ export const RECORDS: Chapter = {
         {
           acts: [[0.2, "send p1 orders d"]],
           lasts: 0.6,
-          right: 1,
+          right: "fetched",
           fact: (seen) =>
             seen.outcome("d") === "acknowledged" && [1, 2, 3].every((b) => /d$/.test(seen.log(b))),
         },
@@ -42,7 +42,7 @@ export const RECORDS: Chapter = {
         {
           acts: [[0.5, "send p1 orders-1 d"]],
           lasts: 0.6,
-          right: 2,
+          right: "offset-1",
           fact: (seen) => seen.replica(2, 1).log.at(-1)?.[0] === 1 && seen.log(1, 0) === "a",
         },
       ],
@@ -69,7 +69,7 @@ export const RECORDS: Chapter = {
             [3, "send p1 orders bob:5"],
           ],
           lasts: 1,
-          right: 1,
+          right: "different",
           fact: (seen) => seen.log(1, 0) === "bob:2 bob:4" && seen.log(1, 2) === "ann:1 bob:5",
         },
       ],
@@ -88,7 +88,7 @@ export const RECORDS: Chapter = {
             [12, "send p1 orders e"],
           ],
           lasts: 2,
-          right: 0,
+          right: "next",
           fact: (seen) => {
             const log = seen.replica(2).log.map(([offset, word]) => `${offset}${word}`);
             return seen.partition().leader === 2 && log.join(" ") === "0a 1b 2c 3d 4e";
@@ -107,7 +107,7 @@ export const RECORDS: Chapter = {
         {
           acts: [[0.2, "send p1 orders d"]],
           lasts: 2,
-          right: 2,
+          right: "kept",
           fact: (seen) => seen.processed("d").length === 1 && seen.log(1) === "a b c d",
         },
         {
@@ -133,7 +133,7 @@ export const RECORDS: Chapter = {
             [0.3, "send p1 orders bob:5"],
           ],
           lasts: 4,
-          right: 1,
+          right: "gap",
           fact: (seen) => {
             const log = seen.replica(1).log.map(([offset, word]) => `${offset}=${word}`);
             return !log.includes("0=ann:1") && log.includes("2=ann:3");

@@ -11,7 +11,7 @@ export const ACKNOWLEDGED: Chapter = {
         {
           acts: [[0.2, "send p1 orders d"]],
           lasts: 0.6,
-          fact: (seen) => seen.took("d") < 0.01,
+          fact: (seen) => seen.took("d") < 0.002,
         },
         {
           acts: [
@@ -19,7 +19,7 @@ export const ACKNOWLEDGED: Chapter = {
             [0.5, "send p1 orders e"],
           ],
           lasts: 12,
-          right: 2,
+          right: "waits",
           fact: (seen) => seen.took("e") > 5 && seen.partition().isr.join() === "1,2",
         },
       ],
@@ -40,7 +40,7 @@ export const ACKNOWLEDGED: Chapter = {
         {
           acts: [[0.5, "kill b1"]],
           lasts: 14,
-          right: 2,
+          right: "lost",
           fact: (seen) => seen.partition().leader === 2 && seen.log(2) === "a b c",
         },
         {
@@ -64,7 +64,7 @@ export const ACKNOWLEDGED: Chapter = {
             [0.3, "send p1 orders d"],
           ],
           lasts: 0.8,
-          right: 0,
+          right: "success",
           fact: (seen) => seen.outcome("d") === "acknowledged" && seen.log(1) === "a b c",
         },
       ],
@@ -77,7 +77,7 @@ export const ACKNOWLEDGED: Chapter = {
         {
           acts: [[0.2, "send p1 orders d"]],
           lasts: 0.8,
-          fact: (seen) => seen.took("d") < 0.01,
+          fact: (seen) => seen.took("d") < 0.002,
         },
         {
           acts: [
@@ -93,8 +93,8 @@ export const ACKNOWLEDGED: Chapter = {
             [1, "send p1 orders f"],
           ],
           lasts: 32,
-          right: 2,
-          fact: (seen) => seen.outcome("f") === "waiting" && (seen.sent("f")?.attempts ?? 0) > 1,
+          right: "nothing",
+          fact: (seen) => seen.outcome("f") === "waiting" && seen.attempts("f") > 1,
         },
         {
           acts: [[1, "start b2"]],
@@ -113,7 +113,7 @@ export const ACKNOWLEDGED: Chapter = {
             [0.3, "send p1 orders d"],
           ],
           lasts: 1,
-          right: 1,
+          right: "nobody",
           fact: (seen) =>
             seen.replica(1).end === 4 &&
             seen.replica(1).highWatermark === 3 &&
@@ -133,7 +133,7 @@ export const ACKNOWLEDGED: Chapter = {
         {
           acts: [[0.2, "send p1 orders d"]],
           lasts: 0.8,
-          right: 1,
+          right: "five-times",
           fact: (seen) => {
             const copies = seen.course.flights.filter(
               ({ kind, value, to }) => kind === "data" && value === "d" && /^b/.test(to),
@@ -167,7 +167,7 @@ export const REPLICAS: Chapter = {
             [0.5, "send p1 orders d"],
           ],
           lasts: 14,
-          right: 2,
+          right: "eight-seconds",
           fact: (seen) => seen.partition().leader === 2 && seen.took("d") > 5,
         },
         {
@@ -187,7 +187,7 @@ export const REPLICAS: Chapter = {
             [12, "send p1 orders d"],
           ],
           lasts: 4,
-          right: 1,
+          right: "waits",
           fact: (seen) => seen.partition().leader === -1 && seen.outcome("d") === "waiting",
         },
         {
@@ -217,7 +217,7 @@ export const REPLICAS: Chapter = {
             [1, "start b2"],
           ],
           lasts: 14,
-          right: 1,
+          right: "no",
           fact: (seen) => seen.partition().leader === -1 && seen.frame.lives["b2"] === "up",
         },
         {
@@ -247,7 +247,7 @@ export const REPLICAS: Chapter = {
             [1, "start b2"],
           ],
           lasts: 16,
-          right: 2,
+          right: "lost",
           fact: (seen) => seen.partition().leader === 2 && seen.log(2) === "a b c",
         },
       ],
@@ -259,7 +259,7 @@ export const REPLICAS: Chapter = {
         {
           acts: [[0.2, "cut b1 from b2,b3,ctl1,ctl2,ctl3"]],
           lasts: 12,
-          right: 1,
+          right: "still-leads",
           fact: (seen) =>
             seen.partition().leader === 2 &&
             seen.replica(1).role === "leader" &&

@@ -1,7 +1,8 @@
 /** The page layout: lesson, status sentence, board and timeline. */
-import { useCallback, useEffect, useMemo, useReducer, useState } from "preact/hooks";
+import { useCallback, useEffect, useMemo, useReducer } from "preact/hooks";
 import { lastAt } from "../state/course.ts";
 import { LANGUAGES, languageOf } from "../texts/languages.ts";
+import { problemWords } from "../texts/wording.ts";
 import { Board } from "./board.tsx";
 import { type Painter, SharedContext } from "./context.ts";
 import { Header } from "./header.tsx";
@@ -13,16 +14,16 @@ import { TimeBar } from "./time-bar.tsx";
 import { WhatIf } from "./what-if.tsx";
 
 /** A render key. The page depends only on this and on the session's own change events. */
-function moment({ sides, player }: Session): string {
+function moment({ runs, player }: Session): string {
   const { t } = player;
-  const places = sides.map(({ course, sights }) =>
+  const places = runs.sides.map(({ course, sights }) =>
     [
       lastAt(course.frames, t, (frame) => frame.t),
       lastAt(course.news, t, (news) => news.t),
       sights.flyingAt(t).length,
     ].join(),
   );
-  return `${places.join(" ")} ${player.playing} ${player.skips > 500_000}`;
+  return `${places.join(" ")} ${player.playing} ${player.skips > 500_000} ${Math.floor(t / 1_000_000)}`;
 }
 
 function usePicture(session: Session): (painter: Painter) => () => void {
@@ -41,6 +42,8 @@ function usePicture(session: Session): (painter: Painter) => () => void {
       request = requestAnimationFrame(tick);
     });
     const end = session.subscribe(() => draw(0));
+    // The session may have changed before this subscription.
+    draw(0);
     return () => {
       cancelAnimationFrame(request);
       end();
@@ -57,54 +60,52 @@ function usePicture(session: Session): (painter: Painter) => () => void {
 
 export function App({ session }: { readonly session: Session }) {
   const onFrame = usePicture(session);
-  const [language, setLanguage] = useState(() =>
-    languageOf(session.place.language, navigator.languages),
-  );
+  const { place, runs, problem } = session;
+  const language = languageOf(place.language, navigator.languages);
   const texts = LANGUAGES[language] ?? (LANGUAGES["en"] as (typeof LANGUAGES)[string]);
   useEffect(() => {
     document.documentElement.lang = language;
     document.title = texts.ui.title;
   }, [language, texts]);
   useKeys(session);
-  const choose = (code: string) => {
-    setLanguage(code);
-    session.place = { ...session.place, language: code };
-    history.replaceState(null, "", `#${session.link()}`);
-  };
-  const { embed, lesson } = session.place;
+  const { embed, lesson, story } = place;
   const shared = useMemo(() => ({ session, texts }), [session, texts]);
   const states = {
-    wide: embed || (session.sides.length > 1 && session.story === null),
-    pair: session.sides.length > 1,
+    wide: embed || place.versus !== null,
+    pair: runs.sides.length > 1,
     busy: session.busy,
     playing: session.player.playing,
   };
   const classes = Object.entries(states).flatMap(([name, is]) => (is ? name : []));
   return (
     <SharedContext.Provider value={shared}>
-      {embed ? null : <Header language={language} choose={choose} />}
+      {embed ? null : <Header language={language} />}
       <main class={classes.join(" ")}>
-        {embed ? null : session.story === null ? (
+        {embed ? null : story === null ? (
           <LessonPanel key={lesson ?? "free"} />
         ) : (
-          <StoryPanel key={session.story.id} />
+          <StoryPanel key={story.id} />
         )}
         <div class="stage">
-          {session.error === null ? null : (
-            <p class="problem" role="alert">
-              {texts.ui.failed.replace("{value}", session.error)}
-            </p>
-          )}
           {session.isForeign ? <p class="soft">{texts.ui.otherBuild}</p> : null}
           <div class="boards">
-            {session.sides.map((side, i) => (
+            {runs.sides.map((side, i) => (
               <Board key={i} side={side} onFrame={onFrame} />
             ))}
           </div>
-          {embed || session.story !== null ? null : <WhatIf />}
+          {embed || lesson === null ? null : <WhatIf key={lesson} />}
         </div>
       </main>
-      <TimeBar onFrame={onFrame} />
+      <TimeBar onFrame={onFrame}>
+        {problem === null ? null : (
+          <p class="problem tools" role="alert">
+            <span>{problemWords(texts, problem)}</span>
+            <button type="button" onClick={() => session.dismiss()}>
+              {texts.ui.close}
+            </button>
+          </p>
+        )}
+      </TimeBar>
     </SharedContext.Provider>
   );
 }

@@ -4,14 +4,15 @@
  * cluster is waiting for.
  */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { brokersOf, type Course } from "../state/course.ts";
-import { why } from "../state/why.ts";
+import type { Frame } from "../engine/tape.ts";
+import { problemWords, statusWords } from "../texts/wording.ts";
 import { BrokerRow } from "./broker-row.tsx";
 import { GroupRow, ProducerRow } from "./client-rows.tsx";
 import { formatSpan, type Painter, type Sight, useShared } from "./context.ts";
 import { DashboardRow, DecidersRow } from "./decider-rows.tsx";
 import { Flights } from "./flights.tsx";
-import type { Side } from "./session.ts";
+import type { Side } from "./runs.ts";
+import { sideName } from "./side-name.ts";
 
 interface Props {
   readonly side: Side;
@@ -53,99 +54,94 @@ function roomOf(width: number, partitions: number): Pick<Sight, "room" | "column
 }
 
 export function Board({ side, onFrame }: Props) {
+  const { session, texts, say } = useShared();
+  if (side.problem === null) return <Cluster side={side} onFrame={onFrame} />;
+  // The problem of the first cluster is reported with the link.
+  return side === session.main ? null : (
+    <p class="side problem" role="alert">
+      {say(texts.ui.noComparison, { value: problemWords(texts, side.problem) })}
+    </p>
+  );
+}
+
+function Cluster({ side, onFrame }: Props) {
   const { session, texts } = useShared();
   const { board, width } = useWidth();
   const { t } = session.player;
-  const { course, settings } = side;
-  const frame = course.frameAt(t);
-  const compares = session.sides.length > 1;
+  const frame = side.course.frameAt(t);
   return (
-    <section class="side" aria-label={texts.ui.board}>
-      {compares ? <SideHead side={side} /> : null}
-      <Sentence side={side} />
+    <div class="side">
+      <h2 class={session.runs.live.length > 1 ? "side-head" : "unseen"}>
+        {session.runs.live.length > 1 ? sideName(session, side, texts) : texts.ui.board}
+      </h2>
+      <Sentence frame={frame} />
       <Legend />
       <div class="board" ref={board}>
         {frame === null ? (
           <p class="starting">{texts.ui.starting}</p>
         ) : (
-          <Rows
-            sight={{
-              ...{ side, frame, t, min: session.minAt(side, t) },
-              ...roomOf(width, frame.partitions.length),
-            }}
-          />
+          <Rows sight={{ side, frame, t, ...roomOf(width, frame.partitions.length) }} />
         )}
-        <Flights
-          side={side}
-          onFrame={onFrame}
-          rows={`${settings.brokers} ${width} ${frame === null}`}
-        />
+        <Flights side={side} onFrame={onFrame} rows={`${frame?.brokers} ${width}`} />
       </div>
-    </section>
+    </div>
   );
 }
 
 function Rows({ sight }: { readonly sight: Sight }) {
-  const { frame, side, t } = sight;
-  const shown = brokersOf(frame).filter(
-    (id) => id <= side.settings.brokers || hasStarted(side.course, id, t),
-  );
+  const { brokers, groups } = sight.frame;
   return (
     <>
-      <ProducerRow sight={sight} />
-      {shown.map((id) => (
+      {brokers.length > 0 ? <ProducerRow sight={sight} /> : null}
+      {brokers.map((id) => (
         <BrokerRow key={id} sight={sight} id={id} />
       ))}
-      {frame.groups.length > 0 ? <GroupRow sight={sight} /> : null}
+      {groups.length > 0 ? <GroupRow sight={sight} /> : null}
       <DecidersRow sight={sight} />
-      <DashboardRow sight={sight} />
+      {brokers.length > 0 ? <DashboardRow sight={sight} /> : null}
     </>
   );
 }
 
-/** Brokers that were never started are not shown. */
-function hasStarted(course: Course, broker: number, t: number): boolean {
-  return course.of("node", t).some(({ node, life }) => node === `b${broker}` && life === "up");
-}
-
 function Legend() {
-  const { ui } = useShared().texts;
+  const { session, texts } = useShared();
+  const { ui } = texts;
+  const { details } = session.place;
   return (
-    <p class="legend" title={ui.legendSays}>
-      <i class="committed" /> {ui.legendCommitted} <i class="open" /> {ui.legendOpen}{" "}
-      <i class="line" /> {ui.legendMark}
+    <p class="legend">
+      <span>
+        <i class="committed" /> {ui.legendCommitted} <i class="open" /> {ui.legendOpen}{" "}
+        <i class="line" /> {ui.legendMark} ({ui.legendSays})
+      </span>{" "}
+      <button
+        type="button"
+        class="link"
+        aria-pressed={details}
+        onClick={() => session.show({ details: !details })}
+      >
+        {ui.details}
+      </button>
     </p>
   );
 }
 
-/** Shows how this side differs from the other. */
-function SideHead({ side }: { readonly side: Side }) {
-  const { session, texts } = useShared();
-  if (side.name !== "") return <h2 class="side-head">{side.name}</h2>;
-  const [first, second] = session.sides.map(({ settings }) => settings);
-  const own = Object.entries(side.settings);
-  const different = own.filter(
-    ([key]) => first?.[key as keyof typeof first] !== second?.[key as keyof typeof second],
-  );
-  return (
-    <h2 class="side-head">
-      {different.map(([key, value]) => `${texts.settings[key]} = ${value}`).join(", ")}
-    </h2>
-  );
-}
-
 /** The status sentence, which is also announced to screen readers. */
-function Sentence({ side }: { readonly side: Side }) {
-  const { session, texts, say } = useShared();
-  const { t, skips } = session.player;
-  const sentence = why(side.course, t, session.minAt(side, t));
-  const [headline = "", more = ""] = texts.description[sentence.name] ?? [sentence.name];
-  const facts = { ...sentence };
+function Sentence({ frame }: { readonly frame: Frame | null }) {
+  const { session, texts } = useShared();
+  const { skips } = session.player;
+  const [headline, more] = frame === null ? [texts.ui.starting, ""] : statusWords(texts, frame);
   return (
-    <div class="sentence" role="status" aria-live="polite" aria-atomic="true">
-      <p class="headline">{say(headline, facts)}</p>
+    <div
+      class="sentence"
+      role="status"
+      aria-live="polite"
+      aria-atomic="true"
+      data-status={frame?.status.statement.kind}
+      data-blocked={frame?.status.blocked.join(" ")}
+    >
+      <p class="headline">{headline}</p>
       <p class="more">
-        {say(more, facts)}
+        {more}
         {skips > 500_000 ? <span class="skips"> +{formatSpan(skips)}</span> : null}
       </p>
     </div>

@@ -22,6 +22,7 @@ export function BrokerRow({ sight, id }: Props) {
     <section
       class={`row broker ${life} ${leads && life === "up" ? "leads" : ""}`}
       aria-label={name}
+      data-broker={id}
     >
       <div class="who">
         <h3>
@@ -131,7 +132,6 @@ function Tools({ sight: { frame }, id }: Props) {
     <button
       type="button"
       aria-label={`${name}: ${label}`}
-      disabled={session.busy}
       onClick={() => void session.act(command)}
     >
       {label}

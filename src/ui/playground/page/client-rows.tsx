@@ -1,38 +1,45 @@
 /** The producer and consumer rows: each record's outcome and the group's progress. */
-import { useState } from "preact/hooks";
-import type { Group, Member } from "../engine/tape.ts";
-import { nextValue, sendCommand } from "../state/acts.ts";
-import { isLost, type Outcome, type RecordOnBoard } from "../state/course.ts";
-import { lagOf } from "../state/why.ts";
+import type { GroupMember, GroupStatus } from "../../../stories/status/group-tracker.ts";
+import type { TrackedRecord } from "../../../stories/status/record-tracker.ts";
+import { sendCommand } from "../state/acts.ts";
+import { KEYS } from "../state/settings.ts";
+import type { Texts } from "../texts/texts.ts";
 import { Wire } from "./broker-row.tsx";
 import { formatSpan, type Sight, useShared } from "./context.ts";
 
-/** Alphabetical keys that hash to different partitions when there are three. */
-const KEYS = ["ann", "bob", "cem"];
 const LAST_SENT = 6;
 const LAST_PROCESSED = 8;
 
-export function ProducerRow({ sight: { side, frame, t } }: { readonly sight: Sight }) {
+function isHarmed({ state, isDuplicated }: TrackedRecord): boolean {
+  return state === "lost" || isDuplicated;
+}
+
+export function ProducerRow({ sight: { frame, t } }: { readonly sight: Sight }) {
   const { session, texts } = useShared();
   const { ui } = texts;
-  const [key, setKey] = useState("");
-  const sent = side.course.sentAt(t).slice(-LAST_SENT);
-  const send = () => {
-    const main = session.main.course;
-    void session.act(sendCommand(frame, key, nextValue(main, t)));
-  };
+  const { key, story } = session.place;
+  const { records } = frame;
+  const shown = records.filter(
+    (record) =>
+      record.id >= records.length - LAST_SENT || isHarmed(record) || record.outcome === "waiting",
+  );
+  const send = () => void session.act((current) => sendCommand(current, key));
   return (
     <section class="row producer" aria-label={ui.producer}>
       <div class="who">
         <h3>{ui.producer}</h3>
         <p class="tools">
-          {session.story === null ? (
-            <button type="button" class="send" disabled={session.busy} onClick={send}>
+          {story === null ? (
+            <button type="button" class="send" onClick={send}>
               {ui.send}
             </button>
           ) : null}
-          {session.story === null && frame.partitions.length > 1 ? (
-            <select aria-label={ui.key} value={key} onChange={(e) => setKey(e.currentTarget.value)}>
+          {story === null && frame.partitions.length > 1 ? (
+            <select
+              aria-label={ui.key}
+              value={key}
+              onChange={(e) => session.show({ key: e.currentTarget.value })}
+            >
               <option value="">{ui.noKey}</option>
               {KEYS.map((one) => (
                 <option key={one} value={one}>
@@ -45,42 +52,53 @@ export function ProducerRow({ sight: { side, frame, t } }: { readonly sight: Sig
       </div>
       <Wire at="producer" />
       <ul class="what chips">
-        {sent.length === 0 ? <li class="soft">{ui.nothingSent}</li> : null}
-        {sent.map((one) => (
-          <SentChip key={one.word} sent={one} t={t} lost={isLost(one, frame)} />
+        {shown.length === 0 ? <li class="soft">{ui.nothingSent}</li> : null}
+        {shown.map((record) => (
+          <SentChip key={record.id} record={record} t={t} />
         ))}
       </ul>
     </section>
   );
 }
 
-const LOOKS = { waiting: "warn", failed: "bad", acknowledged: "good" } as const;
+const LOOKS = { waiting: "warn", abandoned: "warn", failed: "bad", acknowledged: "good" } as const;
 
-function SentChip({
-  sent: { word, outcome, at },
-  t,
-  lost,
-}: {
-  readonly sent: RecordOnBoard;
-  readonly lost: boolean;
-  readonly t: number;
-}) {
+function SentChip({ record, t }: { readonly record: TrackedRecord; readonly t: number }) {
   const { ui } = useShared().texts;
-  const waits = outcome.is === "waiting" ? t - at : 0;
+  const { word, outcome, state, sentAt, took, acks } = record;
+  const isWritten = state === "stored" && (outcome === "failed" || outcome === "abandoned");
+  const waited = Math.floor((t - sentAt) / 1_000_000) * 1_000_000;
+  // The records of the scene were sent before the clock started.
+  const isTimed = outcome === "acknowledged" && acks !== 0 && sentAt >= 0 && !isHarmed(record);
+  const notes = [
+    outcomeLabel(record, ui),
+    record.isDuplicated && ui.twice,
+    isWritten && ui.written,
+    state === "deleted" && ui.deleted,
+    outcome === "waiting" && waited > 0 && formatSpan(waited),
+    isTimed && formatSpan(took),
+  ];
+  const look = isHarmed(record)
+    ? "bad"
+    : acks === 0 && state === "unseen"
+      ? "warn"
+      : LOOKS[outcome];
   return (
-    <li class={`chip ${lost ? "bad" : LOOKS[outcome.is]}`}>
-      <b>{word}</b> {lost ? ui.lost : outcomeLabel(outcome, ui)}
-      {waits > 500_000 ? `, ${formatSpan(Math.floor(waits / 1_000_000) * 1_000_000)}` : ""}
+    <li class={`chip ${look}`} data-outcome={outcome} data-state={state}>
+      <b>{word}</b> {notes.filter(Boolean).join(", ")}
     </li>
   );
 }
 
-function outcomeLabel(outcome: Outcome, ui: ReturnType<typeof useShared>["texts"]["ui"]): string {
-  if (outcome.is === "waiting") return ui.waiting;
-  if (outcome.is === "failed") return `${ui.refused}: ${outcome.code}`;
-  const { acks, took } = outcome;
+function outcomeLabel(record: TrackedRecord, ui: Texts["ui"]): string {
+  const { outcome, state, acks, kind, error, isDuplicated } = record;
+  if (outcome === "failed") return `${ui.refused}: ${error}`;
+  if (outcome !== "acknowledged") return ui[outcome];
+  if (state === "lost") return acks === 0 ? ui.lostUnconfirmed : ui.lost;
   if (acks === 0) return ui.thrown;
-  return `${acks === 1 ? ui.taken : ui.safe}, ${formatSpan(took)}`;
+  if (kind === "transactional") return ui.inTransaction;
+  if (isDuplicated || state === "deleted") return ui.acknowledged;
+  return acks === 1 ? ui.taken : ui.safe;
 }
 
 export function GroupRow({ sight }: { readonly sight: Sight }) {
@@ -111,16 +129,16 @@ export function GroupRow({ sight }: { readonly sight: Sight }) {
 }
 
 /** Includes members with no assignment, which have left, are dead or have not joined yet. */
-function membersOf(group: Group, { frame }: Sight): Member[] {
+function membersOf(group: GroupStatus, { frame }: Sight): GroupMember[] {
   const members = Object.entries(frame.clients).filter(([, client]) => client.group === group.name);
   return members.map(
     ([name]) => group.members.find((one) => one.name === name) ?? { name, partitions: [] },
   );
 }
 
-function Progress({ group, sight }: { readonly group: Group; readonly sight: Sight }) {
+function Progress({ group, sight }: { readonly group: GroupStatus; readonly sight: Sight }) {
   const { texts, say } = useShared();
-  const lag = lagOf(group, sight.frame.partitions);
+  const { lag } = group;
   const offsets = Object.entries(group.committed).map(([name, offset]) =>
     sight.frame.partitions.length === 1 ? String(offset) : `${name.split("-").at(-1)}:${offset}`,
   );
@@ -132,20 +150,21 @@ function Progress({ group, sight }: { readonly group: Group; readonly sight: Sig
   );
 }
 
-function MemberLine({ member, sight }: { readonly member: Member; readonly sight: Sight }) {
+function MemberLine({ member, sight }: { readonly member: GroupMember; readonly sight: Sight }) {
   const { session, texts, say } = useShared();
   const { ui } = texts;
   const { name, partitions } = member;
   const life = sight.frame.lives[name];
-  const all = sight.side.course.processedAt(sight.t);
+  const { clients } = sight.frame;
+  const all = sight.side.course
+    .of("processed", sight.t)
+    .filter((one) => clients[one.member]?.group === clients[name]?.group);
   const own = all.filter((one) => one.member === name).slice(-LAST_PROCESSED);
-  const before = (offset: number, partition: string) =>
-    all.filter((one) => one.offset === offset && one.partition === partition).length;
+  const times = (record: number) => all.filter((one) => one.record === record).length;
   const reads = partitions.map((one) => one.split("-").at(-1)).join(", ");
   const act = (label: string, command: string) => (
     <button
       type="button"
-      disabled={session.busy}
       aria-label={`${name}: ${label}`}
       onClick={() => void session.act(command)}
     >
@@ -153,7 +172,7 @@ function MemberLine({ member, sight }: { readonly member: Member; readonly sight
     </button>
   );
   return (
-    <li class={life === "up" ? "" : "gone"}>
+    <li class={life === "up" ? "" : "gone"} data-member={name}>
       <b>{name}</b>{" "}
       <span class="soft">
         {life === "down"
@@ -163,13 +182,10 @@ function MemberLine({ member, sight }: { readonly member: Member; readonly sight
             : say(ui.reads, { value: reads })}
       </span>
       <span class="done">
-        {own.map(({ offset, partition, word }, i) => (
-          <i
-            key={`${partition}@${offset}/${i}`}
-            class={before(offset, partition) > 1 ? "twice" : ""}
-          >
+        {own.map(({ record, word }, i) => (
+          <i key={`${record}/${i}`} class={times(record) > 1 ? "twice" : ""}>
             {word}
-            {before(offset, partition) > 1 ? ` ×${before(offset, partition)}` : ""}
+            {times(record) > 1 ? ` ×${times(record)}` : ""}
           </i>
         ))}
       </span>

@@ -3,7 +3,8 @@ import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Frame } from "../engine/tape.ts";
 import { type Facts, fill, type Texts } from "../texts/texts.ts";
-import type { Session, Side } from "./session.ts";
+import type { Side } from "./runs.ts";
+import type { Session } from "./session.ts";
 
 /** Draws animations without re-rendering the page. */
 export type Painter = () => void;
@@ -13,7 +14,6 @@ export interface Sight {
   readonly side: Side;
   readonly frame: Frame;
   readonly t: number;
-  readonly min: number;
   /** How many records of a log fit. */
   readonly room: number;
   readonly columns: number;

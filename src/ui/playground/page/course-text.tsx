@@ -3,29 +3,34 @@
 import type { RefObject } from "preact";
 import { useState } from "preact/hooks";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
-import { actionsText, readActions, storyText } from "../state/acts.ts";
-import { sceneOf } from "../state/settings.ts";
+import { actionText, readActions, storyText } from "../state/acts.ts";
+import { type Problem, problemIn } from "../state/problem.ts";
+import { problemWords } from "../texts/wording.ts";
 import { useShared } from "./context.ts";
+
+interface Draft {
+  readonly known: string;
+  readonly text: string;
+  readonly problem: Problem | null;
+}
 
 export function CourseText({ dialog }: { readonly dialog: RefObject<HTMLDialogElement | null> }) {
   const { session, texts } = useShared();
   const { ui } = texts;
-  const known = actionsText(session.place.actions);
-  const [written, setWritten] = useState<string | null>(null);
-  const [problem, setProblem] = useState("");
-  const text = written ?? known;
-  const play = () => {
+  const known = [...session.place.actions, ...session.unplayed].map(actionText).join("\n");
+  // A draft belongs to the actions from which it started.
+  const [draft, setDraft] = useState<Draft | null>(null);
+  const { text, problem } = draft?.known === known ? draft : { text: known, problem: null };
+  const play = async () => {
+    let refusal: Problem | null;
     try {
-      const actions = readActions(text);
-      setProblem("");
-      setWritten(null);
-      dialog.current?.close();
-      void session.replace(actions);
+      refusal = await session.replace(readActions(text));
     } catch (error) {
-      setProblem((error as Error).message);
+      refusal = problemIn(error);
     }
+    setDraft(refusal && { known, text, problem: refusal });
+    if (refusal === null) dialog.current?.close();
   };
-  const scene = sceneOf(session.main.settings, session.lesson?.stage);
   const title = texts.lessons[session.place.lesson ?? ""]?.title ?? ui.free;
   return (
     <dialog ref={dialog} class="course" aria-label={ui.text}>
@@ -39,9 +44,13 @@ export function CourseText({ dialog }: { readonly dialog: RefObject<HTMLDialogEl
         rows={8}
         spellcheck={false}
         value={text}
-        onInput={(event) => setWritten(event.currentTarget.value)}
+        onInput={(event) => setDraft({ known, text: event.currentTarget.value, problem })}
       />
-      {problem === "" ? null : <p class="problem">{problem}</p>}
+      {problem === null ? null : (
+        <p class="problem" role="alert">
+          {problemWords(texts, problem)}
+        </p>
+      )}
       <p class="tools">
         <button type="button" class="main" onClick={play}>
           {ui.playText}
@@ -50,7 +59,7 @@ export function CourseText({ dialog }: { readonly dialog: RefObject<HTMLDialogEl
       <p>
         {ui.storySays} <code>{TRIAL_COMMAND} stories ./my-story.txt --rewrite</code>
       </p>
-      <pre>{storyText(title, scene, session.place.actions, session.now)}</pre>
+      <pre>{storyText(title, session.main.scene, session.place.actions, session.runs.now)}</pre>
     </dialog>
   );
 }

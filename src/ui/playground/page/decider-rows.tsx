@@ -4,18 +4,20 @@ import { labelOf, Wire } from "./broker-row.tsx";
 import { type Sight, useShared } from "./context.ts";
 
 export function DecidersRow({ sight }: { readonly sight: Sight }) {
-  const { session, texts } = useShared();
+  const { session, texts, say } = useShared();
   const { ui } = texts;
   const { frame } = sight;
   const machines = Object.keys(frame.lives).filter((name) => /^(ctl|zk)\d/.test(name));
-  const isZooKeeper = machines[0]?.startsWith("zk") === true;
+  const isZooKeeper = frame.settings.mode === "zookeeper";
   const title = isZooKeeper ? ui.zookeeper : ui.controllers;
   return (
     <section class="row deciders" aria-label={title}>
       <div class="who">
         <h3>{title}</h3>
         {isZooKeeper && frame.controller !== null ? (
-          <p class="belief">controller: {frame.controller.replace(/^b/, "broker ")}</p>
+          <p class="belief">
+            {say(ui.controllerIs, { brokers: [Number(frame.controller.slice(1))] })}
+          </p>
         ) : null}
         <p class="belief">{ui.decisions}</p>
       </div>
@@ -24,9 +26,12 @@ export function DecidersRow({ sight }: { readonly sight: Sight }) {
         <Decisions sight={sight} />
         <ul class="machines">
           {machines.map((name) => {
-            const up = frame.lives[name] === "up";
-            const state = !up ? ui.down : name === frame.controller ? ui.active : ui.standby;
-            const label = up ? ui.kill : ui.start;
+            const life = frame.lives[name] ?? "down";
+            const up = life === "up";
+            const state =
+              life !== "up" ? ui[life] : name === frame.controller ? ui.active : ui.standby;
+            const verb = up ? "kill" : life === "paused" ? "resume" : "start";
+            const label = ui[verb];
             return (
               <li key={name} class={up ? "" : "gone"}>
                 <b>{name}</b>
@@ -34,8 +39,7 @@ export function DecidersRow({ sight }: { readonly sight: Sight }) {
                 <button
                   type="button"
                   aria-label={`${name}: ${label}`}
-                  disabled={session.busy}
-                  onClick={() => void session.act(`${up ? "kill" : "start"} ${name}`)}
+                  onClick={() => void session.act(`${verb} ${name}`)}
                 >
                   {label}
                 </button>
@@ -67,7 +71,7 @@ function Decisions({ sight: { frame } }: { readonly sight: Sight }) {
   );
 }
 
-export function DashboardRow({ sight: { frame, min } }: { readonly sight: Sight }) {
+export function DashboardRow({ sight: { frame } }: { readonly sight: Sight }) {
   const { ui } = useShared().texts;
   return (
     <section class="row dashboard" aria-label={ui.dashboard}>
@@ -76,7 +80,7 @@ export function DashboardRow({ sight: { frame, min } }: { readonly sight: Sight 
       </div>
       <div class="wire" />
       <dl class="what gauges">
-        {gaugesOf(frame, min).map(({ name, value, alarm }) => (
+        {gaugesOf(frame).map(({ name, value, alarm }) => (
           <div key={name} class={alarm ? "alarm" : ""}>
             <dt>{name}</dt>
             <dd>{value}</dd>

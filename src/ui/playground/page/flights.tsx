@@ -4,7 +4,7 @@ import type { Flight, Frame } from "../engine/tape.ts";
 import { endOf } from "../state/player.ts";
 import { fill, type Texts } from "../texts/texts.ts";
 import { type Painter, useShared } from "./context.ts";
-import type { Side } from "./session.ts";
+import type { Side } from "./runs.ts";
 
 interface Props {
   readonly side: Side;

@@ -1,26 +1,29 @@
 /** The page header: lessons, glossary, language selector and share link. */
-import { useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { LANGUAGES } from "../texts/languages.ts";
 import { useShared } from "./context.ts";
 import { Words } from "./glossary.tsx";
 import { Questions } from "./questions.tsx";
 
-interface Props {
-  readonly language: string;
-  readonly choose: (code: string) => void;
-}
-
-export function Header({ language, choose }: Props) {
+export function Header({ language }: { readonly language: string }) {
   const { texts, session } = useShared();
   const questions = useRef<HTMLDialogElement>(null);
   const words = useRef<HTMLDialogElement>(null);
-  const [copied, setCopied] = useState(false);
-  const share = () => {
-    history.replaceState(null, "", `#${session.link(session.player.t)}`);
-    void navigator.clipboard?.writeText(location.href).catch(() => {});
-    setCopied(true);
-    setTimeout(() => setCopied(false), 1600);
+  const [copy, setCopy] = useState<"copied" | "refused" | null>(null);
+  const share = async () => {
+    const link = session.share();
+    try {
+      // An insecure page has no clipboard at all, which throws too.
+      await navigator.clipboard.writeText(link);
+      setCopy("copied");
+    } catch {
+      setCopy("refused");
+    }
   };
+  useEffect(() => {
+    const timer = setTimeout(() => setCopy(null), copy === "copied" ? 1600 : 10_000);
+    return () => clearTimeout(timer);
+  }, [copy]);
   return (
     <header>
       <p class="brand">
@@ -34,19 +37,24 @@ export function Header({ language, choose }: Props) {
       </button>
       <span class="grow" />
       <select
-        aria-label="Language"
+        aria-label={texts.ui.language}
         value={language}
-        onChange={(event) => choose(event.currentTarget.value)}
+        onChange={(event) => session.show({ language: event.currentTarget.value })}
       >
         {Object.entries(LANGUAGES).map(([code, { language: name }]) => (
-          <option key={code} value={code}>
+          <option key={code} value={code} lang={code}>
             {name}
           </option>
         ))}
       </select>
       <button type="button" onClick={share}>
-        {copied ? texts.ui.copied : texts.ui.share}
+        {copy === "copied" ? texts.ui.copied : texts.ui.share}
       </button>
+      {copy === "refused" ? (
+        <p class="problem" role="alert">
+          {texts.ui.notCopied}
+        </p>
+      ) : null}
       <Questions dialog={questions} />
       <Words dialog={words} />
     </header>

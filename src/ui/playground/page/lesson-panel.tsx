@@ -3,8 +3,11 @@
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { LESSONS } from "../lessons/lessons.ts";
 import { actWords } from "../state/acts.ts";
+import type { Progress } from "../state/progress.ts";
 import { useShared } from "./context.ts";
+import { Guesses, OffPath, Result, StepButton, useGuess } from "./step-parts.tsx";
 import { useNextFocus } from "./use-focus.ts";
+import { WhatIf } from "./what-if.tsx";
 
 /** True if reports are published next to the page. */
 const HAS_REPORTS = document.documentElement.dataset["reports"] !== undefined;
@@ -12,19 +15,20 @@ const HAS_REPORTS = document.documentElement.dataset["reports"] !== undefined;
 export function LessonPanel() {
   const dock = useNextFocus();
   const { session, texts } = useShared();
-  const { lesson } = session;
+  const { lesson, progress } = session;
   if (lesson === null) {
     return (
       <section class="lesson">
         <h1>{texts.ui.title}</h1>
         <p>{texts.ui.freeSays}</p>
-        <p class="soft">{texts.ui.keys}</p>
+        <WhatIf />
+        <p class="soft keys">{texts.ui.keys}</p>
       </section>
     );
   }
   const words = texts.lessons[lesson.id];
   const place = LESSONS.indexOf(lesson);
-  const done = session.step >= lesson.steps.length;
+  const done = progress.step >= lesson.steps.length;
   return (
     <section class="lesson">
       <p class="soft">
@@ -33,9 +37,10 @@ export function LessonPanel() {
       <h1>{words?.title}</h1>
       <p>{words?.intro}</p>
       <div class="dock" ref={dock}>
+        {progress.isOffPath ? <OffPath /> : null}
         <ol class="steps">
           {lesson.steps.map((_, i) => (
-            <Step key={i} number={i} />
+            <Step key={i} number={i} progress={progress} />
           ))}
         </ol>
         {done ? <Ending next={LESSONS[place + 1]?.id ?? null} /> : null}
@@ -44,91 +49,35 @@ export function LessonPanel() {
   );
 }
 
-function Step({ number }: { readonly number: number }) {
-  const { session, texts } = useShared();
-  const { lesson, step } = session;
-  const words = lesson === null ? undefined : texts.lessons[lesson.id]?.steps[number];
-  const isNow = number === step;
-  if (words === undefined) return null;
-  return (
-    <li class={isNow ? "now" : number < step - 1 ? "done" : number < step ? "done last" : "later"}>
-      <p>{words.do}</p>
-      {isNow ? <Task number={number} answers={words.answers ?? []} /> : null}
-      {number < step ? <Result number={number} description={words.then} /> : null}
-    </li>
-  );
-}
-
-/** On a phone the board is below the lesson, so scroll it into view. */
-export function showBoard(): void {
-  const stage = document.querySelector(".stage");
-  if (matchMedia("(max-width: 900px)").matches) stage?.scrollIntoView({ behavior: "smooth" });
-}
-
-/** Shows the question, if there is one, and then the button that runs the step. */
-function Task({
-  number,
-  answers,
-}: {
-  readonly number: number;
-  readonly answers: readonly string[];
-}) {
+function Step({ number, progress }: { readonly number: number; readonly progress: Progress }) {
   const { session, texts, say } = useShared();
-  const guess = session.guesses[number];
-  if (answers.length > 0 && guess === undefined) {
-    return (
-      <fieldset class="guesses">
-        <legend>{texts.ui.guess}</legend>
-        {answers.map((answer, i) => (
-          <button key={answer} type="button" onClick={() => session.guess(i)}>
-            {answer}
-          </button>
-        ))}
-      </fieldset>
-    );
-  }
-  const { acts = [] } = session.lesson?.steps[number] ?? {};
-  const label = acts.map(([, command]) => actWords(texts, command)).join(" · ");
+  const { lesson } = session;
+  const { step, isOffPath } = progress;
+  const words = texts.lessons[lesson?.id ?? ""]?.steps[number];
+  const { acts = [], right } = lesson?.steps[number] ?? {};
+  const answers = words?.answers ?? {};
+  const guess = useGuess(number, answers);
+  if (words === undefined) return null;
+  const isNow = number === step && !isOffPath;
+  const isDone = number < step && !isOffPath;
+  const asks = right !== undefined && guess === undefined;
   return (
-    <>
-      {guess === undefined ? null : (
+    <li class={isNow ? "now" : !isDone ? "later" : number < step - 1 ? "done" : "done last"}>
+      <p>{words.do}</p>
+      {isNow && asks ? <Guesses step={number} answers={answers} /> : null}
+      {isNow && guess !== undefined ? (
         <p class="soft">{say(texts.ui.youSaid, { value: answers[guess] })}</p>
-      )}
-      <button
-        type="button"
-        class="main"
-        disabled={session.busy || session.player.playing}
-        onClick={() => {
-          showBoard();
-          void session.doStep();
-        }}
-      >
-        {label}
-      </button>
-    </>
-  );
-}
-
-function Result({
-  number,
-  description,
-}: {
-  readonly number: number;
-  readonly description: string;
-}) {
-  const { session, texts } = useShared();
-  const right = session.lesson?.steps[number]?.right;
-  const guess = session.guesses[number];
-  const isRight = guess === right;
-  return (
-    <p class="result">
-      {right === undefined || guess === undefined ? null : (
-        <strong class={isRight ? "good" : "bad"}>
-          {isRight ? `✓ ${texts.ui.right}` : `✗ ${texts.ui.wrong}`}{" "}
-        </strong>
-      )}
-      {description}
-    </p>
+      ) : null}
+      {isNow && !asks ? (
+        <StepButton
+          step={number}
+          label={acts.map(([, command]) => actWords(texts, command)).join(" · ")}
+        />
+      ) : null}
+      {isDone ? (
+        <Result step={number} answers={answers} right={right} description={words.then} />
+      ) : null}
+    </li>
   );
 }
 

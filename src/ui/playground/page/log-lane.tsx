@@ -1,5 +1,5 @@
 /** One replica's log. Offsets line up across brokers, so that gaps are visible. */
-import type { Partition, Replica } from "../engine/tape.ts";
+import type { Entry, Partition, Replica } from "../engine/tape.ts";
 import { useShared } from "./context.ts";
 
 interface Props {
@@ -14,14 +14,19 @@ interface Props {
 const COLORS = 4;
 
 export function LogLane({ partition, replica, room, label }: Props) {
-  const { texts } = useShared();
+  const { session, texts, say } = useShared();
+  const { ui } = texts;
   const longest = Math.max(...partition.replicas.map(({ end }) => end));
   const first = Math.max(0, longest - room);
   const { log, highWatermark, role } = replica;
   const shown = log.filter(([offset]) => offset >= first);
   const words = shown.map(([offset, word]) => `${offset}: ${word}`).join(", ");
+  const describe = ([offset, value, count]: Entry): string =>
+    `${say(ui.cell, { offset, count, value })} (${offset < highWatermark ? ui.legendCommitted : ui.legendOpen})`;
+  const name = `${partition.topic}-${partition.partition}`;
+  const mark = `${ui.legendMark}: ${highWatermark}`;
   return (
-    <div class={label === "" ? "lane" : "lane small"}>
+    <div class={label === "" ? "lane" : "lane small"} data-partition={name}>
       {label === "" ? null : (
         <span
           class={role === "leader" ? "number leads" : "number"}
@@ -30,7 +35,7 @@ export function LogLane({ partition, replica, room, label }: Props) {
           {label}
         </span>
       )}
-      <ol aria-label={`${partition.topic}-${partition.partition}: ${words || texts.ui.empty}`}>
+      <ol aria-label={`${name}: ${words || texts.ui.empty}`}>
         {shown.map(([offset, word, epoch]) => (
           <Cell
             key={`${offset}/${epoch}`}
@@ -39,16 +44,18 @@ export function LogLane({ partition, replica, room, label }: Props) {
             word={word}
             epoch={epoch}
             open={offset >= highWatermark}
+            title={describe([offset, word, epoch])}
           />
         ))}
         {highWatermark >= first ? (
-          <li
-            class="mark"
-            style={{ "--place": highWatermark - first }}
-            title={`${texts.ui.legendMark}: ${highWatermark}`}
-          />
+          <li class="mark" style={{ "--place": highWatermark - first }} title={mark} />
         ) : null}
       </ol>
+      {session.place.details ? (
+        <p class="details">
+          {[...(role === "leader" ? [ui.leads] : []), ...log.map(describe), mark].join("; ")}
+        </p>
+      ) : null}
     </div>
   );
 }
@@ -60,20 +67,19 @@ interface CellProps {
   readonly epoch: number;
   /** Not known to be committed. */
   readonly open: boolean;
+  readonly title: string;
 }
 
-function Cell({ place, offset, word, epoch, open }: CellProps) {
-  const { texts } = useShared();
+function Cell({ place, offset, word, epoch, open, title }: CellProps) {
   const colon = word.indexOf(":");
   const key = colon < 0 ? "" : word.slice(0, colon);
   const value = word.slice(colon + 1);
   const marker = value === "(commit)" ? "✓" : value === "(abort)" ? "✗" : null;
-  const state = open ? texts.ui.legendOpen : texts.ui.legendCommitted;
   return (
     <li
       class={`cell epoch${((epoch % COLORS) + COLORS) % COLORS} ${open ? "open" : ""} ${marker === null ? "" : "marker"}`}
       style={{ "--place": place }}
-      title={`offset ${offset}, epoch ${epoch}: ${word} – ${state}`}
+      title={title}
     >
       {key === "" ? null : <small class="key">{key}</small>}
       <b>{marker ?? value}</b>

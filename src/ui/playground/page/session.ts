@@ -1,92 +1,87 @@
 /**
- * The learner's session: playing, acting, forking, comparing and stepping through a lesson. It owns
- * the simulated runs and notifies components when they need to redraw.
+ * The learner's session: playing, acting, forking, comparing and stepping through a lesson. Each of those
+ * changes one value, `place`, from which the runs and the address follow.
  */
 import { readEmbedded } from "../../shared/embedded.ts";
-import type { Action, Answer, Scene } from "../engine/tape.ts";
-import { type Lesson, Seen, timesOf } from "../lessons/lesson.ts";
+import type { Action, Answer, Frame } from "../engine/tape.ts";
+import { type Lesson, timesOf } from "../lessons/lesson.ts";
 import { lessonNamed } from "../lessons/lessons.ts";
-import { Course } from "../state/course.ts";
-import { type LinkState, linkOf, readLink } from "../state/link.ts";
-import { Line, Player, Sights } from "../state/player.ts";
-import { type Settings, sceneOf } from "../state/settings.ts";
-import { actsFor, actsOf, readStory, type Story } from "../state/story.ts";
-import { why } from "../state/why.ts";
-import { Engine } from "./engine.ts";
+import { type LinkState, readLink, settingsOf } from "../state/link.ts";
+import { plansOf } from "../state/plans.ts";
+import { Player } from "../state/player.ts";
+import type { Problem } from "../state/problem.ts";
+import { lessonProgress, type Progress, storyProgress } from "../state/progress.ts";
+import type { Settings } from "../state/settings.ts";
+import { readStory, type Story } from "../state/story.ts";
+import { Address } from "./address.ts";
+import { type Refusal, Runs, type Side } from "./runs.ts";
 
 /** The build ID of the command that wrote the page. */
 const BUILD = document.documentElement.dataset["build"] ?? null;
 
-/** How long to simulate without activity. A producer can wait silently for two minutes. */
-const PATIENCE = 130_000_000;
 /** How long to simulate to capture an action's immediate effects. */
 const AT_ONCE = 10_000;
+/** How far Play moves the clock of a cluster that is at rest. */
+const IDLE_RUN = 10_000_000;
+/** During playback, the address is updated this often. In milliseconds. */
+const SAVE_EVERY = 500;
 
-/** One simulated cluster on the board. */
-export interface Side {
-  /** The name of a story's cluster, or empty if there is only one. */
-  readonly name: string;
-  readonly scene: Scene;
-  readonly settings: Settings;
-  readonly course: Course;
-  sights: Sights;
-  reported: number;
-}
+type Change = Partial<LinkState>;
 
 export class Session {
+  /** `t` and `end` are as they were last set. See `current`. */
   place: LinkState;
-  sides: Side[];
+  readonly runs: Runs;
   readonly player = new Player();
-  line: Line;
-  /** The index of the next lesson step. */
-  step = 0;
-  /** The answer given at each step. */
-  guesses: (number | undefined)[] = [];
-  /** For each step, true if the cluster behaved as the lesson predicts. */
-  facts: (boolean | undefined)[] = [];
   /** The story being played instead of a lesson, if any. */
   story: Story | null = null;
-  #script: readonly Action[] = [];
-  busy = false;
-  error: string | null = null;
-  readonly #engine = new Engine();
+  /** Why the link or the last action could not be carried out. */
+  problem: Problem | null = null;
+  /** The actions of a link from the first one that failed, so that they can be corrected as text. */
+  unplayed: readonly Action[] = [];
+  readonly #address = new Address();
   readonly #listeners = new Set<() => void>();
-  #asked: Promise<void> = Promise.resolve();
-  #ends: (() => void) | null = null;
-  #life = 0;
+  #library: Promise<string | null> | null = null;
+  #queue: Promise<unknown> = Promise.resolve();
+  #pending = 0;
+  /** The links that are waiting to be opened. The address is theirs, so nothing may write it. */
+  #opening = 0;
+  #playsUntil = 0;
+  #unsavedFor = 0;
 
+  /** `opening` is the prerecorded start of the link's cluster. */
   constructor(place: LinkState, opening: Answer | null) {
     this.place = place;
-    this.sides = [this.#side(place.settings)];
-    if (opening !== null) this.main.course.take({ ...opening, reported: 0 });
-    this.#seen();
-    this.line = new Line(this.main.sights, this.main.course.now);
+    this.runs = new Runs(plansOf(place, null), opening);
   }
 
   get main(): Side {
-    return this.sides[0] as Side;
+    return this.runs.sides[0] as Side;
+  }
+
+  get frame(): Frame | null {
+    return this.main.course.frameAt(this.player.t);
   }
 
   get lesson(): Lesson | null {
     return lessonNamed(this.place.lesson);
   }
 
-  #side(settings: Settings): Side {
-    return sideOf("", sceneOf(settings, this.lesson?.stage), settings);
+  get busy(): boolean {
+    return this.#pending > 0;
   }
 
-  get actions(): readonly Action[] {
-    return this.story === null ? this.place.actions : this.#script;
+  /** The state that gives the present view. */
+  get current(): LinkState {
+    const { place, player, runs } = this;
+    return { ...place, t: Math.floor(player.t), end: runs.now, build: place.build ?? BUILD };
   }
 
-  /** Returns min.insync.replicas at time `t`, since it can be altered. */
-  minAt({ settings }: Side, t: number): number {
-    const altered = this.place.actions.findLast(
-      ([at, command]) => at <= t && /^alter orders .*min\.insync\.replicas=/.test(command),
-    );
-    return altered === undefined
-      ? settings.min
-      : Number(/min\.insync\.replicas=(\d+)/.exec(altered[1])?.[1]);
+  get progress(): Progress {
+    const { lesson, place, player } = this;
+    if (this.story !== null) return storyProgress(this.runs.blockEnds, place, player.t);
+    if (lesson === null) return { step: 0, isOffPath: false, endsAt: null };
+    return lessonProgress(lesson, place, this.main.course, player.t);
   }
 
   /** True if the link was created by a different build. */
@@ -100,262 +95,260 @@ export class Session {
     return () => this.#listeners.delete(listener);
   }
 
-  changed(): void {
+  #changed(): void {
     for (const listener of this.#listeners) listener();
+  }
+
+  #save(): void {
+    this.#unsavedFor = 0;
+    if (this.#opening === 0) this.#address.save(this.current);
+  }
+
+  /** Changes a part of the state that needs no run. */
+  show(change: Pick<Change, "guesses" | "speed" | "key" | "details" | "language">): void {
+    this.place = { ...this.place, ...change };
+    this.#save();
+    this.#changed();
+  }
+
+  /** Returns the address of the present view. */
+  share(): string {
+    this.#address.replace(this.current);
+    return location.href;
   }
 
   // --- runs ---------------------------------------------------------------------------------------
 
-  /** Opens a link's run at its saved moment. */
-  async open(place: LinkState): Promise<void> {
-    this.#life++;
-    this.#ends = null;
-    this.error = null;
-    const begins = place.lesson !== this.place.lesson || place.actions.length === 0;
-    this.place = place;
-    if (begins) this.#resetSteps();
-    this.player.playing = false;
-    this.player.go(place.t ?? 0);
-    this.story = null;
-    if (place.story === null) this.sides = [this.#side(place.settings)];
-    else await this.#openStory(place.story);
-    this.changed();
-    const last = place.actions.at(-1)?.[0] ?? 0;
-    await this.#run(Math.max(place.t ?? 0, place.actions.length > 0 ? last + AT_ONCE : 0));
-    if (place.story !== null) this.player.go(this.now);
-    this.changed();
-    if (place.t === null && place.actions.length > 0) this.play();
+  /** Work with the engine is done in the order in which it was requested, and the clock waits for it. */
+  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#pending++;
+    this.#changed();
+    const done = this.#queue.then(work).finally(() => {
+      this.#pending--;
+      this.#changed();
+    });
+    this.#queue = done.catch(reportError);
+    return done;
   }
 
-  /** Opens a story with its clusters side by side, replaying any blocks already played. */
-  async #openStory({ id, blocks }: NonNullable<LinkState["story"]>): Promise<void> {
+  /** Runs the changed state, and adopts it unless it is refused. */
+  async #load(change: Change): Promise<Refusal | null> {
+    const place = { ...this.current, ...change };
+    const story = await this.#storyOf(place);
+    const plans = plansOf(place, story);
+    const last = place.actions.at(-1)?.[0] ?? -AT_ONCE;
+    const until = Math.max(place.t ?? 0, place.end, last + AT_ONCE);
+    // A story's clusters stop where their blocks end, unless the learner has gone further.
+    const refusal = story === null ? null : await this.runs.run(plans, 0);
+    const isRun = story !== null && until <= (this.runs.blockEnds.at(-1) ?? 0);
+    const result = refusal ?? (isRun ? null : await this.runs.run(plans, until));
+    if (result !== null) return result;
+    this.place = { ...this.place, ...change };
+    this.story = story;
+    this.player.go(place.t ?? (story === null ? 0 : this.runs.now));
+    return null;
+  }
+
+  async #storyOf({ story }: LinkState): Promise<Story | null> {
+    if (story === null || story.id === this.story?.id) return story && this.story;
     this.#library ??= readEmbedded("stories");
     const library = JSON.parse((await this.#library) ?? "{}") as { readonly [id: string]: string };
-    const story = readStory(id, library[id] ?? "");
-    this.story = story;
-    this.step = Math.min(blocks, story.blocks.length);
-    this.#script = story.blocks.slice(0, this.step).flatMap(actsOf);
-    this.sides = story.clusters.map(({ name, scene, settings }) => sideOf(name, scene, settings));
-  }
-  #library: Promise<string | null> | null = null;
-
-  /** Starts another lesson from the beginning. `free` selects free play. */
-  async ask(id: string): Promise<void> {
-    const { language } = this.place;
-    const place = { ...readLink(`#q=${id}`), language, build: BUILD };
-    history.pushState(null, "", `#${linkOf(place)}`);
-    scrollTo({ top: 0 });
-    await this.open(place);
+    return readStory(story.id, library[story.id] ?? "");
   }
 
-  #resetSteps(): void {
-    this.step = 0;
-    this.guesses = [];
-    this.facts = [];
-  }
-
-  /** Runs each side up to a time, replaying from the start if the past has changed. */
-  #run(until: number, next = false): Promise<void> {
-    const life = this.#life;
-    this.busy = true;
-    this.#asked = this.#asked.then(async () => {
-      for (const [lane, side] of this.sides.entries()) {
-        if (life !== this.#life) return;
-        const { name, scene, course, reported: known } = side;
-        const actions = actsFor(name, this.actions);
-        const question = { lane, scene, actions, until, next, known };
-        const answer = await this.#engine.ask(question);
-        if (life !== this.#life) return;
-        course.take(answer);
-        side.reported = answer.reported;
-        this.error = answer.error;
-      }
-      this.#seen();
-      this.busy = false;
-      this.changed();
+  /** Opens the link in the address. Of one that fails, it opens the part that can run. */
+  open(place: LinkState, problem: Problem | null): Promise<void> {
+    this.#opening++;
+    this.#address.cancel();
+    this.player.playing = false;
+    return this.#inTurn(async () => {
+      const refusal = await this.#load(place);
+      const actions = place.actions.slice(
+        0,
+        Math.max(0, place.actions.length - (refusal?.rest ?? 0)),
+      );
+      if (refusal !== null && (await this.#load({ ...place, actions })) !== null)
+        await this.#load({
+          ...place,
+          actions: [],
+          settings: settingsOf(place.lesson),
+          t: 0,
+          end: 0,
+        });
+      this.problem = problem ?? refusal?.problem ?? null;
+      this.unplayed = place.actions.slice(this.place.actions.length);
+      this.#opening--;
+      this.player.playing = false;
+      if (place.t === null && refusal === null && actions.length > 0) this.#play();
     });
-    return this.#asked;
   }
-
-  #seen(): void {
-    for (const side of this.sides) side.sights = new Sights([side.course], this.actions);
-    this.line = new Line(this.sights, this.now);
-  }
-
-  /** The noteworthy events of all sides. */
-  get sights(): Sights {
-    const [first, second] = this.sides;
-    if (second === undefined) return (first as Side).sights;
-    if (this.#both?.version !== (first as Side).course.version + second.course.version) {
-      this.#both = new Sights([(first as Side).course, second.course], this.actions);
-    }
-    return this.#both;
-  }
-  #both: Sights | null = null;
 
   /**
-   * The time up to which all sides are simulated, or the latest one for a story, whose clusters end
-   * at different times.
+   * Makes a change that Back undoes. `make` is called when the earlier changes are done, and may return null
+   * for no change. Returns why the change was refused, in which case the run is as it was.
    */
-  get now(): number {
-    const ends = this.sides.map(({ course }) => course.now);
-    return this.story === null ? Math.min(...ends) : Math.max(...ends);
+  #change(make: () => Change | null, plays: boolean): Promise<Problem | null> {
+    this.player.playing = plays;
+    return this.#inTurn(async () => {
+      const change = this.#opening > 0 ? null : make();
+      const before = this.current;
+      const refusal = change && (await this.#load({ ...change, build: BUILD }));
+      if (change === null || refusal !== null) {
+        this.player.playing = false;
+        if (refusal !== null) await this.#load({ t: before.t, end: before.end });
+        return refusal?.problem ?? null;
+      }
+      this.problem = null;
+      this.unplayed = [];
+      if (this.#opening === 0) this.#address.push(before, this.current);
+      if (this.player.playing) this.#play();
+      return null;
+    });
+  }
+
+  async #report(problem: Promise<Problem | null>): Promise<void> {
+    this.problem = (await problem) ?? this.problem;
+    this.#changed();
+  }
+
+  dismiss(): void {
+    this.problem = null;
+    this.#changed();
   }
 
   // --- acting -------------------------------------------------------------------------------------
 
-  /** Acting in the past forks the run and discards later actions. */
-  async act(...commands: readonly string[]): Promise<void> {
-    if (this.story !== null) {
-      await this.#tell(commands.map((command) => [-1, command]));
-      return;
-    }
-    const at = Math.ceil(this.player.t);
-    const kept = this.place.actions.filter(([time]) => time <= at);
-    await this.#do([...kept, ...commands.map((command): Action => [at, command])], at + AT_ONCE);
-    this.play();
+  /** Starts another lesson from the beginning. `free` selects free play. */
+  ask(id: string): Promise<void> {
+    const { language: _language, speed: _speed, details: _details, ...start } = readLink(`q=${id}`);
+    scrollTo({ top: 0 });
+    return this.#report(this.#change(() => start, false));
   }
 
-  /** Replaces all actions and replays from the start. */
-  async replace(actions: readonly Action[]): Promise<void> {
-    await this.#do(actions, (actions.at(-1)?.[0] ?? 0) + AT_ONCE);
-    this.player.go(0);
-    this.play();
+  /** Starts free play on a new cluster. */
+  start(settings: Settings): Promise<void> {
+    const start = { settings, versus: null, actions: [], t: 0, end: 0 };
+    return this.#report(this.#change(() => start, false));
   }
 
-  async #do(actions: readonly Action[], until: number): Promise<void> {
-    this.player.playing = false;
-    this.#ends = null;
-    this.place = { ...this.place, actions, t: null };
-    history.pushState(null, "", `#${this.link()}`);
-    await this.#run(until);
-  }
-
-  link(t: number | null = null): string {
-    return linkOf({ ...this.place, t, build: BUILD });
-  }
-
-  /** Applies a story's actions at the end of the simulated time. */
-  async #tell(acts: readonly Action[]): Promise<void> {
-    const from = this.now;
-    this.#script = [...this.#script, ...acts];
-    await this.#run(0);
-    this.player.go(from);
-    this.play(this.now);
-  }
-
-  async #doBlock(story: Story): Promise<void> {
-    const { step } = this;
-    const block = story.blocks[step];
-    if (block === undefined) return;
-    this.place = { ...this.place, story: { id: story.id, blocks: step + 1 }, t: null };
-    history.pushState(null, "", `#${this.link()}`);
-    this.#ends = () => {
-      this.step = step + 1;
+  /** Acting in the past forks the run and discards later actions. A function gets the cluster as it is then. */
+  act(...commands: readonly (string | ((frame: Frame) => string | null))[]): Promise<void> {
+    const fork = (): Change | null => {
+      const { frame, place, progress } = this;
+      const t = Math.floor(this.player.t);
+      const added = commands.flatMap((one) =>
+        typeof one === "string" ? one : ((frame && one(frame)) ?? []),
+      );
+      if (added.length === 0) return null;
+      const kept = place.actions.filter(([time]) => time <= t);
+      const story = place.story && { ...place.story, blocks: progress.step };
+      return { actions: [...kept, ...added.map((one): Action => [t, one])], story, t, end: 0 };
     };
-    await this.#tell(actsOf(block));
+    return this.#report(this.#change(fork, true));
   }
 
-  /** Runs the next lesson step from the end of the simulated time. */
-  async doStep(): Promise<void> {
-    if (this.story !== null) return this.#doBlock(this.story);
-    const { lesson, step } = this;
-    const next = lesson?.steps[step];
-    if (next === undefined) return;
-    const from = Math.max(Math.ceil(this.player.t), this.now);
-    const { actions, end } = timesOf(next, from);
-    const kept = this.place.actions.filter(([time]) => time <= from);
-    await this.#do([...kept, ...actions], end);
-    this.player.go(from);
-    this.#ends = () => {
-      this.facts[step] = next.fact(new Seen(this.main.course, from, end));
-      this.step = step + 1;
-    };
-    this.play(end);
+  /** Replaces all actions and replays from the start. Returns the reason if that is refused. */
+  replace(actions: readonly Action[]): Promise<Problem | null> {
+    return this.#change(() => ({ actions, t: 0, end: 0 }), true);
   }
-
-  guess(answer: number): void {
-    this.guesses[this.step] = answer;
-    this.changed();
-  }
-
-  // --- what if ------------------------------------------------------------------------------------
 
   /** Replays the same actions side by side with other settings. Null stops comparing. */
-  async compare(settings: Settings | null): Promise<void> {
-    this.player.playing = false;
-    this.sides = [this.main];
-    if (settings !== null) {
-      this.sides.push(this.#side(settings));
-      await this.#run(this.main.course.now);
+  compare(versus: Partial<Settings> | null): Promise<void> {
+    return this.#report(this.#change(() => ({ versus }), false));
+  }
+
+  // --- lessons and stories ------------------------------------------------------------------------
+
+  /** Returns the lesson's or the story's own run through `steps` steps, at the end of `complete` of them. */
+  #path(steps: number, complete: number): Change {
+    const { lesson, place } = this;
+    if (lesson === null) {
+      const story = place.story && { ...place.story, blocks: steps };
+      return { story, actions: [], t: this.runs.blockEnds[complete - 1] ?? 0, end: 0 };
     }
-    this.#seen();
-    this.changed();
+    const times = timesOf(lesson);
+    return {
+      settings: settingsOf(lesson.id),
+      actions: times.slice(0, steps).flatMap(({ actions }) => actions),
+      t: times[complete - 1]?.end ?? 0,
+      end: times[steps - 1]?.end ?? 0,
+    };
+  }
+
+  /** Plays a step. If it has been started already, it goes on from where it was paused. */
+  doStep(step: number): Promise<void> {
+    const { progress } = this;
+    if (progress.step === step && progress.endsAt !== null) {
+      this.#play();
+      return Promise.resolve();
+    }
+    return this.#report(this.#change(() => this.#path(step + 1, step), true));
+  }
+
+  /** Returns to the end of the last step that was completed on the path. */
+  returnToPath(): Promise<void> {
+    return this.#report(
+      this.#change(() => this.#path(this.progress.step, this.progress.step), false),
+    );
+  }
+
+  guess(step: number, answer: string): void {
+    this.show({ guesses: { ...this.place.guesses, [step]: answer } });
   }
 
   // --- time ---------------------------------------------------------------------------------------
 
-  play(stopAt: number | null = null): void {
-    this.player.play(stopAt);
-    this.changed();
+  /** Plays to the end of the current step, or else until nothing is unresolved, but at least to `until`. */
+  #play(until = 0): void {
+    const { progress, story, place, runs } = this;
+    // A block of a story may take no time.
+    const isBlockOver = story !== null && until === 0 && place.actions.length === 0;
+    this.#playsUntil = until;
+    this.player.play(progress.endsAt ?? (isBlockOver ? runs.now : null));
+    this.#changed();
   }
 
-  pause(): void {
-    this.player.playing = false;
-    this.changed();
+  #pause(): void {
+    this.go(this.player.t);
   }
 
   toggle(): void {
-    if (this.player.playing) this.pause();
-    else this.play(this.#ends === null ? null : this.player.stopAt);
+    const { playing, t } = this.player;
+    if (playing) this.#pause();
+    else this.#play(t + (t >= this.runs.now ? IDLE_RUN : 1));
   }
 
   go(t: number): void {
-    this.player.go(Math.min(t, this.now));
+    this.player.go(Math.floor(Math.min(t, this.runs.now)));
     this.player.playing = false;
-    this.#finishStep();
-    this.changed();
-  }
-
-  /** A step is complete once its end has been reached, by playing or by dragging. */
-  #finishStep(): void {
-    const { t, stopAt } = this.player;
-    if (this.#ends === null || stopAt === null || t < stopAt) return;
-    this.#ends();
-    this.#ends = null;
-    this.player.playing = false;
+    this.#save();
+    this.#changed();
   }
 
   move(by: 1 | -1): void {
     const { t } = this.player;
-    const to = by > 0 ? this.sights.after(t) : this.sights.before(t);
-    this.go(to ?? (by > 0 ? this.now : 0));
+    const { sights, now } = this.runs;
+    this.go(by > 0 ? (sights.after(t) ?? now) : (sights.before(t) ?? 0));
   }
 
   /** Advances one animation frame, `passed` real milliseconds after the previous one. */
   tick(passed: number): void {
-    const { player } = this;
+    const { player, runs } = this;
     if (!player.playing || this.busy) return;
-    if (!player.tick(passed, this.now, this.main.course, this.sights)) return;
-    if (player.stopAt !== null && player.t >= player.stopAt) {
-      player.playing = false;
-      this.#finishStep();
-      this.changed();
-    } else if (this.#rests()) this.pause();
-    else void this.#run(this.now + PATIENCE, true);
+    const isShown = player.tick(passed * this.place.speed, runs.now, this.main.course, runs.sights);
+    this.#unsavedFor += passed;
+    if (this.#unsavedFor >= SAVE_EVERY) this.#save();
+    if (!isShown) return;
+    const until = player.stopAt ?? Math.max(runs.restsAt, this.#playsUntil);
+    if (player.t >= until) this.#pause();
+    else void this.#inTurn(() => this.#runOn(until));
   }
 
-  /** True if the cluster stays idle until the user acts. */
-  #rests(): boolean {
-    const quiet = this.now - (this.sights.moments.at(-1) ?? 0) >= PATIENCE;
-    const { t } = this.player;
-    return (
-      quiet || this.sides.every((side) => why(side.course, t, this.minAt(side, t)).rests === true)
-    );
+  async #runOn(until: number): Promise<void> {
+    const refusal = await this.runs.run(this.runs.sides, until, true);
+    if (refusal === null) return;
+    this.problem = refusal.problem;
+    this.#pause();
+    await this.#load({});
   }
-}
-
-function sideOf(name: string, scene: Scene, settings: Settings): Side {
-  const course = new Course();
-  return { name, scene, settings, course, sights: new Sights([course], []), reported: 0 };
 }

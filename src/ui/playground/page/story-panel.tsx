@@ -3,18 +3,19 @@ import { DIVIDER, type StoryBlock, type StoryPart } from "../../../stories/forma
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { STORIES } from "../lessons/stories.ts";
 import { useShared } from "./context.ts";
-import { showBoard } from "./lesson-panel.tsx";
+import { Guesses, OffPath, Result, StepButton, useGuess } from "./step-parts.tsx";
 import { useNextFocus } from "./use-focus.ts";
 
 export function StoryPanel() {
   const { session, texts } = useShared();
   const dock = useNextFocus();
-  const { story } = session;
+  const { story, progress } = session;
+  const words = texts.stories[story?.id ?? ""];
+  const question = STORIES.find(({ id }) => id === story?.id);
+  const answers = words?.answers ?? {};
+  const guess = useGuess(question?.block ?? -1, answers);
   if (story === null) return null;
-  const words = texts.stories[story.id];
-  const question = STORIES.find(({ id }) => id === story.id);
-  const { step } = session;
-  const guess = session.guesses[question?.block ?? -1];
+  const { step, isOffPath } = progress;
   // Hide the text after the question, which would give away the answer.
   const asks = question?.block === step && guess === undefined;
   const reached = story.parts.slice(0, endOf(story.parts, asks ? step - 1 : step));
@@ -23,12 +24,13 @@ export function StoryPanel() {
     part.kind === "prose" ? (
       <Prose key={i} lines={part.lines} />
     ) : (
-      <Block key={i} block={part} done={story.blocks.indexOf(part) < step} />
+      <Block key={i} block={part} done={story.blocks.indexOf(part) < step && !isOffPath} />
     );
   const next = story.blocks[step];
   return (
     <section class="lesson story">
       <h1>{words?.title}</h1>
+      {texts.ui.storyLanguage === "" ? null : <p class="soft">{texts.ui.storyLanguage}</p>}
       {old === 0 ? null : (
         <details>
           <summary>{texts.ui.before}</summary>
@@ -37,36 +39,17 @@ export function StoryPanel() {
       )}
       {reached.slice(old).map(show)}
       <div class="dock" ref={dock}>
-        {question !== undefined && guess !== undefined && step === question.block + 1 ? (
-          <p class="result">
-            <strong class={guess === question.right ? "good" : "bad"}>
-              {guess === question.right ? `✓ ${texts.ui.right}` : `✗ ${texts.ui.wrong}`}
-            </strong>{" "}
-            {words?.answers?.[question.right]}
-          </p>
-        ) : null}
-        {asks ? <p>{words?.do}</p> : null}
-        {asks ? (
-          <fieldset class="guesses">
-            <legend>{texts.ui.guess}</legend>
-            {(words?.answers ?? []).map((answer, i) => (
-              <button key={answer} type="button" onClick={() => session.guess(i)}>
-                {answer}
-              </button>
-            ))}
-          </fieldset>
-        ) : next === undefined ? null : (
-          <button
-            type="button"
-            class="main"
-            disabled={session.busy || session.player.playing}
-            onClick={() => {
-              showBoard();
-              void session.doStep();
-            }}
-          >
-            {texts.ui.run}
-          </button>
+        {isOffPath ? (
+          <OffPath />
+        ) : (
+          <>
+            {question?.block === step - 1 ? (
+              <Result step={step - 1} answers={answers} right={question.right} description="" />
+            ) : null}
+            {asks ? <p>{words?.do}</p> : null}
+            {asks ? <Guesses step={step} answers={answers} /> : null}
+            {asks || next === undefined ? null : <StepButton step={step} label={texts.ui.run} />}
+          </>
         )}
       </div>
       <p class="soft">
@@ -92,7 +75,9 @@ function endOf(parts: readonly StoryPart[], block: number): number {
 function Prose({ lines }: { readonly lines: readonly string[] }) {
   const text = lines.join(" ").replace(/ \[[A-Z]+-\d[^\]]*\]/g, "");
   return (
-    <p>{text.split("`").map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>))}</p>
+    <p lang="en">
+      {text.split("`").map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>))}
+    </p>
   );
 }
 

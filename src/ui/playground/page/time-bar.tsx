@@ -1,22 +1,46 @@
 /** The timeline, scaled by activity rather than by time. It can be dragged, stepped and played. */
+import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { News } from "../engine/tape.ts";
 import { actWords } from "../state/acts.ts";
-import { SLOWER_BY } from "../state/player.ts";
+import { SLOWER_BY, SPEEDS } from "../state/player.ts";
 import { type Painter, useShared } from "./context.ts";
+import { Totals } from "./totals.tsx";
 
-const SPEEDS = [0.5, 1, 2, 4];
+/** A finger that has moved this many pixels sideways drags the timeline. Otherwise it may be scrolling. */
+const DRAG_FROM = 8;
 
-export function TimeBar({ onFrame }: { readonly onFrame: (painter: Painter) => () => void }) {
+/** Publishes the bar's height, so that the style sheet can keep other things above it. */
+function useHeight() {
+  const bar = useRef<HTMLElement>(null);
+  useEffect(() => {
+    const element = bar.current as HTMLElement;
+    const observer = new ResizeObserver(() =>
+      document.documentElement.style.setProperty("--bar", `${element.offsetHeight}px`),
+    );
+    observer.observe(element);
+    return () => observer.disconnect();
+  }, []);
+  return bar;
+}
+
+interface Props {
+  readonly onFrame: (painter: Painter) => () => void;
+  /** Shown above the timeline, where it is always in view. */
+  readonly children: ComponentChildren;
+}
+
+export function TimeBar({ onFrame, children }: Props) {
   const { session, texts } = useShared();
   const { ui } = texts;
-  const { player } = session;
+  const { player, place } = session;
   const speed = () => {
-    player.speed = SPEEDS[(SPEEDS.indexOf(player.speed) + 1) % SPEEDS.length] as number;
-    session.changed();
+    session.show({ speed: SPEEDS[(SPEEDS.indexOf(place.speed) + 1) % SPEEDS.length] as number });
   };
   return (
-    <footer class="time">
+    <footer class="time" ref={useHeight()}>
+      {children}
+      <Totals />
       <button type="button" aria-label={ui.back} title={ui.back} onClick={() => session.move(-1)}>
         <Icon path="M11 3v10L4 8zM3 3h1.6v10H3z" />
       </button>
@@ -37,13 +61,8 @@ export function TimeBar({ onFrame }: { readonly onFrame: (painter: Painter) => (
         <Icon path="M5 3v10l7-5zM11.4 3H13v10h-1.6z" />
       </button>
       <Track onFrame={onFrame} />
-      <button
-        type="button"
-        class="speed"
-        aria-label={`${ui.speed} ${player.speed}`}
-        onClick={speed}
-      >
-        {player.speed === 0.5 ? "½" : player.speed}×
+      <button type="button" class="speed" aria-label={`${ui.speed} ${place.speed}`} onClick={speed}>
+        {place.speed === 0.5 ? "½" : place.speed}×
       </button>
       <Clock onFrame={onFrame} />
     </footer>
@@ -71,7 +90,7 @@ function Clock({ onFrame }: { readonly onFrame: (painter: Painter) => () => void
       }),
     [onFrame, session],
   );
-  const count = Math.round(SLOWER_BY / session.player.speed);
+  const count = Math.round(SLOWER_BY / session.place.speed);
   const pace = say(texts.ui.slower, { count: count.toLocaleString(document.documentElement.lang) });
   return (
     <p class="clock">
@@ -95,7 +114,7 @@ function useMarks(): Mark[] {
     if (template === undefined) return null;
     if (news.kind === "leads") return say(template, { count: news.broker });
     if (news.kind === "controller") return say(template, { value: news.node });
-    return say(template, { value: news.kind === "failed" ? news.word : "" });
+    return say(template, { value: "word" in news ? news.word : "" });
   };
   const acts = session.place.actions.map(([t, command]) => ({
     t,
@@ -116,15 +135,17 @@ function Track({ onFrame }: { readonly onFrame: (painter: Painter) => () => void
   useEffect(
     () =>
       onFrame(() => {
-        const place = session.line.placeOf(session.player.t);
+        const place = session.runs.line.placeOf(session.player.t);
         track.current?.style.setProperty("--at", place.toFixed(4));
       }),
     [onFrame, session],
   );
   const seek = (event: PointerEvent) => {
     const { left, width } = (track.current as HTMLElement).getBoundingClientRect();
-    session.go(session.line.timeAt((event.clientX - left) / width));
+    session.go(session.runs.line.timeAt((event.clientX - left) / width));
   };
+  /** Where a finger went down, until it turns out to be dragging. */
+  const touchedAt = useRef<number | null>(null);
   const width = track.current?.clientWidth ?? 600;
   const taken: (readonly [number, number])[] = [];
   const { t } = session.player;
@@ -136,26 +157,35 @@ function Track({ onFrame }: { readonly onFrame: (painter: Painter) => () => void
       tabIndex={0}
       aria-label={texts.ui.time}
       aria-valuemin={0}
-      aria-valuemax={Math.round(session.now / 1000)}
+      aria-valuemax={Math.round(session.runs.now / 1000)}
       aria-valuenow={Math.round(t / 1000)}
       aria-valuetext={`${(t / 1_000_000).toFixed(3)} s`}
       onKeyDown={(event) => {
         if (event.key === "Home") session.go(0);
-        else if (event.key === "End") session.go(session.now);
+        else if (event.key === "End") session.go(session.runs.now);
+        else if (event.key === "ArrowUp") session.move(1);
+        else if (event.key === "ArrowDown") session.move(-1);
         else return;
         event.preventDefault();
       }}
       onPointerDown={(event) => {
         event.currentTarget.setPointerCapture(event.pointerId);
-        seek(event);
+        touchedAt.current = event.pointerType === "touch" ? event.clientX : null;
+        if (touchedAt.current === null) seek(event);
       }}
       onPointerMove={(event) => {
-        if (event.currentTarget.hasPointerCapture(event.pointerId)) seek(event);
+        if (!event.currentTarget.hasPointerCapture(event.pointerId)) return;
+        if (Math.abs(event.clientX - (touchedAt.current ?? Infinity)) < DRAG_FROM) return;
+        touchedAt.current = null;
+        seek(event);
+      }}
+      onPointerUp={(event) => {
+        if (touchedAt.current !== null) seek(event);
       }}
     >
       <i class="past" />
       {marks.map(({ t: at, description, acted }, i) => {
-        const place = session.line.placeOf(at);
+        const place = session.runs.line.placeOf(at);
         const half = description.length * 3.3 + 6;
         const x = place * width;
         const room =

@@ -6,9 +6,10 @@ import { useShared } from "./context.ts";
 export function useNextFocus() {
   const { session } = useShared();
   const dock = useRef<HTMLDivElement>(null);
-  const { step, guesses, player, busy } = session;
+  const { progress, player, busy } = session;
+  const answered = Object.keys(session.place.guesses).length;
   const idle = !player.playing && !busy;
-  const place = `${step} ${guesses.length} ${idle}`;
+  const place = `${progress.step} ${progress.isOffPath} ${answered} ${idle}`;
   const before = useRef(place);
   useEffect(() => {
     if (before.current === place) return;

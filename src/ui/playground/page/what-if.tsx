@@ -1,18 +1,33 @@
 /**
- * The "What if" panel: changes settings now or replays side by side, and adds brokers, partitions
- * and consumers.
+ * The settings in force. The learner can start a cluster with others, change them now, or replay with them
+ * side by side. The panel also adds brokers, partitions and consumers.
  */
 import { useRef, useState } from "preact/hooks";
-import { brokersOf } from "../state/course.ts";
+import type { Frame } from "../engine/tape.ts";
 import { firstDifference } from "../state/difference.ts";
-import { CHOICES, GROUP, memberLine, PRODUCER, type Settings, TOPIC } from "../state/settings.ts";
+import {
+  CHOICES,
+  type Choice,
+  chosen,
+  GROUP,
+  MOST_BROKERS,
+  memberLine,
+  PRODUCER,
+  SETTING_NAMES,
+  type Stage,
+  settingsProblem,
+  TOPIC,
+} from "../state/settings.ts";
+import { problemWords } from "../texts/wording.ts";
 import { useShared } from "./context.ts";
 import { CourseText } from "./course-text.tsx";
+import { settingLabel } from "./side-name.ts";
 
-type Choice = keyof typeof CHOICES;
+const MOST_PARTITIONS = 4;
+const MOST_MEMBERS = 5;
 
 /** Returns the command that changes a setting at runtime, or null if it requires a restart. */
-function changeNow(key: Choice, value: string | number): string | null {
+function changeNow(key: Choice, value: string | undefined): string | null {
   if (key === "acks") return `alter ${PRODUCER} acks=${value}`;
   if (key === "min") return `alter ${TOPIC} min.insync.replicas=${value} within=0s`;
   return null;
@@ -21,66 +36,15 @@ function changeNow(key: Choice, value: string | number): string | null {
 export function WhatIf() {
   const { session, texts } = useShared();
   const { ui } = texts;
-  const [wanted, setWanted] = useState<Partial<Settings>>({});
   const text = useRef<HTMLDialogElement>(null);
-  const { settings } = session.main;
-  const other = { ...settings, ...wanted };
-  const changed = (Object.keys(CHOICES) as Choice[]).filter((key) => other[key] !== settings[key]);
-  const now = changed.map((key) => changeNow(key, other[key]));
-  const compares = session.sides.length > 1;
+  const { frame, lesson } = session;
+  const title = lesson === null ? ui.ownCluster : ui.whatIf;
   return (
-    <section class="what-if" aria-label={ui.whatIf}>
-      <div class="choices">
-        <h2>{ui.whatIf}</h2>
-        {(Object.entries(CHOICES) as [Choice, readonly (string | number)[]][]).map(
-          ([key, values]) => (
-            <label key={key} class={changed.includes(key) ? "changed" : ""}>
-              {texts.settings[key]}
-              <select
-                aria-label={texts.settings[key]}
-                value={String(other[key])}
-                onChange={({ currentTarget }) => {
-                  const value = values.find((one) => String(one) === currentTarget.value);
-                  setWanted({ ...wanted, [key]: value });
-                }}
-              >
-                {values.map((value) => (
-                  <option key={value} value={String(value)}>
-                    {value}
-                  </option>
-                ))}
-              </select>
-            </label>
-          ),
-        )}
-      </div>
-      <p class="tools">
-        <button
-          type="button"
-          class="main"
-          disabled={changed.length === 0 || session.busy}
-          onClick={() => void session.compare(other)}
-        >
-          {ui.compare}
-        </button>
-        <button
-          type="button"
-          disabled={changed.length === 0 || now.includes(null) || session.busy}
-          onClick={() => {
-            setWanted({});
-            void session.act(...now.filter((command) => command !== null));
-          }}
-        >
-          {ui.now}
-        </button>
-        {compares ? (
-          <button type="button" onClick={() => void session.compare(null)}>
-            {ui.single}
-          </button>
-        ) : null}
-        {compares ? <Difference /> : null}
-      </p>
-      <Grow />
+    <section class="what-if" aria-label={title}>
+      <h2>{title}</h2>
+      {frame === null ? null : <Choices frame={frame} />}
+      {session.place.versus === null ? null : <Comparison />}
+      {frame === null ? null : <Grow frame={frame} />}
       <p class="tools">
         <button type="button" onClick={() => text.current?.showModal()}>
           {ui.text}
@@ -91,55 +55,117 @@ export function WhatIf() {
   );
 }
 
-/** Shows up to when both sides look the same to a client. */
-function Difference() {
-  const { session, texts, say } = useShared();
-  const [first, second] = session.sides;
-  if (first === undefined || second === undefined) return null;
-  const at = firstDifference(first.course, second.course);
-  if (at === null) return <span class="soft">{texts.ui.same}</span>;
-  return (
-    <button type="button" class="link" onClick={() => session.go(at)}>
-      {say(texts.ui.first, { value: (at / 1_000_000).toFixed(1) })}
+function Choices({ frame: { settings: inForce } }: { readonly frame: Frame }) {
+  const { session, texts } = useShared();
+  const { ui } = texts;
+  const { lesson, place } = session;
+  const [wanted, setWanted] = useState<{ readonly [Key in Choice]?: string }>({});
+  const changed = SETTING_NAMES.filter((key) => (wanted[key] ?? inForce[key]) !== inForce[key]);
+  const versus = chosen((key) => (changed.includes(key) ? (wanted[key] ?? null) : null));
+  const shown = { ...place.settings, ...chosen((key) => inForce[key]), ...versus };
+  const problem = changed.length === 0 ? null : settingsProblem(shown, lesson?.stage);
+  const now = changed.map((key) => changeNow(key, wanted[key]));
+  const button = (label: string, isOn: boolean, apply: () => Promise<void>, isMain: boolean) => (
+    <button
+      type="button"
+      class={isMain ? "main" : ""}
+      disabled={!isOn || problem !== null}
+      onClick={() => void apply().then(() => setWanted({}))}
+    >
+      {label}
     </button>
+  );
+  const canChange = changed.length > 0 && !now.includes(null);
+  return (
+    <>
+      <div class="choices">
+        {SETTING_NAMES.map((key) => (
+          <label key={key} class={changed.includes(key) ? "changed" : ""}>
+            {texts.settings[key]}
+            <select
+              aria-label={texts.settings[key]}
+              name={key}
+              value={wanted[key] ?? inForce[key]}
+              onChange={({ currentTarget: { value } }) =>
+                setWanted({ ...wanted, [key]: value === inForce[key] ? undefined : value })
+              }
+            >
+              {[...new Set([...CHOICES[key].map(String), inForce[key]])].map((value) => (
+                <option key={value} value={value}>
+                  {settingLabel(value)}
+                </option>
+              ))}
+            </select>
+          </label>
+        ))}
+      </div>
+      <p class={problem === null ? "soft" : "problem"} role="status">
+        {problem !== null ? problemWords(texts, problem) : changed.length > 0 ? ui.notInForce : ""}
+      </p>
+      <p class="tools">
+        {lesson === null ? button(ui.startCluster, true, () => session.start(shown), true) : null}
+        {button(ui.compare, changed.length > 0, () => session.compare(versus), lesson !== null)}
+        {button(ui.now, canChange, () => session.act(...now.filter((one) => one !== null)), false)}
+      </p>
+    </>
   );
 }
 
-function Grow() {
+/** Shows up to when both sides look the same to a client. */
+function Comparison() {
+  const { session, texts, say } = useShared();
+  const [first, second] = session.runs.live;
+  const at = first && second && firstDifference(first.course, second.course);
+  return (
+    <p class="tools">
+      <button type="button" onClick={() => void session.compare(null)}>
+        {texts.ui.single}
+      </button>
+      {at === null ? <span class="soft">{texts.ui.same}</span> : null}
+      {at == null ? null : (
+        <button type="button" class="link" onClick={() => session.go(at)}>
+          {say(texts.ui.first, { value: (at / 1_000_000).toFixed(1) })}
+        </button>
+      )}
+    </p>
+  );
+}
+
+function addBroker({ brokers }: Frame): string | null {
+  const ids = Array.from({ length: MOST_BROKERS }, (_, i) => i + 1);
+  const spare = ids.find((id) => !brokers.includes(id));
+  return spare === undefined ? null : `start b${spare}`;
+}
+
+function addPartition({ partitions: { length } }: Frame): string | null {
+  return length >= MOST_PARTITIONS ? null : `partitions ${TOPIC} ${length + 1} within=0s`;
+}
+
+function addMember({ clients }: Frame, stage: Stage = {}): string | null {
+  const { length } = Object.values(clients).filter(({ group }) => group === GROUP);
+  return length >= MOST_MEMBERS ? null : memberLine(`c${length + 1}`, stage);
+}
+
+function Grow({ frame }: { readonly frame: Frame }) {
   const { session, texts, say } = useShared();
   const { ui } = texts;
-  const { t } = session.player;
-  const frame = session.main.course.frameAt(t);
-  if (frame === null) return null;
-  const { partitions, lives } = frame;
-  const brokers = brokersOf(frame);
-  const spare = brokers.find(
-    (id) => id > session.main.settings.brokers && lives[`b${id}`] === "down",
-  );
-  const [first] = partitions;
-  const has = first?.replicas.map(({ broker }) => broker) ?? [];
-  const next = brokers.find((id) => !has.includes(id) && lives[`b${id}`] === "up");
-  const members = Object.values(frame.clients).filter(({ group }) => group === GROUP).length;
-  const grow = (label: string, command: string | null) => (
+  const has = frame.partitions[0]?.replicas.map(({ broker }) => broker) ?? [];
+  const next = frame.registered.find((id) => !has.includes(id) && frame.lives[`b${id}`] === "up");
+  const grow = (label: string, command: (current: Frame) => string | null) => (
     <button
       type="button"
-      disabled={command === null || session.busy}
-      onClick={() => void session.act(command as string)}
+      disabled={command(frame) === null}
+      onClick={() => void session.act(command)}
     >
       + {label}
     </button>
   );
-  const member = memberLine(`c${members + 1}`, session.lesson?.stage ?? {});
-  const copy =
-    next === undefined ? null : `reassign ${TOPIC}-0 ${[...has, next].join(",")} within=0s`;
+  const copy = () => `reassign ${TOPIC}-0 ${[...has, next].join(",")} within=0s`;
   return (
-    <p class="tools grow-tools" title={GROUP}>
-      {grow(ui.addBroker, spare === undefined ? null : `start b${spare}`)}
-      {grow(
-        ui.addPartition,
-        partitions.length >= 4 ? null : `partitions ${TOPIC} ${partitions.length + 1} within=0s`,
-      )}
-      {grow(ui.addMember, members >= 5 ? null : member)}
+    <p class="tools grow-tools">
+      {grow(ui.addBroker, addBroker)}
+      {grow(ui.addPartition, addPartition)}
+      {grow(ui.addMember, (current) => addMember(current, session.lesson?.stage))}
       {next === undefined
         ? null
         : grow(say(ui.addReplica, { value: `${TOPIC}-0`, count: next }), copy)}

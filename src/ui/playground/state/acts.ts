@@ -1,7 +1,7 @@
 /** Formats commands for buttons and the timeline. */
 import type { Action, Frame, Scene } from "../engine/tape.ts";
 import { fill, type Texts } from "../texts/texts.ts";
-import type { Course } from "./course.ts";
+import { InputError } from "./problem.ts";
 import { PRODUCER, TOPIC } from "./settings.ts";
 
 /** Formats `b2` as "broker 2", or as "2" in short form. */
@@ -31,41 +31,39 @@ export function actWords(texts: Texts, command: string, short = false): string {
 }
 
 /** Returns the next letter not yet used as a record value. */
-export function nextValue(course: Course, t: number): string {
-  const frame = course.frameAt(t);
-  const words = [
-    ...course.sentAt(t).map(({ word }) => word),
-    ...(frame?.partitions ?? []).flatMap(({ replicas }) =>
-      replicas.flatMap(({ log }) => log.map(([, word]) => word)),
-    ),
-  ];
-  const codes = words
-    .map((word) => word.slice(word.indexOf(":") + 1))
+function nextValue({ records }: Frame): string {
+  const codes = records
+    .map(({ word }) => word.slice(word.indexOf(":") + 1))
     .filter((value) => /^[a-z]$/.test(value))
     .map((value) => value.charCodeAt(0));
   const next = Math.max(96, ...codes) + 1;
-  return next <= 122 ? String.fromCharCode(next) : `r${words.length}`;
+  return next <= 122 ? String.fromCharCode(next) : `r${records.length}`;
 }
 
-export function sendCommand(frame: Frame, key: string, value: string): string {
-  const record = key === "" ? value : `${key}:${value}`;
-  const open = key === "" && frame.partitions.length > 1 ? " partition=any" : "";
-  return `send ${PRODUCER} ${TOPIC} ${record}${open}`;
+/** Returns the command that sends a new record. The key is used only if there are several partitions. */
+export function sendCommand(frame: Frame, key: string): string {
+  const start = `send ${PRODUCER} ${TOPIC}`;
+  const value = nextValue(frame);
+  if (frame.partitions.length === 1) return `${start} ${value}`;
+  return key === "" ? `${start} ${value} partition=any` : `${start} ${key}:${value}`;
 }
 
-const SECOND = 1_000_000;
+export const SECOND = 1_000_000;
+/** The latest time that an action or a link may have. */
+export const MOST_SECONDS = 86_400;
 
-/** Formats actions as editable text, one per line. */
-export function actionsText(actions: readonly Action[]): string {
-  return actions.map(([at, command]) => `${at / SECOND} ${command}`).join("\n");
+/** Formats an action as a line of editable text. */
+export function actionText([at, command]: Action): string {
+  return `${at / SECOND} ${command}`;
 }
 
-/** Parses actions. Throws an Error that quotes the first invalid line. */
+/** Parses actions, one per line. Throws an InputError that quotes the first invalid line. */
 export function readActions(text: string): Action[] {
   const lines = text.split("\n").filter((line) => line.trim() !== "");
   const actions = lines.map((line): Action => {
     const match = /^\s*(\d+(?:\.\d+)?)\s*s?\s+(\S.*?)\s*$/.exec(line);
-    if (match === null) throw new Error(`"${line.trim()}": expected a line such as 1.5 kill b2`);
+    if (match === null || Number(match[1]) > MOST_SECONDS)
+      throw new InputError({ kind: "line", command: line.trim() });
     return [Math.round(Number(match[1]) * SECOND), match[2] as string];
   });
   return actions.sort(([a], [b]) => a - b);

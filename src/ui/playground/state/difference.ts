@@ -14,6 +14,7 @@ function seenIn({ news }: Course): Seen[] {
     if (one.kind === "acknowledged")
       return [{ t: one.t, description: `${one.word} ${one.offset}` }];
     if (one.kind === "failed") return [{ t: one.t, description: `${one.word} ${one.code}` }];
+    if (one.kind === "lost") return [{ t: one.t, description: `lost ${one.word}` }];
     if (one.kind === "processed")
       return [{ t: one.t, description: `read ${one.partition} ${one.word}` }];
     return [];

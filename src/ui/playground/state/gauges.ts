@@ -3,8 +3,6 @@
  * dead broker reports nothing, so most gauges do not move in the first seconds of a failure.
  */
 import type { Frame, Partition, Replica } from "../engine/tape.ts";
-import { brokersOf } from "./course.ts";
-import { lagOf } from "./why.ts";
 
 export interface Gauge {
   readonly name: string;
@@ -13,7 +11,7 @@ export interface Gauge {
   readonly alarm: boolean;
 }
 
-export function gaugesOf(frame: Frame, min: number): Gauge[] {
+export function gaugesOf(frame: Frame): Gauge[] {
   const { partitions, lives, groups, registered, controller } = frame;
   const led = partitions.flatMap((partition) =>
     partition.replicas
@@ -24,19 +22,19 @@ export function gaugesOf(frame: Frame, min: number): Gauge[] {
     led.filter(({ partition, replica }) => is(replica, partition)).length;
   const offline = partitions.filter(({ leader }) => leader < 0).length;
   const running = controller !== null && lives[controller] === "up";
-  const known = brokersOf(frame).filter((id) =>
+  const known = frame.brokers.filter((id) =>
     partitions.some((one) => one.replicas.some(({ broker }) => broker === id)),
   );
   const under = count(({ isr }, { replicas }) => isr.length < replicas.length);
-  const below = count(({ isr }) => isr.length < min);
+  const below = count(({ isr }, { minIsr }) => isr.length < minIsr);
   const fenced = known.filter((id) => !registered.includes(id)).length;
-  const lag = groups.reduce((sum, group) => sum + lagOf(group, partitions), 0);
+  const lag = groups.reduce((sum, group) => sum + group.lag, 0);
   return [
     { name: "UnderReplicatedPartitions", value: under, alarm: under > 0 },
     { name: "UnderMinIsrPartitionCount", value: below, alarm: below > 0 },
     { name: "OfflinePartitionsCount", value: running ? offline : 0, alarm: running && offline > 0 },
     { name: "ActiveControllerCount", value: Number(running), alarm: !running },
-    ...(controller?.startsWith("b")
+    ...(frame.settings.mode === "zookeeper"
       ? []
       : [{ name: "FencedBrokerCount", value: fenced, alarm: fenced > 0 }]),
     ...(groups.length > 0 ? [{ name: "records-lag", value: lag, alarm: lag > 2 }] : []),

@@ -8,10 +8,9 @@ import { type Course, lastAt } from "./course.ts";
 /** Virtual microseconds per real millisecond in slow motion. */
 const SLOW = 0.42;
 export const SLOWER_BY = Math.round(1000 / SLOW);
+export const SPEEDS = [0.5, 1, 2, 4];
 /** How long a lost message stays in flight. */
 const LOST_AFTER = 300;
-/** A message repeated within this time is not shown again. */
-const REPEATED_WITHIN = 5_000_000;
 const READING = 900;
 
 /** Playback pauses after these events so that the status sentence can be read. */
@@ -23,35 +22,27 @@ const TELLING: readonly News["kind"][] = [
   "controller",
   "failed",
   "truncated",
+  "lost",
 ];
 
 export function endOf({ sent, arrived }: Flight): number {
   return arrived ?? sent + LOST_AFTER;
 }
 
-/** The noteworthy events of one or more runs, computed once per version. */
+/** The noteworthy events of one or more runs. */
 export class Sights {
-  readonly version: number;
   readonly flights: readonly Flight[];
   /** The sorted times at which something starts. */
   readonly moments: readonly number[];
   readonly #longest: number;
 
   constructor(courses: readonly Course[], actions: readonly Action[]) {
-    this.version = courses.reduce((sum, { version }) => sum + version, 0);
-    const flights = courses.flatMap((course) => course.flights).sort((a, b) => a.sent - b.sent);
+    this.flights = courses.flatMap((course) => course.flights).sort((a, b) => a.sent - b.sent);
     const news = courses.flatMap((course) => course.news);
-    const seen = new Map<string, number>();
-    this.flights = flights.filter(({ from, to, kind, description, value, sent }) => {
-      const key = `${from} ${to} ${kind} ${description} ${value}`;
-      const before = seen.get(key);
-      seen.set(key, sent);
-      return before === undefined || sent - before > REPEATED_WITHIN;
-    });
     const times = [
       ...this.flights.map(({ sent }) => sent),
       ...news.filter(({ kind }) => kind !== "printed").map(({ t }) => t),
-      ...actions.map(([at]) => at),
+      ...actions.flatMap(([at]) => (at < 0 ? [] : at)),
     ];
     this.moments = [...new Set(times)].sort((a, b) => a - b);
     this.#longest = Math.max(LOST_AFTER, ...this.flights.map((one) => endOf(one) - one.sent));
@@ -82,7 +73,6 @@ interface Jump {
 export class Player {
   t = 0;
   playing = false;
-  speed = 1;
   /** The time to stop at, or null to play while there is activity. */
   stopAt: number | null = null;
   #jump: Jump | null = null;
@@ -106,12 +96,11 @@ export class Player {
   }
 
   /**
-   * Advances by `passed` real milliseconds. Returns true once everything up to `now` has been
+   * Advances by `dt` milliseconds of playback. Returns true once everything up to `now` has been
    * shown.
    */
-  tick(passed: number, now: number, course: Course, sights: Sights): boolean {
+  tick(dt: number, now: number, course: Course, sights: Sights): boolean {
     const limit = Math.min(now, this.stopAt ?? Number.POSITIVE_INFINITY);
-    const dt = passed * this.speed;
     if (this.t >= limit) return true;
     if (this.#reads > 0) {
       this.#reads -= dt;
@@ -136,8 +125,8 @@ export class Player {
     if (part < 1) return;
     this.t = jump.to;
     this.#jump = null;
-    const now = course.news[lastAt(course.news, to, ({ t }) => t)];
-    if (now !== undefined && now.t === to && TELLING.includes(now.kind)) this.#reads = READING;
+    if (course.news.some(({ t, kind }) => t === to && TELLING.includes(kind)))
+      this.#reads = READING;
   }
 }
 

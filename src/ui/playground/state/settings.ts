@@ -1,5 +1,6 @@
 /** The settings that a learner can choose up front, and the scene built from them. */
 import type { Scene } from "../engine/tape.ts";
+import type { Problem } from "./problem.ts";
 
 export interface Settings {
   readonly seed: string;
@@ -22,6 +23,8 @@ export interface Stage {
   readonly member?: string;
   /** Commands that replace the first three records. */
   readonly first?: readonly string[];
+  /** The settings without which these options cannot run. `brokers` is a minimum. */
+  readonly needs?: Partial<Pick<Settings, "mode" | "acks" | "brokers">>;
 }
 
 export const USUAL: Settings = {
@@ -46,22 +49,46 @@ export const CHOICES = {
   members: [0, 1, 2, 3, 4],
 } as const;
 
+export type Choice = keyof typeof CHOICES;
+export const SETTING_NAMES = Object.keys(CHOICES) as Choice[];
+
+/** Reads the settings for which `textOf` returns one of the allowed values. */
+export function chosen(textOf: (key: Choice) => string | null): Partial<Settings> {
+  const entries = SETTING_NAMES.flatMap((key) => {
+    const value = CHOICES[key].find((one) => String(one) === textOf(key));
+    return value === undefined ? [] : [[key, value]];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Returns why no cluster can start with these settings, or null if one can. */
+export function settingsProblem(settings: Settings, { needs = {} }: Stage = {}): Problem | null {
+  const { replicas, brokers, mode, acks } = settings;
+  if (replicas > brokers) return { kind: "replicas", count: replicas, value: String(brokers) };
+  if (acks !== (needs.acks ?? acks)) return { kind: "needsAcks" };
+  if (mode !== (needs.mode ?? mode)) return { kind: "needsKRaft" };
+  return brokers < (needs.brokers ?? 0)
+    ? { kind: "needsBrokers", count: needs.brokers ?? 0 }
+    : null;
+}
+
 export const MOST_BROKERS = 5;
 export const TOPIC = "orders";
 export const GROUP = "billing";
 export const PRODUCER = "p1";
+/** Alphabetical keys that hash to different partitions when there are three. */
+export const KEYS = ["ann", "bob", "cem"];
 
 const FIRST = [`send ${PRODUCER} ${TOPIC} a b c for=1s`];
 
 export function sceneOf(settings: Settings, stage: Stage = {}): Scene {
-  const { seed, mode, brokers, partitions, min, acks, members } = settings;
-  const factor = Math.min(settings.replicas, brokers);
+  const { seed, mode, brokers, partitions, replicas, min, acks, members } = settings;
   const plane = mode === "kraft" ? "controllers=3" : "zookeeper=3";
   const spare = MOST_BROKERS - brokers;
   const names = Array.from({ length: members }, (_, i) => `c${i + 1}`);
   // Each partition has a different preferred leader.
   const lists = Array.from({ length: partitions }, (_, p) =>
-    Array.from({ length: factor }, (_, i) => ((p + i) % brokers) + 1).join(","),
+    Array.from({ length: replicas }, (_, i) => ((p + i) % brokers) + 1).join(","),
   );
   const inner = Array.from({ length: Math.min(3, brokers) }, (_, i) => i + 1).join(",");
   return [

@@ -2,7 +2,6 @@
 
 import { parseStory, type StoryBlock, type StoryPart } from "../../../stories/format.ts";
 import type { Action, Scene } from "../engine/tape.ts";
-import { type Settings, USUAL } from "./settings.ts";
 
 export interface Story {
   readonly id: string;
@@ -16,7 +15,6 @@ export interface StoryCluster {
   /** Empty if there is only one cluster. */
   readonly name: string;
   readonly scene: Scene;
-  readonly settings: Settings;
 }
 
 const CLUSTER = /^cluster(?: ([a-z][\w.-]*):)?(.*)$/;
@@ -28,20 +26,9 @@ export function readStory(id: string, text: string): Story {
   const parts = parseStory(text);
   const blocks = parts.filter((part) => part.kind === "commands");
   const commands = blocks.flatMap((block) => block.commands.map((command) => command.text));
-  const min = /min\.insync\.replicas=(\d+)/.exec(commands.join("\n"))?.[1];
   const clusters = commands.flatMap((command) => {
     const match = CLUSTER.exec(command);
-    if (match === null) return [];
-    const options = match[2] ?? "";
-    const number = (key: string, usual: number) =>
-      Number(new RegExp(` ${key}=(\\d+)`).exec(options)?.[1] ?? usual);
-    const settings: Settings = {
-      ...USUAL,
-      mode: number("controllers", 0) > 0 ? "kraft" : "zookeeper",
-      brokers: number("brokers", 3),
-      min: Number(min ?? 1),
-    };
-    return [{ name: match[1] ?? "", scene: [`cluster${options}`], settings }];
+    return match === null ? [] : [{ name: match[1] ?? "", scene: [`cluster${match[2] ?? ""}`] }];
   });
   return { id, parts, blocks, clusters };
 }

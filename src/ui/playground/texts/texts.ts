@@ -1,16 +1,21 @@
 /** The types of the per-language text files, and template substitution. */
+import type { StatementKind } from "../../../stories/status/status.ts";
+import type { Problem } from "../state/problem.ts";
 import en from "./en.json" with { type: "json" };
 
 interface Named {
   readonly [name: string]: string;
 }
 
+/** The possible answers by their IDs, in the order in which they are shown. */
+export type Answers = Named;
+
 export interface LessonTexts {
   readonly title: string;
   readonly intro: string;
   readonly steps: readonly {
     readonly do: string;
-    readonly answers?: readonly string[];
+    readonly answers?: Answers;
     readonly then: string;
   }[];
 }
@@ -19,7 +24,7 @@ export interface StoryTexts {
   readonly title: string;
   /** The question asked before the decisive block. */
   readonly do: string;
-  readonly answers: readonly string[];
+  readonly answers: Answers;
 }
 
 export interface Texts {
@@ -32,8 +37,12 @@ export interface Texts {
   readonly acts: Named;
   readonly marks: Named;
   readonly flies: Named;
-  /** Status sentences, each with an explanation. */
-  readonly description: { readonly [name: string]: readonly string[] };
+  /** A headline and an explanation. An obstacle to writes has another headline for a record that waits. */
+  readonly description: { readonly [Kind in StatementKind]: readonly string[] };
+  /** Parts of those sentences. */
+  readonly notes: { readonly [Name in keyof typeof en.notes]: string };
+  readonly totals: { readonly [Name in keyof typeof en.totals]: string };
+  readonly problems: { readonly [Kind in Problem["kind"]]: string };
   /** Glossary definitions. */
   readonly words: Named;
   readonly chapters: Named;

@@ -1,0 +1,68 @@
+/** The typed statements that can be made about a driven cluster. Their wording is up to the page. */
+import type { WriteObstacle } from "./write-obstacle.ts";
+
+/** The statements after which nothing more happens by itself. */
+export const RESTING = [
+  "lost",
+  "duplicated",
+  "nobody-reads",
+  "no-brokers",
+  "no-topics",
+  "in-sync",
+  "under-replicated",
+  "at-min-isr",
+] as const;
+
+export type StatementKind =
+  | WriteObstacle["kind"]
+  | (typeof RESTING)[number]
+  // How far a record has come.
+  | "buffered"
+  | "on-its-way"
+  | "misdirected"
+  | "at-former-leader"
+  | "rejected"
+  | "replicating"
+  | "replicated"
+  | "committed"
+  | "accepted"
+  | "unconfirmed"
+  | "leader-alone"
+  // The cluster.
+  | "no-quorum"
+  | "former-leader"
+  | "only-weak-acks"
+  | "uncommitted"
+  | "unaware"
+  | "out-of-sync"
+  // Consumer groups.
+  | "rebalancing"
+  | "member-stopped"
+  | "lagging";
+
+export interface Statement {
+  readonly kind: StatementKind;
+  /** The records that it is about. */
+  readonly records?: readonly string[];
+  readonly partition?: string;
+  /** Set if an obstacle affects only this partition, and not all of them. */
+  readonly isPartial?: boolean;
+  readonly brokers?: readonly number[];
+  readonly others?: readonly number[];
+  readonly isPaused?: boolean;
+  /** A group, or one of its members. */
+  readonly name?: string;
+  readonly count?: number;
+}
+
+export interface Status {
+  /** The most pressing statement that is true. */
+  readonly statement: Statement;
+  /** The partitions to which the producer cannot write. Without a producer, that means with acks=all. */
+  readonly blocked: readonly string[];
+  readonly hasQuorum: boolean;
+  /** True while a send has no outcome. */
+  readonly isWaiting: boolean;
+  /** True if the cluster has finished reacting to everything that was done to it. */
+  readonly isSettled: boolean;
+}
