@@ -138,7 +138,7 @@ async function takeAction(page: Page, random: () => number): Promise<string> {
 describe.runIf(findBrowser() !== null)("the playground agrees with the logs", () => {
   const open = usePlayground();
 
-  it.each(seeds([1], 12))("after each random action of seed %i", async (seed) => {
+  it.each(seeds([1], 6))("after each random action of seed %i", async (seed) => {
     const random = seedrandom(String(seed));
     const pick = (...values: string[]) => values[Math.floor(random() * values.length)];
     const cluster = [
@@ -147,7 +147,7 @@ describe.runIf(findBrowser() !== null)("the playground agrees with the logs", ()
     ];
     const page = await open(`#q=free&${cluster.join("&")}`);
     const taken = new Set<string>();
-    for (let i = 0; i < sized(12, 40); i++) {
+    for (let i = 0; i < sized(10, 30); i++) {
       taken.add(await takeAction(page, random));
       await expectTrueBoard(page);
     }

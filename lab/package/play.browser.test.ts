@@ -35,8 +35,7 @@ async function doStep(page: Page): Promise<void> {
 }
 
 async function playText(page: Page, text: string): Promise<void> {
-  if (!(await page.locator(".course").isVisible()))
-    await page.locator(".what-if > .tools button").last().click();
+  if (!(await page.locator(".course").isVisible())) await page.locator(".as-text").click();
   await page.locator("textarea").fill(text);
   await page.locator(".course button.main").click();
   await ready(page);
@@ -86,14 +85,11 @@ describe.runIf(present)("the playground", () => {
     expect(await page.locator(".steps .done").count()).toBe(3);
     await page.goBack();
     await expect.poll(() => page.locator(".steps .done").count()).toBe(2);
-    await page.locator(".track").press("Home");
+    await visit(page, "#q=acks-1");
     await press(page, "cut off broker 1 · send d");
-    await press(page, "Pause");
+    await page.locator(".track").press("ArrowUp");
     await doStep(page);
-    expect((await linkOf(page)).getAll("a")).toEqual([
-      "0.2 cut b1 from b2,b3",
-      "0.5 send p1 orders d",
-    ]);
+    expect((await readBoard(page)).logs[0].cells).toEqual(["0 a", "1 b", "2 c", "3 d?"]);
     expect(await textOf(page, ".headline")).toBe(
       "d is acknowledged by the leader alone, broker 1.",
     );
@@ -105,6 +101,12 @@ describe.runIf(present)("the playground", () => {
     expect(totals).toEqual({ acknowledged: 19, read: 18, lost: 1, duplicated: 0 });
     expect(sent[0]).toEqual({ value: "d", outcome: "acknowledged", isLost: true });
     expect(read[0].values).not.toContain("d");
+    const { x, y, width } = await page.locator(".track").boundingBox();
+    await page.mouse.move(x + width - 1, y + 10);
+    await page.mouse.down();
+    await page.mouse.move(x + 1, y + 10, { steps: 3 });
+    expect(await page.evaluate(() => String(getSelection()))).toBe("");
+    expect(await textOf(page, "[data-total=lost]")).toBe("0 lost");
   });
 
   it("completes a lesson, acts, forks and undoes with the keyboard", async () => {
@@ -168,8 +170,8 @@ describe.runIf(present)("the playground", () => {
       'no command "kil". Did you mean "kill"?',
     );
     expect(await page.locator("textarea").inputValue()).toBe("1 kil b2");
-    expect(await viewOf(page)).toEqual(view);
     await page.keyboard.press("Escape");
+    expect(await viewOf(page)).toEqual(view);
     await page.evaluate(() => {
       navigator.clipboard.writeText = () => Promise.reject(new Error("denied"));
     });

@@ -69,7 +69,7 @@ export async function skip(page: Page): Promise<void> {
   await ready(page);
 }
 
-/** Lets the clock run until it stops by itself. Each animation frame takes as long as the page allows. */
+/** Lets the clock run until it stops by itself. */
 export async function playOut(page: Page): Promise<void> {
   await ready(page);
   await page.waitForSelector("main:not(.playing):not(.busy)");

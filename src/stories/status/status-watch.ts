@@ -88,6 +88,8 @@ export class StatusWatch {
       ...this.#ofFormerLeaders(state),
       ...obstacles.map((obstacle) => ({ ...obstacle, isPartial })),
       hasQuorum ? null : { kind: "no-quorum" as const, count: partitions.length },
+      // The producer has yet to choose its partition, so any of those obstacles may be the reason.
+      naming("buffered", records.filter(({ outcome }) => outcome === "waiting").slice(0, 1)),
       ...partitions.map((partition) => unreplicatedStatement(partition, this.records)),
       ...this.groups.groups.map((group) => this.#ofGroup(group, state)),
       naming("lost", lost),
@@ -116,7 +118,7 @@ export class StatusWatch {
     const waiting = records.find(({ outcome }) => outcome === "waiting");
     if (waiting === undefined) return [naming("unconfirmed", unconfirmed)];
     const partition = this.partitions.find(({ name }) => name === waiting.partition);
-    if (partition === undefined) return [naming("buffered", [waiting])];
+    if (partition === undefined) return [];
     return [waitingStatement(waiting, partition, state, this.records)];
   }
 

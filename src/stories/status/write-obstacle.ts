@@ -9,6 +9,7 @@ import { tooFewInSync, uncommitted } from "../../trial/outcome/waits/replication
 
 export interface WriteObstacle {
   readonly kind:
+    | "new-partition"
     | "no-leader"
     | "leader-stopped"
     | "leader-unready"
@@ -34,6 +35,7 @@ export function writeObstacle(
   sender: string | null,
   acks: number,
 ): WriteObstacle | null {
+  if (partition.state === null) return { kind: "new-partition", brokers: [] };
   const leader = state.leaderOf(partition.name);
   const missing = missingLeader(state, partition.name);
   if (leader === null)

@@ -2,13 +2,22 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { distinctBy } from "../../../util/group-by.ts";
+import { subset } from "../../../util/testing/samples.ts";
 import { Live } from "../engine/live.ts";
 import { actsFor, actsOf, readStory } from "../state/story.ts";
 import { LANGUAGES } from "../texts/languages.ts";
+import { statusWords } from "../texts/wording.ts";
 import { SEEN_IN } from "./glossary.ts";
 import { LESSONS, lessonNamed } from "./lessons.ts";
 import { playLesson } from "./play-lesson.ts";
 import { STORIES } from "./stories.ts";
+
+function storyNamed(id: string) {
+  const folder = join(import.meta.dirname, "../../../../scenarios/stories");
+  const file = readdirSync(folder).find((name) => name.replace(/^\d+-|\.txt$/g, "") === id);
+  return readStory(id, readFileSync(join(folder, file ?? id), "utf8"));
+}
 
 describe("lessons", () => {
   it.each(LESSONS)("$id", (lesson) => {
@@ -35,11 +44,8 @@ describe("lessons", () => {
   });
 
   it("ask their question before the decisive block of each story", () => {
-    const folder = join(import.meta.dirname, "../../../../scenarios/stories");
-    const files = readdirSync(folder);
     for (const { id, block, right } of STORIES) {
-      const file = files.find((name) => name.replace(/^\d+-|\.txt$/g, "") === id);
-      const { blocks } = readStory(id, readFileSync(join(folder, file ?? id), "utf8"));
+      const { blocks } = storyNamed(id);
       expect(blocks.length, id).toBeGreaterThan(block);
       for (const { stories } of Object.values(LANGUAGES)) {
         expect(stories[id]?.answers, id).toHaveProperty([right]);
@@ -48,8 +54,7 @@ describe("lessons", () => {
   });
 
   it("play a two-cluster story and reach the states that it prints", () => {
-    const file = join(import.meta.dirname, "../../../../scenarios/stories/02-kip-101-loss.txt");
-    const { blocks, clusters } = readStory("kip-101-loss", readFileSync(file, "utf8"));
+    const { blocks, clusters } = storyNamed("kip-101-loss");
     const logs = clusters.map(({ name, scene }) => {
       const live = new Live(scene);
       live.play(actsFor(name, blocks.flatMap(actsOf)), 0);
@@ -61,6 +66,23 @@ describe("lessons", () => {
       ["a b", "a b", "a b"],
     ]);
   });
+
+  it.each(subset(STORIES, ({ id }) => id === "session-moved"))(
+    "word every status of the story $id",
+    ({ id }) => {
+      const { blocks, clusters } = storyNamed(id);
+      for (const { name, scene } of clusters) {
+        const live = new Live(scene);
+        live.play(actsFor(name, blocks.flatMap(actsOf)), 0);
+        const frames = distinctBy(live.reel().frames, ({ status }) => JSON.stringify(status));
+        for (const frame of frames)
+          for (const texts of Object.values(LANGUAGES))
+            expect(statusWords(texts, frame).join()).not.toMatch(
+              /broker \?|\{|undefined|broker -1/i,
+            );
+      }
+    },
+  );
 
   it("link only to stories that the page has", () => {
     const ids = STORIES.map(({ id }) => id);

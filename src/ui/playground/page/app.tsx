@@ -11,7 +11,7 @@ import { LessonPanel } from "./lesson-panel.tsx";
 import type { Session } from "./session.ts";
 import { StoryPanel } from "./story-panel.tsx";
 import { TimeBar } from "./time-bar.tsx";
-import { WhatIf } from "./what-if.tsx";
+import { MoreActions, WhatIf } from "./what-if.tsx";
 
 /** A render key. The page depends only on this and on the session's own change events. */
 function moment({ runs, player }: Session): string {
@@ -94,6 +94,7 @@ export function App({ session }: { readonly session: Session }) {
             ))}
           </div>
           {embed || lesson === null ? null : <WhatIf key={lesson} />}
+          {embed || story !== null ? null : <MoreActions />}
         </div>
       </main>
       <TimeBar onFrame={onFrame}>

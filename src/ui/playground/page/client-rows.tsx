@@ -1,7 +1,6 @@
 /** The producer and consumer rows: each record's outcome and the group's progress. */
 import type { GroupMember, GroupStatus } from "../../../stories/status/group-tracker.ts";
 import type { TrackedRecord } from "../../../stories/status/record-tracker.ts";
-import { sendCommand } from "../state/acts.ts";
 import { KEYS } from "../state/settings.ts";
 import type { Texts } from "../texts/texts.ts";
 import { Wire } from "./broker-row.tsx";
@@ -19,18 +18,18 @@ export function ProducerRow({ sight: { frame, t } }: { readonly sight: Sight }) 
   const { ui } = texts;
   const { key, story } = session.place;
   const { records } = frame;
+  const own = records.filter(({ sentAt }) => sentAt >= 0);
+  const recent = (own.length > 0 ? own : records).slice(-LAST_SENT);
   const shown = records.filter(
-    (record) =>
-      record.id >= records.length - LAST_SENT || isHarmed(record) || record.outcome === "waiting",
+    (record) => recent.includes(record) || isHarmed(record) || record.outcome === "waiting",
   );
-  const send = () => void session.act((current) => sendCommand(current, key));
   return (
     <section class="row producer" aria-label={ui.producer}>
       <div class="who">
         <h3>{ui.producer}</h3>
         <p class="tools">
           {story === null ? (
-            <button type="button" class="send" onClick={send}>
+            <button type="button" class="send" onClick={() => void session.send()}>
               {ui.send}
             </button>
           ) : null}

@@ -1,4 +1,5 @@
 /** The controller and dashboard rows. */
+import { inMode } from "../state/comparison.ts";
 import { gaugesOf } from "../state/gauges.ts";
 import { labelOf, Wire } from "./broker-row.tsx";
 import { type Sight, useShared } from "./context.ts";
@@ -39,7 +40,9 @@ export function DecidersRow({ sight }: { readonly sight: Sight }) {
                 <button
                   type="button"
                   aria-label={`${name}: ${label}`}
-                  onClick={() => void session.act(`${verb} ${name}`)}
+                  onClick={() =>
+                    void session.act(({ settings }) => `${verb} ${inMode(name, settings.mode)}`)
+                  }
                 >
                   {label}
                 </button>

@@ -1,6 +1,5 @@
 /** Keyboard shortcuts. Every action also has a button. */
 import { useEffect } from "preact/hooks";
-import { sendCommand } from "../state/acts.ts";
 import { PRODUCER } from "../state/settings.ts";
 import type { Session } from "./session.ts";
 
@@ -27,7 +26,7 @@ function carryOut(session: Session, key: string): boolean {
   else if (key === "ArrowLeft") session.move(-1);
   else if (frame === null) return false;
   else if (key.toLowerCase() === "s" && session.story === null && PRODUCER in frame.clients) {
-    void session.act((current) => sendCommand(current, session.place.key));
+    void session.send();
   } else if (/^[1-5]$/.test(key) && frame.brokers.includes(Number(key))) {
     const node = `b${key}`;
     void session.act(({ lives }) => `${lives[node] === "down" ? "start" : "kill"} ${node}`);

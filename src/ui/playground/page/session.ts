@@ -6,6 +6,7 @@ import { readEmbedded } from "../../shared/embedded.ts";
 import type { Action, Answer, Frame } from "../engine/tape.ts";
 import { type Lesson, timesOf } from "../lessons/lesson.ts";
 import { lessonNamed } from "../lessons/lessons.ts";
+import { sendCommand } from "../state/acts.ts";
 import { type LinkState, readLink, settingsOf } from "../state/link.ts";
 import { plansOf } from "../state/plans.ts";
 import { Player } from "../state/player.ts";
@@ -179,8 +180,17 @@ export class Session {
       this.unplayed = place.actions.slice(this.place.actions.length);
       this.#opening--;
       this.player.playing = false;
-      if (place.t === null && refusal === null && actions.length > 0) this.#play();
+      if (place.t === null && refusal === null && actions.length > 0) this.#playLink();
     });
+  }
+
+  /** Plays all of a link's actions, without stopping between the steps of a lesson. */
+  #playLink(): void {
+    const { lesson, place, progress } = this;
+    const last = place.actions.at(-1)?.[0] ?? 0;
+    const steps = lesson === null || progress.isOffPath ? [] : timesOf(lesson);
+    this.#playsUntil = 0;
+    this.player.play(steps.find(({ end }) => end > last)?.end ?? null);
   }
 
   /**
@@ -245,6 +255,14 @@ export class Session {
       return { actions: [...kept, ...added.map((one): Action => [t, one])], story, t, end: 0 };
     };
     return this.#report(this.#change(fork, true));
+  }
+
+  send(): Promise<void> {
+    const isSpread = (): boolean =>
+      this.runs.live.some(
+        ({ course }) => (course.frameAt(this.player.t)?.partitions.length ?? 0) > 1,
+      );
+    return this.act((frame) => sendCommand(frame, isSpread() ? this.place.key : null));
   }
 
   /** Replaces all actions and replays from the start. Returns the reason if that is refused. */

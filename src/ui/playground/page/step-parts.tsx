@@ -54,12 +54,17 @@ export function Result({
   );
 }
 
+/** On a phone, and in a comparison, the board is not beside the buttons that change it. */
+export function showBoard(): void {
+  const isApart =
+    matchMedia("(max-width: 900px)").matches || document.querySelector("main.wide") !== null;
+  if (isApart) document.querySelector(".stage")?.scrollIntoView({ behavior: "smooth" });
+}
+
 export function StepButton({ step, label }: { readonly step: number; readonly label: string }) {
   const { session } = useShared();
   const run = () => {
-    // On a phone the board is below the lesson.
-    const stage = document.querySelector(".stage");
-    if (matchMedia("(max-width: 900px)").matches) stage?.scrollIntoView({ behavior: "smooth" });
+    showBoard();
     void session.doStep(step);
   };
   const { playing, stopAt } = session.player;

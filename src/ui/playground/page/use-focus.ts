@@ -2,6 +2,12 @@
 import { useEffect, useRef } from "preact/hooks";
 import { useShared } from "./context.ts";
 
+/** True if the last element that had the focus was among the steps, even those of the previous lesson. */
+let wasInDock = false;
+addEventListener("focusin", ({ target }) => {
+  wasInDock = target instanceof Element && target.closest(".dock") !== null;
+});
+
 /** Returns a ref for the element that contains the steps. */
 export function useNextFocus() {
   const { session } = useShared();
@@ -15,7 +21,7 @@ export function useNextFocus() {
     if (before.current === place) return;
     before.current = place;
     const { activeElement, body } = document;
-    if (!idle || (activeElement !== null && activeElement !== body)) return;
+    if (!idle || !wasInDock || (activeElement !== null && activeElement !== body)) return;
     dock.current
       ?.querySelector<HTMLElement>("button:not(:disabled)")
       ?.focus({ preventScroll: true });

@@ -22,6 +22,7 @@ import { problemWords } from "../texts/wording.ts";
 import { useShared } from "./context.ts";
 import { CourseText } from "./course-text.tsx";
 import { settingLabel } from "./side-name.ts";
+import { showBoard } from "./step-parts.tsx";
 
 const MOST_PARTITIONS = 4;
 const MOST_MEMBERS = 5;
@@ -35,46 +36,60 @@ function changeNow(key: Choice, value: string | undefined): string | null {
 
 export function WhatIf() {
   const { session, texts } = useShared();
-  const { ui } = texts;
-  const text = useRef<HTMLDialogElement>(null);
   const { frame, lesson } = session;
-  const title = lesson === null ? ui.ownCluster : ui.whatIf;
+  const title = lesson === null ? texts.ui.ownCluster : texts.ui.whatIf;
   return (
     <section class="what-if" aria-label={title}>
       <h2>{title}</h2>
       {frame === null ? null : <Choices frame={frame} />}
       {session.place.versus === null ? null : <Comparison />}
-      {frame === null ? null : <Grow frame={frame} />}
-      <p class="tools">
-        <button type="button" onClick={() => text.current?.showModal()}>
-          {ui.text}
-        </button>
-      </p>
-      <CourseText dialog={text} />
     </section>
   );
 }
 
-function Choices({ frame: { settings: inForce } }: { readonly frame: Frame }) {
+export function MoreActions() {
   const { session, texts } = useShared();
+  const text = useRef<HTMLDialogElement>(null);
+  const { frame } = session;
+  return (
+    <div class="what-if">
+      {frame === null ? null : <Grow frame={frame} />}
+      <p class="tools">
+        <button type="button" class="as-text" onClick={() => text.current?.showModal()}>
+          {texts.ui.text}
+        </button>
+      </p>
+      <CourseText dialog={text} />
+    </div>
+  );
+}
+
+function Choices({ frame: { settings: inForce, partitions } }: { readonly frame: Frame }) {
+  const { session, texts, say } = useShared();
   const { ui } = texts;
   const { lesson, place } = session;
   const [wanted, setWanted] = useState<{ readonly [Key in Choice]?: string }>({});
   const changed = SETTING_NAMES.filter((key) => (wanted[key] ?? inForce[key]) !== inForce[key]);
   const versus = chosen((key) => (changed.includes(key) ? (wanted[key] ?? null) : null));
   const shown = { ...place.settings, ...chosen((key) => inForce[key]), ...versus };
-  const problem = changed.length === 0 ? null : settingsProblem(shown, lesson?.stage);
+  const problem = changed.length === 0 ? null : settingsProblem(shown, lesson?.stage, versus);
   const now = changed.map((key) => changeNow(key, wanted[key]));
   const button = (label: string, isOn: boolean, apply: () => Promise<void>, isMain: boolean) => (
     <button
       type="button"
       class={isMain ? "main" : ""}
       disabled={!isOn || problem !== null}
-      onClick={() => void apply().then(() => setWanted({}))}
+      onClick={() =>
+        void apply().then(() => {
+          setWanted({});
+          showBoard();
+        })
+      }
     >
       {label}
     </button>
   );
+  const capped = partitions.find(({ minIsr }) => minIsr < Number(inForce.min));
   const canChange = changed.length > 0 && !now.includes(null);
   return (
     <>
@@ -99,6 +114,7 @@ function Choices({ frame: { settings: inForce } }: { readonly frame: Frame }) {
           </label>
         ))}
       </div>
+      {capped === undefined ? null : <p class="soft">{say(ui.capped, { count: capped.minIsr })}</p>}
       <p class={problem === null ? "soft" : "problem"} role="status">
         {problem !== null ? problemWords(texts, problem) : changed.length > 0 ? ui.notInForce : ""}
       </p>

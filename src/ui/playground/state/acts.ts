@@ -40,11 +40,11 @@ function nextValue({ records }: Frame): string {
   return next <= 122 ? String.fromCharCode(next) : `r${records.length}`;
 }
 
-/** Returns the command that sends a new record. The key is used only if there are several partitions. */
-export function sendCommand(frame: Frame, key: string): string {
+/** Returns the command that sends a new record. `key` is null if there is only one partition. */
+export function sendCommand(frame: Frame, key: string | null): string {
   const start = `send ${PRODUCER} ${TOPIC}`;
   const value = nextValue(frame);
-  if (frame.partitions.length === 1) return `${start} ${value}`;
+  if (key === null) return `${start} ${value}`;
   return key === "" ? `${start} ${value} partition=any` : `${start} ${key}:${value}`;
 }
 

@@ -21,10 +21,10 @@ function brokersIn(command: string): number[] {
   return [...[...command.matchAll(/\bb(\d+)\b/g)].map(([, id]) => id), ...replicas].map(Number);
 }
 
-/** Returns the broker, partition or consumer in a command that only the first cluster has. */
+/** Returns the broker, partition or consumer in a command that only one of the clusters has. */
 function missingFrom(command: string, own: Settings, other: Settings): string | undefined {
   const isBetween = (id: number, key: "brokers" | "partitions" | "members"): boolean =>
-    id > other[key] && id <= own[key];
+    id > other[key] !== id > own[key];
   const broker = brokersIn(command).find((id) => isBetween(id, "brokers"));
   if (broker !== undefined) return `b${broker}`;
   const partition = new RegExp(`\\b${TOPIC}-(\\d+)`).exec(command);
@@ -42,7 +42,11 @@ function translated(command: string, own: Settings, versus: Partial<Settings>): 
     text = text.replace(/\backs=\S+/, `acks=${acks}`);
   if (min !== undefined && text.startsWith(`alter ${TOPIC} `))
     text = text.replace(/\bmin\.insync\.replicas=\S+/, `min.insync.replicas=${min}`);
-  if (mode === own.mode) return text;
+  return mode === own.mode ? text : inMode(text, mode);
+}
+
+/** Names the servers that store the metadata as a cluster in this mode does. */
+export function inMode(text: string, mode: Settings["mode"]): string {
   const [server, all] = mode === "kraft" ? ["ctl", "controllers"] : ["zk", "zookeeper"];
   return text
     .replace(/\b(?:zk|ctl)(?=\d+\b)/g, server)

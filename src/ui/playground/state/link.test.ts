@@ -20,7 +20,6 @@ describe("a link", () => {
     expect(readLink(new URL(`file:///play.html#${linkOf(state)}`).hash)).toEqual(state);
   });
 
-  // The first was written by linkOf of 1.3.0 (0e58c9090).
   it("of 1.3.0 still opens", () => {
     const state = readLink(
       "#q=free&brokers=2&acks=1&do=0.1~cut_b1_from_b2,ctl1;0.25~send_p1_orders_k:~_1%2B1;1~member_c2_orders_group=billing_isolation.level=read_committed&t=3.5&lang=vi&build=abc&embed",

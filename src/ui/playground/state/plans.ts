@@ -4,7 +4,7 @@ import { lessonNamed } from "../lessons/lessons.ts";
 import { actionsVersus } from "./comparison.ts";
 import type { LinkState } from "./link.ts";
 import { type Problem, problemIn } from "./problem.ts";
-import { sceneOf, settingsProblem } from "./settings.ts";
+import { type Settings, sceneOf, settingsProblem } from "./settings.ts";
 import { actsFor, actsOf, type Story } from "./story.ts";
 
 export interface Plan {
@@ -35,15 +35,16 @@ export function plansOf(place: LinkState, story: Story | null): Plan[] {
     });
   }
   const stage = lessonNamed(place.lesson)?.stage;
-  const planOf = (own: typeof settings): Plan => {
-    const problem = settingsProblem(own, stage);
-    return { name: "", scene: sceneOf(own, stage), actions, blocks: [], problem };
+  const planOf = (changes: Partial<Settings>): Plan => {
+    const problem = settingsProblem(settings, stage, changes);
+    const scene = sceneOf({ ...settings, ...changes }, stage);
+    return { name: "", scene, actions, blocks: [], problem };
   };
-  if (versus === null) return [planOf(settings)];
-  const other = planOf({ ...settings, ...versus });
+  if (versus === null) return [planOf({})];
+  const other = planOf(versus);
   try {
-    return [planOf(settings), { ...other, actions: actionsVersus(actions, settings, versus) }];
+    return [planOf({}), { ...other, actions: actionsVersus(actions, settings, versus) }];
   } catch (error) {
-    return [planOf(settings), { ...other, problem: other.problem ?? problemIn(error) }];
+    return [planOf({}), { ...other, problem: other.problem ?? problemIn(error) }];
   }
 }

@@ -11,6 +11,7 @@ export interface Problem {
     | "misspelled"
     | "stopped"
     | "replicas"
+    | "minIsr"
     | "needsAcks"
     | "needsKRaft"
     | "needsBrokers"

@@ -24,6 +24,8 @@ export function lessonProgress(
   t: number,
 ): Progress {
   const { actions, settings } = place;
+  if (JSON.stringify(settings) !== JSON.stringify(settingsOf(lesson.id)))
+    return { step: 0, isOffPath: true, endsAt: null };
   const steps = timesOf(lesson);
   const path = steps.flatMap((step) => step.actions);
   const stray = actions.find((action, i) => !isSame(action, path[i]));
@@ -32,13 +34,11 @@ export function lessonProgress(
   const taken = steps.filter((step) => (count += step.actions.length) <= followed);
   const over = taken.filter(({ end }) => end <= Math.min(t, course.now, stray?.[0] ?? t));
   const untrue = over.findIndex(({ end }, i) => !lesson.steps[i]?.fact(new Seen(course, end)));
-  const isOwnCluster = JSON.stringify(settings) !== JSON.stringify(settingsOf(lesson.id));
   const isPartial = taken.flatMap((step) => step.actions).length !== actions.length;
   // If the clock has run on after the last step, its result may no longer describe the board.
   const last = over.length === taken.length ? lesson.steps[over.length - 1] : undefined;
-  const isOffPath =
-    isOwnCluster || isPartial || untrue >= 0 || last?.fact(new Seen(course, t)) === false;
-  const step = isOwnCluster ? 0 : untrue < 0 ? over.length : untrue;
+  const isOffPath = isPartial || untrue >= 0 || last?.fact(new Seen(course, t)) === false;
+  const step = untrue < 0 ? over.length : untrue;
   return { step, isOffPath, endsAt: isOffPath ? null : (taken[step]?.end ?? null) };
 }
 

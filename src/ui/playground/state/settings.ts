@@ -61,10 +61,15 @@ export function chosen(textOf: (key: Choice) => string | null): Partial<Settings
   return Object.fromEntries(entries);
 }
 
-/** Returns why no cluster can start with these settings, or null if one can. */
-export function settingsProblem(settings: Settings, { needs = {} }: Stage = {}): Problem | null {
-  const { replicas, brokers, mode, acks } = settings;
+/** Returns why no cluster can run with these settings, or null if one can. `changes` were just chosen. */
+export function settingsProblem(
+  settings: Settings,
+  { needs = {} }: Stage = {},
+  changes: Partial<Settings> = {},
+): Problem | null {
+  const { replicas, brokers, mode, acks, min } = { ...settings, ...changes };
   if (replicas > brokers) return { kind: "replicas", count: replicas, value: String(brokers) };
+  if ("min" in changes && min > replicas) return { kind: "minIsr", count: replicas };
   if (acks !== (needs.acks ?? acks)) return { kind: "needsAcks" };
   if (mode !== (needs.mode ?? mode)) return { kind: "needsKRaft" };
   return brokers < (needs.brokers ?? 0)
