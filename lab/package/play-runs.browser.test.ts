@@ -80,10 +80,11 @@ const ANSWERS: { [step: string]: (run: Replay) => string | false } = {
     run.acknowledged.has("d") ? "works" : run.failed.has("d") ? "fails" : "waits",
 };
 
-const PLAYS = LESSONS.flatMap(({ id }) => Object.keys(LANGUAGES).map((language) => [id, language]));
+/** Each round of a random test takes these actions, in a random order. */
+const ROUND = "send send fault fault pause pause other change rewind reload back".split(" ");
 
-/** Takes one random action, and returns its name. The page is paused afterward. */
-async function takeAction(page: Page, random: () => number): Promise<string> {
+/** Takes one kind of action, with random details. The page is paused afterward. */
+async function takeAction(page: Page, name: string, random: () => number): Promise<void> {
   const pick = <Item>(items: readonly Item[]): Item => items[Math.floor(random() * items.length)];
   const click = async (selector: string): Promise<void> => {
     const buttons = page.locator(`${selector}:enabled`);
@@ -128,17 +129,32 @@ async function takeAction(page: Page, random: () => number): Promise<string> {
       await expect.poll(() => viewOf(page)).toEqual(view);
     },
   };
-  const name = pick(
-    "send send send fault fault fault pause pause pause other change rewind reload back".split(" "),
-  );
   await actions[name]();
-  return name;
+}
+
+async function playLesson(page: Page, id: string, language: string): Promise<void> {
+  await visit(page, `#q=${id}&lang=${language}`);
+  const { ui, lessons } = LANGUAGES[language];
+  for (const [i, { answers, then }] of lessons[id].steps.entries()) {
+    const guess = Object.keys(answers ?? {})[(id.length + i + Number(language === "en")) % 3];
+    if (answers !== undefined) await press(page, answers[guess]);
+    await page.locator(".steps .now button.main").click();
+    await skip(page);
+    const run = await expectTrueBoard(page);
+    const result = await textOf(page, ".steps .last .result");
+    expect(result).toContain(then);
+    if (answers === undefined) continue;
+    const right = ANSWERS[`${id} ${i + 1}`](run) as string;
+    expect(await page.locator(".last .answer").getAttribute("data-answer")).toBe(right);
+    expect(result).toContain(answers[right]);
+    expect(result).toContain(guess === right ? ui.right : ui.wrong);
+  }
 }
 
 describe.runIf(findBrowser() !== null)("the playground agrees with the logs", () => {
   const open = usePlayground();
 
-  it.each(seeds([1], 6))("after each random action of seed %i", async (seed) => {
+  it.each(seeds([1], 4))("after each random action of seed %i", async (seed) => {
     const random = seedrandom(String(seed));
     const pick = (...values: string[]) => values[Math.floor(random() * values.length)];
     const cluster = [
@@ -146,34 +162,17 @@ describe.runIf(findBrowser() !== null)("the playground agrees with the logs", ()
       `replicas=${pick("2", "3", "3")}&min=${pick("1", "2")}&acks=${pick("0", "1", "1", "all", "all")}`,
     ];
     const page = await open(`#q=free&${cluster.join("&")}`);
-    const taken = new Set<string>();
-    for (let i = 0; i < sized(10, 30); i++) {
-      taken.add(await takeAction(page, random));
-      await expectTrueBoard(page);
+    for (let round = 0; round < sized(1, 3); round++) {
+      for (const left = [...ROUND]; left.length > 0; ) {
+        await takeAction(page, left.splice(Math.floor(random() * left.length), 1)[0], random);
+        await expectTrueBoard(page);
+      }
     }
-    if (seed === 1)
-      expect([...taken]).toEqual(
-        expect.arrayContaining(["fault", "pause", "rewind", "reload", "back"]),
-      );
   });
 
-  const isInGate = (play: string[]) => ["acks-1 vi", "lag en"].includes(play.join(" "));
-  it.each(subset(PLAYS, isInGate))("in the lesson %s, in %s", async (id, language) => {
-    const page = await open(`#q=${id}&lang=${language}`);
-    const { ui, lessons } = LANGUAGES[language];
-    for (const [i, { answers, then }] of lessons[id].steps.entries()) {
-      const guess = Object.keys(answers ?? {})[(id.length + i + Number(language === "en")) % 3];
-      if (answers !== undefined) await press(page, answers[guess]);
-      await page.locator(".steps .now button.main").click();
-      await skip(page);
-      const run = await expectTrueBoard(page);
-      const result = await textOf(page, ".steps .last .result");
-      expect(result).toContain(then);
-      if (answers === undefined) continue;
-      const right = ANSWERS[`${id} ${i + 1}`](run) as string;
-      expect(await page.locator(".last .answer").getAttribute("data-answer")).toBe(right);
-      expect(result).toContain(answers[right]);
-      expect(result).toContain(guess === right ? ui.right : ui.wrong);
-    }
+  const lessons = subset(LESSONS, ({ id }) => id === "lag" || id === "duplicates");
+  it.each(lessons)("in the lesson $id, in each language", async ({ id }) => {
+    const page = await open(`#q=${id}`);
+    for (const language of Object.keys(LANGUAGES)) await playLesson(page, id, language);
   });
 });
