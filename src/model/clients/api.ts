@@ -28,8 +28,6 @@ export interface ProducerRecord<K, V> {
   /** In milliseconds. Defaults to the client's wall clock. */
   readonly timestamp?: number;
   readonly headers?: readonly (readonly [name: string, value: Bytes])[];
-  /** See `Record.alias`. */
-  readonly alias?: Bytes;
 }
 
 /** Where an acknowledged record was written. */

@@ -125,7 +125,10 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     this.#transactions = this.#sender.transactions;
   }
 
-  send(record: ProducerRecord<K, V>, onBuffered?: OnBuffered): Completion<RecordMetadata> {
+  send(
+    record: ProducerRecord<K, V> & Pick<Record, "alias">,
+    onBuffered?: OnBuffered,
+  ): Completion<RecordMetadata> {
     const { topic } = record;
     const completion = new Completion<RecordMetadata>();
     const { key, value } = record;
