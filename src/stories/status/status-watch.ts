@@ -1,6 +1,6 @@
 /**
- * Says what a driven cluster is doing at the current time. It keeps the same evidence as a trial, and reads it
- * with the code that explains a trial's outages and counts its losses.
+ * Says what a driven cluster is doing at the current time. It keeps the same evidence as a trial, and reads
+ * it with the code that explains a trial's outages and counts its losses.
  */
 import { ModelMember } from "../../cluster/driver/model-clients.ts";
 import type { ModelDriver } from "../../cluster/driver/model-driver.ts";

@@ -241,7 +241,7 @@ export class Session {
     return this.#report(this.#change(() => start, false));
   }
 
-  /** Acting in the past forks the run and discards later actions. A function gets the cluster as it is then. */
+  /** Acting in the past forks the run. A function gets the cluster as the earlier actions have left it. */
   act(...commands: readonly (string | ((frame: Frame) => string | null))[]): Promise<void> {
     const fork = (): Change | null => {
       const { frame, place, progress } = this;
