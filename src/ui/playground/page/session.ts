@@ -106,7 +106,9 @@ export class Session {
   }
 
   /** Changes a part of the state that needs no run. */
-  show(change: Pick<Change, "guesses" | "speed" | "key" | "details" | "language">): void {
+  show(
+    change: Pick<Change, "guesses" | "wanted" | "speed" | "key" | "details" | "language">,
+  ): void {
     this.place = { ...this.place, ...change };
     this.#save();
     this.#changed();

@@ -2,7 +2,7 @@
  * The settings in force. The learner can start a cluster with others, change them now, or replay with them
  * side by side. The panel also adds brokers, partitions and consumers.
  */
-import { useRef, useState } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import type { Frame } from "../engine/tape.ts";
 import { firstDifference } from "../state/difference.ts";
 import {
@@ -28,7 +28,7 @@ const MOST_PARTITIONS = 4;
 const MOST_MEMBERS = 5;
 
 /** Returns the command that changes a setting at runtime, or null if it requires a restart. */
-function changeNow(key: Choice, value: string | undefined): string | null {
+function changeNow(key: Choice, value: string | number | undefined): string | null {
   if (key === "acks") return `alter ${PRODUCER} acks=${value}`;
   if (key === "min") return `alter ${TOPIC} min.insync.replicas=${value} within=0s`;
   return null;
@@ -68,9 +68,15 @@ function Choices({ frame: { settings: inForce, partitions } }: { readonly frame:
   const { session, texts, say } = useShared();
   const { ui } = texts;
   const { lesson, place } = session;
-  const [wanted, setWanted] = useState<{ readonly [Key in Choice]?: string }>({});
-  const changed = SETTING_NAMES.filter((key) => (wanted[key] ?? inForce[key]) !== inForce[key]);
-  const versus = chosen((key) => (changed.includes(key) ? (wanted[key] ?? null) : null));
+  const { wanted } = place;
+  const changed = SETTING_NAMES.filter(
+    (key) => String(wanted[key] ?? inForce[key]) !== inForce[key],
+  );
+  const versus = chosen((key) => (changed.includes(key) ? String(wanted[key]) : null));
+  const select = (name: Choice, value: string): void => {
+    const own = value === inForce[name] ? null : value;
+    session.show({ wanted: chosen((key) => (key === name ? own : String(versus[key]))) });
+  };
   const shown = { ...place.settings, ...chosen((key) => inForce[key]), ...versus };
   const problem = changed.length === 0 ? null : settingsProblem(shown, lesson?.stage, versus);
   const now = changed.map((key) => changeNow(key, wanted[key]));
@@ -81,7 +87,7 @@ function Choices({ frame: { settings: inForce, partitions } }: { readonly frame:
       disabled={!isOn || problem !== null}
       onClick={() =>
         void apply().then(() => {
-          setWanted({});
+          session.show({ wanted: {} });
           showBoard();
         })
       }
@@ -100,10 +106,8 @@ function Choices({ frame: { settings: inForce, partitions } }: { readonly frame:
             <select
               aria-label={texts.settings[key]}
               name={key}
-              value={wanted[key] ?? inForce[key]}
-              onChange={({ currentTarget: { value } }) =>
-                setWanted({ ...wanted, [key]: value === inForce[key] ? undefined : value })
-              }
+              value={String(wanted[key] ?? inForce[key])}
+              onChange={({ currentTarget }) => select(key, currentTarget.value)}
             >
               {[...new Set([...CHOICES[key].map(String), inForce[key]])].map((value) => (
                 <option key={value} value={value}>

@@ -12,6 +12,7 @@ describe("a link", () => {
       story: null,
       settings: { ...USUAL, seed: "a+b", mode: "zookeeper", brokers: 5 },
       versus: { acks: "0", partitions: 2 },
+      wanted: { min: 3 },
       actions: records.map((record, i) => [i * 100_001, `send p1 orders ${record}`]),
       guesses: { 1: "lost" },
       ...{ t: 1_234_567, end: 2_000_000, speed: 0.5, key: "bob", details: true, embed: true },

@@ -17,6 +17,8 @@ export interface LinkState {
   readonly settings: Settings;
   /** The settings in which the second cluster of a comparison differs, or null. */
   readonly versus: Partial<Settings> | null;
+  /** The settings that have been selected, but not applied. */
+  readonly wanted: Partial<Settings>;
   readonly actions: readonly Action[];
   /** The ID of the answer that was given, by the index of its step. */
   readonly guesses: { readonly [step: number]: string };
@@ -39,6 +41,7 @@ export interface LinkState {
 /** The lesson ID for free play. */
 const FREE = "free";
 const VERSUS = "vs.";
+const WANTED = "want.";
 
 export function settingsOf(lesson: string | null): Settings {
   return { ...USUAL, ...lessonNamed(lesson)?.settings };
@@ -56,6 +59,7 @@ export function linkOf(state: LinkState): string {
   for (const name of Object.keys(usual) as (keyof Settings)[])
     add(name, settings[name] !== usual[name] && settings[name]);
   for (const [name, value] of Object.entries(state.versus ?? {})) add(VERSUS + name, value);
+  for (const [name, value] of Object.entries(state.wanted)) add(WANTED + name, value);
   for (const action of state.actions) add("a", actionText(action));
   for (const [step, answer] of Object.entries(state.guesses)) add("guess", `${step}.${answer}`);
   add("t", t !== null && t / SECOND);
@@ -88,6 +92,7 @@ export function readLink(hash: string): LinkState {
     // Links of 1.3.0 leave out a replication factor that only the number of brokers limits.
     settings: { ...settings, replicas: Math.min(settings.replicas, settings.brokers) },
     versus: story === null && Object.keys(versus).length > 0 ? versus : null,
+    wanted: readSettings(query, WANTED),
     actions: readActions([...formerActions(text), ...query.getAll("a")].join("\n")),
     guesses: Object.fromEntries(guesses),
     t: readTime(query, "t"),
