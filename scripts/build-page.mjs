@@ -133,7 +133,8 @@ async function openingOf(script) {
   new Function("globalThis", script)(worker);
   const question = { id: 0, lane: 0, scene, actions: [], until: 0, next: false, known: 0 };
   worker.onmessage({ data: question });
-  if (answer?.reel == null) throw new Error(`the playground failed to start: ${answer?.failure?.message}`);
+  if (answer?.reel == null)
+    throw new Error(`the playground failed to start: ${answer?.failure?.message}`);
   // Escape `<`, so that the data cannot close its script element.
   return JSON.stringify({ scene: scene.join("\n"), answer }).replaceAll("<", "\\u003c");
 }

@@ -116,8 +116,14 @@ describe.runIf(present)("the playground", () => {
     await page.keyboard.press("Enter");
     await skip(page);
     expect(await textOf(page, ".result")).toMatch(/^✓ Correct\./);
+    // A key that is pressed while a link opens is not lost.
+    await page.evaluate(() => {
+      const send = () =>
+        document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "s", bubbles: true }));
+      addEventListener("popstate", send, { once: true });
+    });
     await visit(page, "#q=free");
-    await page.keyboard.press("s");
+    await page.waitForSelector("main.playing");
     await skip(page);
     expect(await textOf(page, ".chips")).toMatch(/d safe, 1\.\d ms/);
     await page.keyboard.press("1");

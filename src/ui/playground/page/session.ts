@@ -160,7 +160,10 @@ export class Session {
   }
 
   /** Opens the link in the address. Of one that fails, it opens the part that can run. */
-  open(place: LinkState, problem: Problem | null): Promise<void> {
+  open(link: LinkState, problem: Problem | null): Promise<void> {
+    // These apply at once, so that what the learner chooses while the engine starts is kept.
+    const { guesses, wanted, speed, key, details, language, ...place } = link;
+    this.place = { ...this.place, guesses, wanted, speed, key, details, language };
     this.#opening++;
     this.#address.cancel();
     this.player.playing = false;
@@ -181,7 +184,6 @@ export class Session {
       this.problem = problem ?? refusal?.problem ?? null;
       this.unplayed = place.actions.slice(this.place.actions.length);
       this.#opening--;
-      this.player.playing = false;
       if (place.t === null && refusal === null && actions.length > 0) this.#playLink();
     });
   }
