@@ -125,7 +125,10 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     this.#transactions = this.#sender.transactions;
   }
 
-  send(record: ProducerRecord<K, V>, onBuffered?: OnBuffered): Completion<RecordMetadata> {
+  send(
+    record: ProducerRecord<K, V> & Pick<Record, "alias">,
+    onBuffered?: OnBuffered,
+  ): Completion<RecordMetadata> {
     const { topic } = record;
     const completion = new Completion<RecordMetadata>();
     const { key, value } = record;
@@ -135,6 +138,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
       value: value === null ? null : this.#valueSerializer(value, topic),
       headers: record.headers ?? NO_HEADERS,
     };
+    if (record.alias !== undefined) wire.alias = record.alias;
     const partition = record.partition ?? -1;
     if (partition < -1) throw new RangeError(`partition ${partition}`);
     if (!this.#closed) this.#transactions?.checkSend();

@@ -2,14 +2,22 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { distinctBy } from "../../../util/group-by.ts";
+import { subset } from "../../../util/testing/samples.ts";
 import { Live } from "../engine/live.ts";
 import { actsFor, actsOf, readStory } from "../state/story.ts";
-import { why } from "../state/why.ts";
 import { LANGUAGES } from "../texts/languages.ts";
+import { statusWords } from "../texts/wording.ts";
 import { SEEN_IN } from "./glossary.ts";
 import { LESSONS, lessonNamed } from "./lessons.ts";
 import { playLesson } from "./play-lesson.ts";
 import { STORIES } from "./stories.ts";
+
+function storyNamed(id: string) {
+  const folder = join(import.meta.dirname, "../../../../scenarios/stories");
+  const file = readdirSync(folder).find((name) => name.replace(/^\d+-|\.txt$/g, "") === id);
+  return readStory(id, readFileSync(join(folder, file ?? id), "utf8"));
+}
 
 describe("lessons", () => {
   it.each(LESSONS)("$id", (lesson) => {
@@ -22,15 +30,10 @@ describe("lessons", () => {
     expect(printed.flatMap(({ lines }) => lines).join()).toMatch(
       /^(requested|(init|begin|commit|abort): done|,)*$/,
     );
-  });
-
-  it("end by naming the acknowledged records that were lost, and only those", () => {
-    const endings = LESSONS.flatMap((lesson) => {
-      const { course } = playLesson(lesson).at(-1);
-      const { name, value } = why(course, course.now, 2);
-      return name === "lost" ? [`${lesson.id}: ${value}`] : [];
-    });
-    expect(endings).toEqual(["unclean-election: d", "acks-1: d"]);
+    const { records } = seen.at(-1).frame;
+    const harmed = records.filter(({ state, isDuplicated }) => state === "lost" || isDuplicated);
+    const harmsD = ["unclean-election", "acks-1", "duplicates"].includes(lesson.id);
+    expect(harmed.map(({ word }) => word)).toEqual(harmsD ? ["d"] : []);
   });
 
   it("cover every glossary term", () => {
@@ -41,21 +44,17 @@ describe("lessons", () => {
   });
 
   it("ask their question before the decisive block of each story", () => {
-    const folder = join(import.meta.dirname, "../../../../scenarios/stories");
-    const files = readdirSync(folder);
     for (const { id, block, right } of STORIES) {
-      const file = files.find((name) => name.replace(/^\d+-|\.txt$/g, "") === id);
-      const { blocks } = readStory(id, readFileSync(join(folder, file ?? id), "utf8"));
+      const { blocks } = storyNamed(id);
       expect(blocks.length, id).toBeGreaterThan(block);
       for (const { stories } of Object.values(LANGUAGES)) {
-        expect(stories[id]?.answers.length, id).toBeGreaterThan(right);
+        expect(stories[id]?.answers, id).toHaveProperty([right]);
       }
     }
   });
 
   it("play a two-cluster story and reach the states that it prints", () => {
-    const file = join(import.meta.dirname, "../../../../scenarios/stories/02-kip-101-loss.txt");
-    const { blocks, clusters } = readStory("kip-101-loss", readFileSync(file, "utf8"));
+    const { blocks, clusters } = storyNamed("kip-101-loss");
     const logs = clusters.map(({ name, scene }) => {
       const live = new Live(scene);
       live.play(actsFor(name, blocks.flatMap(actsOf)), 0);
@@ -68,18 +67,44 @@ describe("lessons", () => {
     ]);
   });
 
-  it.each(Object.entries(LANGUAGES))(
-    "have texts in %s with the same number of answers",
-    (_, texts) => {
-      for (const { id, steps } of LESSONS) {
-        const words = texts.lessons[id];
-        expect(words?.steps.length, id).toBe(steps.length);
-        steps.forEach(({ right }, i) => {
-          const answers = words?.steps[i]?.answers ?? [];
-          if (right === undefined) expect(answers, id).toEqual([]);
-          else expect(answers.length, id).toBeGreaterThan(right);
-        });
+  it.each(subset(STORIES, ({ id }) => id === "session-moved"))(
+    "word every status of the story $id",
+    ({ id }) => {
+      const { blocks, clusters } = storyNamed(id);
+      for (const { name, scene } of clusters) {
+        const live = new Live(scene);
+        live.play(actsFor(name, blocks.flatMap(actsOf)), 0);
+        const frames = distinctBy(live.reel().frames, ({ status }) => JSON.stringify(status));
+        for (const frame of frames)
+          for (const texts of Object.values(LANGUAGES))
+            expect(statusWords(texts, frame).join()).not.toMatch(
+              /broker \?|\{|undefined|broker -1/i,
+            );
       }
     },
   );
+
+  it("link only to stories that the page has", () => {
+    const ids = STORIES.map(({ id }) => id);
+    expect(LESSONS.filter(({ story }) => story !== undefined && !ids.includes(story))).toEqual([]);
+  });
+
+  it.each(Object.entries(LANGUAGES))("have the same answers and messages in %s", (_, texts) => {
+    const paths = (value: unknown): string[] =>
+      typeof value === "object"
+        ? Object.entries(value).flatMap(([key, part]) =>
+            paths(part).map((rest) => `${key}.${rest}`),
+          )
+        : [""];
+    expect(paths(texts).sort()).toEqual(paths(LANGUAGES["en"]).sort());
+    for (const { id, steps } of LESSONS) {
+      const words = texts.lessons[id];
+      expect(words?.steps.length, id).toBe(steps.length);
+      steps.forEach(({ right }, i) => {
+        const answers = words?.steps[i]?.answers;
+        if (right === undefined) expect(answers, id).toBeUndefined();
+        else expect(answers, id).toHaveProperty([right]);
+      });
+    }
+  });
 });
