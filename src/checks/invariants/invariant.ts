@@ -20,6 +20,11 @@ import type { PartitionShadow } from "./shadow/partition-shadow.ts";
 export interface Invariants {
   /** By name. Each variant lists the invariants that catch it. */
   readonly guarantees: { readonly [name: string]: Guarantee };
+  /**
+   * True if these only check the model's own fetches and batches, one partition at a time, and no cause
+   * explains their findings. A large trial then shows them only a sample of the partitions.
+   */
+  readonly maySample?: true;
   /** Attaches the invariants to a trial. Each gets its `Check` from `context.check(name)`. */
   watch(context: CheckContext): void;
 }

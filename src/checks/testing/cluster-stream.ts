@@ -17,6 +17,7 @@ import { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import { Waivers } from "../waivers/waivers.ts";
 
 export interface StreamOptions {
+  readonly samplesPartitions?: boolean;
   readonly topic?: Partial<TopicFacts>;
   readonly producers?: readonly ProducerFacts[];
   readonly uncleanLeaderElection?: boolean;
@@ -84,6 +85,7 @@ export class ClusterStream {
       },
       uncleanLeaderElection: options.uncleanLeaderElection ?? false,
       producerIdExpirationMs: options.producerIdExpirationMs ?? Infinity,
+      samplesPartitions: options.samplesPartitions ?? false,
       brokers: 3,
       zookeeperServers: [1, 2, 3],
       zooKeeperRelease: options.zooKeeperRelease,

@@ -32,6 +32,20 @@ const EVENTS_OF_A_BROKER_PER_SECOND = 20;
 /** How long a load goes on after healing, at most. */
 export const LATE_LOAD_LIMIT: Micros = 300 * SECOND;
 
+/** From this many records on, they decide what a trial costs. */
+const MANY_RECORDS = 20_000;
+/** With fewer partitions, a sample would miss whole brokers. */
+const MANY_PARTITIONS = 100;
+
+export function isLarge(scenario: Scenario): boolean {
+  return sizeOf(scenario).records >= MANY_RECORDS;
+}
+
+/** True if the rules that only check the model may watch a sample of the partitions. */
+export function allowsSample(scenario: Scenario): boolean {
+  return isLarge(scenario) && sizeOf(scenario).partitions >= MANY_PARTITIONS;
+}
+
 export interface TrialSize {
   /** It needs at least this much memory. */
   readonly bytes: number;

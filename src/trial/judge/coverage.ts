@@ -3,6 +3,7 @@ import { type CheckName, KAFKA_STAYS_UP } from "../../checks/catalogue.ts";
 import { NOT_EXERCISED } from "../../checks/catalogue-entry.ts";
 import { ANOMALY_NAMES } from "../../checks/checkers/index.ts";
 import { INVARIANTS, type InvariantSet } from "../../checks/invariants/index.ts";
+import { NOT_IN_SAMPLE, UNSAMPLED } from "../../checks/invariants/partition-sample.ts";
 import type { Exposure } from "../../checks/waivers/exposure.ts";
 
 /** A check that a trial did not evaluate, with the reason. */
@@ -130,7 +131,8 @@ export class CoverageRecorder {
     for (const check of Object.keys(INVARIANTS)) {
       this.record(check, (counts.get(check) ?? 0) > 0 ? null : reason);
     }
-    for (const { name, suspended } of invariants?.stats ?? []) {
+    for (const { name, evaluated, suspended } of invariants?.stats ?? []) {
+      if (evaluated === 0 && suspended.has(UNSAMPLED)) this.record(name, NOT_IN_SAMPLE);
       for (const part of suspended) this.suspended(name, part);
     }
     if (isRealKafka) this.record(KAFKA_STAYS_UP.name, invariants === null ? reason : null);

@@ -18,6 +18,7 @@ export const FIRST_SEQUENCES = {
       clauses: [],
     },
   },
+  maySample: true,
   watch: watchFirstSequences,
 } satisfies Invariants;
 

@@ -126,6 +126,7 @@ export const HIGH_WATERMARK_CHECKPOINTS = {
       clauses: [],
     },
   },
+  maySample: true,
   watch: watchHighWatermarkCheckpoints,
 } satisfies Invariants;
 

@@ -30,6 +30,7 @@ export const FOLLOWER_STEPS = {
       "truncation uses leader epochs (since 0.11)",
     ),
   },
+  maySample: true,
   watch: watchFollowers,
 } satisfies Invariants;
 

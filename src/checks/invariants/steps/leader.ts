@@ -33,6 +33,7 @@ export const LEADER_STEPS = {
       "[REP-53], [REP-56], [ISR-6], KAFKA-7128",
     ),
   },
+  maySample: true,
   watch: watchLeaders,
 } satisfies Invariants;
 

@@ -23,6 +23,7 @@ export const SERVED_OFFSETS = {
       modelOnly: "for Fetch and OffsetForLeaderEpoch",
     },
   },
+  maySample: true,
   watch: watchServedOffsets,
 } satisfies Invariants;
 

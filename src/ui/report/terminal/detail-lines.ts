@@ -45,7 +45,9 @@ export function detailLines(result: TrialResult, details: Details, colors: Paint
       field("Evaluated", coverage.evaluated.join(", ") || "none"),
       ...items(
         "In part",
-        coverage.partial.map(({ check, except }) => `${check}, except ${except}`),
+        groupsOf(coverage.partial, ({ except }) => except).map(
+          (alike) => `${alike.map(({ check }) => check).join(", ")}, except ${alike[0].except}`,
+        ),
       ),
       ...items("Skipped", formatSkipped(coverage)),
     ]),
