@@ -15,7 +15,17 @@ if (bundle === null) {
   process.exitCode = 70;
 } else {
   printSourcesInStacks();
-  process.exitCode = await bundle.parts.command().main();
+  let hasStartedOver = false;
+  process.exitCode = await bundle.parts.command().main(() => {
+    hasStartedOver = true;
+    return new URL(import.meta.url);
+  });
+  // A command that started over has run this script again, in a thread.
+  if (!hasStartedOver) finish(bundle);
+}
+
+/** @type {(bundle: { saveCodeCache: () => void }) => void} */
+function finish(bundle) {
   // Help and usage errors run so little code that their cache would leave later starts slow.
   const isHelp = process.argv.includes("--help") || process.argv.includes("-h");
   if (!isHelp && process.exitCode !== USAGE_ERROR) bundle.saveCodeCache();

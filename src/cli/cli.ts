@@ -23,7 +23,7 @@ import { registrarOf, TrialCommand } from "./program.ts";
 import { reportError } from "./report-error.ts";
 import { registerRunning } from "./run/run-commands.ts";
 import { addCodeFlags, gateOf, offerToRunCode, printWithheld } from "./stored-code.ts";
-import type { Terminal } from "./terminal.ts";
+import { StartOver, type Terminal } from "./terminal.ts";
 import { registerJudging } from "./validate/validate-commands.ts";
 
 /** `argv` excludes the Node executable and the script. Never throws. */
@@ -55,6 +55,7 @@ async function runCommand(argv: readonly string[], given: Io): Promise<ExitCode>
   try {
     await program.parseAsync(withPlainPaths(argv, program, io.cwd), { from: "user" });
   } catch (error) {
+    if (error instanceof StartOver) return error.run();
     if (!(error instanceof CodeWithheld)) throw error;
     const json = argv.includes("--json");
     const result = printWithheld(error, outputOf({ json }, io));

@@ -1,5 +1,6 @@
 /** The command's interface to its environment. Tests replace it with a fake one. */
 import { leaving } from "../ui/report/terminal/safe-output.ts";
+import type { ExitCode } from "./exit-code.ts";
 
 export interface Terminal {
   /** Writes results to stdout. */
@@ -23,6 +24,18 @@ export interface Terminal {
   readonly onInterrupt: (listener: () => void) => () => void;
   /** Monotonic milliseconds. */
   readonly now: () => number;
+  /** Called when a large trial of the model has been prepared. It may throw `StartOver`. */
+  readonly beforeLargeTrial?: () => void;
+}
+
+/** Abandons a command that has done nothing yet. `run` runs it again elsewhere. */
+export class StartOver extends Error {
+  readonly run: () => Promise<ExitCode>;
+
+  constructor(run: () => Promise<ExitCode>) {
+    super("the command starts over");
+    this.run = run;
+  }
 }
 
 export function processTerminal(): Terminal {

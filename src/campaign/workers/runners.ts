@@ -8,6 +8,7 @@ import { packageRoot } from "../library.ts";
 import { respond, type Work, type WorkerResponse } from "./respond.ts";
 import type { Cut } from "./shrink-job.ts";
 import type { Batch, BatchRunner, TrialSummary } from "./task.ts";
+import { YOUNG_GENERATION_MB } from "./young-generation.ts";
 
 /** Batches queued per worker, so that no worker waits for its next batch. */
 const PIPELINE = 2;
@@ -31,12 +32,6 @@ function cpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }
-
-/**
- * Three semi-spaces of 64 MB. With V8's default of 16 MB, collections run while much of a trial's
- * data is still reachable, which costs 15% more CPU time.
- */
-const YOUNG_GENERATION_MB = 192;
 
 /** Creates a runner with `workers` threads. With 0, batches run in the current thread. */
 export async function createRunner(

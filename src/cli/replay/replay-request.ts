@@ -22,6 +22,7 @@ import { UsageError } from "../../util/usage-error.ts";
 import { readFailOn } from "../campaign/ci-output.ts";
 import type { Io } from "../io.ts";
 import { readVariant } from "../options.ts";
+import { announceIfLarge } from "../request/large-trial.ts";
 import { readSettingsOptions } from "../request/settings-option.ts";
 import { gateOf } from "../stored-code.ts";
 import { onRelease, onZooKeeper } from "./other-release.ts";
@@ -64,6 +65,7 @@ export function readReplayRequest(path: string, flags: ReplayChanges, io: Io): R
     (field) => replacedBy[field] !== undefined,
   );
   const stored = readFailureFile(path, io.cwd, gateOf(io), { ignores, acceptsFewerChecks: true });
+  if (stored.real === undefined) announceIfLarge(stored.scenario, io);
   return replayRequestOf(stored, path, flags, io);
 }
 

@@ -35,6 +35,7 @@ import type { Io } from "../io.ts";
 import { readSeed } from "../options.ts";
 import { gateOf, guardScenario } from "../stored-code.ts";
 import { type Backend, backendFor } from "./backend.ts";
+import { announceIfLarge } from "./large-trial.ts";
 import { clusterOptionsOf, forRealCode, realOverrides } from "./real-option.ts";
 import {
   forScenarios,
@@ -61,6 +62,7 @@ export function readFailureArgument(
   if (!argument.endsWith(".json")) return null;
   rejectScenarioFlags(options);
   const file = readFailureFile(argument, io.cwd, gateOf(io), use);
+  if (file.real === undefined) announceIfLarge(file.scenario, io);
   if (file.isOfEarlierModel)
     io.err(`note: ${argument}: ${OF_EARLIER_MODEL}, so its trial may go differently now\n`);
   printUntested(file.untested?.map(({ reason }) => reason) ?? file.warnings ?? [], io);
@@ -111,6 +113,7 @@ export async function trialOfRequest(
   const trial = trialFor(seed);
   rejectIgnoredInput([trial.scenario]);
   const isReal = request.overrides.some(isFitReal);
+  if (request.kafka === null) announceIfLarge(trial.scenario.scenario, io);
   printWarnings(sizeWarnings(trial.scenario.scenario, undefined, isReal), io);
   const { backend, kafka } = await backendFor(request.kafka, io, logs);
   const overrides = [...request.given, ...realOverrides(kafka)];
