@@ -1,4 +1,5 @@
 /** Adds a producer's padding to its records. */
+import { encodeUtf8 } from "../model/clients/serializers.ts";
 import { type Bytes, IMPLIED_PADDING, PADDING_HEADER } from "../protocol/records.ts";
 
 /**
@@ -12,14 +13,21 @@ export type Header = readonly [name: string, value: Bytes];
 export class Padding {
   /** What follows each value. */
   readonly suffix: string;
-  /** The last header of each record, or null if it has none. */
-  readonly header: Header | null;
+  /** The headers of a record that has none of its own. All such records share the list. */
+  readonly #headers: readonly Header[];
 
   constructor(bytes: number, place: PaddingPlace) {
     const text = "x".repeat(bytes);
     this.suffix = place === "value" ? text : "";
-    this.header =
-      place === "value" ? null : [place === "header" ? PADDING_HEADER : IMPLIED_PADDING, text];
+    this.#headers =
+      place === "value" ? [] : [[place === "header" ? PADDING_HEADER : IMPLIED_PADDING, text]];
+  }
+
+  /** Returns a record's own headers, followed by the padding's. */
+  after(own: { readonly [name: string]: string } | undefined): readonly Header[] {
+    if (own === undefined) return this.#headers;
+    const encoded = Object.entries(own).map(([name, text]): Header => [name, encodeUtf8(text)]);
+    return [...encoded, ...this.#headers];
   }
 }
 

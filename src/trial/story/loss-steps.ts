@@ -81,8 +81,9 @@ function until(from: Micros, to: Micros): string {
 /** When the broker first responded. It may have stopped by the time that the producer got a response. */
 function respondedAt({ responses }: AcceptedWrites, write: LostWrite): Micros {
   const { offset = 0, sentAt, acknowledgedAt } = write;
-  const response = responses.find(({ at, lastOffset }) => at >= sentAt && lastOffset >= offset);
-  return Math.min(response?.at ?? acknowledgedAt, acknowledgedAt);
+  const { times, lastOffsets } = responses;
+  const first = times.find((at, i) => at >= sentAt && (lastOffsets[i] as number) >= offset);
+  return Math.min(first ?? acknowledgedAt, acknowledgedAt);
 }
 
 function acknowledged(

@@ -162,8 +162,11 @@ function judge(
   check.evaluated++;
   const { partition, lastOffset, lastValue } = order;
   const log = partition.newestLeader?.log;
-  const areThere = log?.valueAt(lastOffset) === lastValue && log.valueAt(offset) === value;
-  if (offset > lastOffset || !areThere) {
+  if (
+    offset > lastOffset ||
+    log?.valueAt(lastOffset) !== lastValue ||
+    log.valueAt(offset) !== value
+  ) {
     order.lastOffset = offset;
     order.lastValue = value;
     return;

@@ -19,7 +19,10 @@ const RECORD: Record = { timestamp: 0, key: null, value: null, headers: [] };
 /** A queue of `waiting` batches whose last batch may have room. */
 function queue(open: boolean, waiting = 1): PartitionQueue {
   const batch = { closed: !open, hasRoom: () => open };
-  return { waiting: Array(waiting).fill(batch) } as unknown as PartitionQueue;
+  return {
+    waiting: Array(waiting).fill(batch),
+    isActive: waiting > 0,
+  } as unknown as PartitionQueue;
 }
 
 describe("[PRD-22] sticky", () => {

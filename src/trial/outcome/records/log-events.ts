@@ -11,7 +11,8 @@ export interface AcceptedWrites {
   readonly from: Micros;
   readonly firstOffset: number;
   lastOffset: number;
-  readonly responses: { readonly at: Micros; readonly lastOffset: number }[];
+  /** The time and the last offset of each response. An object for each would take three times the memory. */
+  readonly responses: { readonly times: Micros[]; readonly lastOffsets: number[] };
 }
 
 export interface LogEvent {
@@ -45,11 +46,14 @@ export class LogEvents {
         );
         if (!wasReplaced) last.epoch = epoch;
       }
-      const sent = { at, lastOffset };
       if (last?.epoch === epoch) {
         last.lastOffset = Math.max(last.lastOffset, lastOffset);
-        last.responses.push(sent);
-      } else runs.push({ broker, epoch, from: at, firstOffset, lastOffset, responses: [sent] });
+        last.responses.times.push(at);
+        last.responses.lastOffsets.push(lastOffset);
+      } else {
+        const responses = { times: [at], lastOffsets: [lastOffset] };
+        runs.push({ broker, epoch, from: at, firstOffset, lastOffset, responses });
+      }
     });
     const add = (of: { topic: string; partition: number }, event: LogEvent): void =>
       void listOf(this.#events, `${of.topic}-${of.partition}`).push(event);
