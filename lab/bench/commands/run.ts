@@ -1,19 +1,21 @@
 /**
  * Times each command in this checkout and in another. Build both first.
  *
- * `npm run bench -- commands OTHER_FOLDER [COMMAND...] [--inputs tuned|untuned] [--size small|medium]`
+ * `npm run bench -- commands OTHER_FOLDER [COMMAND...] [--inputs tuned|untuned] [--size small|medium] [--verbose]`
  *
  * For each size, a set of inputs has a scenario that loses records, a broker's settings for the audit, and the
  * options of a property. Nothing was optimized for the set `untuned`, whose author had not read the code.
  *
  * Each command gets a new process and a new folder on each side, and its time is the CPU time of all its
- * threads and subprocesses. An unmeasured run first fills each side's code cache. The last column has the
- * first word of both answers, because a faster answer counts only if it is the same.
+ * threads and subprocesses. Both sides run at the same time, so that they meet the same load on the machine.
+ * An unmeasured run first fills each side's code cache. The last column has the first word of both answers,
+ * because a faster answer counts only if it is as good. `--verbose` prints them whole.
  */
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { text } from "node:stream/consumers";
 import { parseArgs } from "node:util";
 
 const RUN = "run SIZE.yaml --seed 1";
@@ -47,12 +49,16 @@ test("no write is lost", () => {
 
 interface Timed {
   readonly seconds: number;
-  readonly answer: string;
+  readonly output: string;
 }
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { inputs: { type: "string", default: "untuned" }, size: { type: "string" } },
+  options: {
+    inputs: { type: "string", default: "untuned" },
+    size: { type: "string" },
+    verbose: { type: "boolean" },
+  },
 });
 const [other, ...chosen] = positionals;
 if (other === undefined || chosen.some((name) => !NAMES.includes(name)))
@@ -62,30 +68,37 @@ const scratch = mkdtempSync(join(tmpdir(), "commands-"));
 process.on("exit", () => rmSync(scratch, { recursive: true }));
 
 /** The last line of the shell's `times` has the user and system time of its children. */
-function timed(cwd: string, args: readonly string[]): Timed {
-  const { stdout } = spawnSync("sh", ["-c", '"$@"; times', "sh", process.execPath, ...args], {
+async function timed(cwd: string, args: readonly string[]): Promise<Timed> {
+  const child = spawn("sh", ["-c", '"$@"; times', "sh", process.execPath, ...args], {
     cwd,
     env: { ...process.env, XDG_CACHE_HOME: scratch, NO_COLOR: "1" },
-    encoding: "utf8",
+    stdio: ["ignore", "pipe", values.verbose ? "inherit" : "ignore"],
   });
-  const times = (stdout.trimEnd().split("\n").at(-1) as string).matchAll(/(\d+)m([\d.]+)s/g);
+  const lines = (await text(child.stdout)).trimEnd().split("\n");
+  const times = (lines.at(-1) as string).matchAll(/(\d+)m([\d.]+)s/g);
   return {
     seconds: [...times].reduce(
       (sum, [, minutes, rest]) => sum + 60 * Number(minutes) + Number(rest),
       0,
     ),
-    answer: /^[A-Z]{4,}\b/m.exec(stdout)?.[0] ?? "none",
+    output: lines.slice(0, -2).join("\n"),
   };
 }
 
-function measure(checkout: string, name: string, size: string): Timed {
+function answerOf({ output }: Timed): string {
+  return /^[A-Z]{3,}\b/m.exec(output)?.[0] ?? "none";
+}
+
+async function measure(checkout: string, name: string, size: string): Promise<Timed> {
   const cwd = mkdtempSync(join(scratch, `${name}-`));
   cpSync(join("lab/bench/commands", values.inputs), cwd, { recursive: true });
-  const trial = (line: string): Timed =>
+  const trial = (line: string): Promise<Timed> =>
     timed(cwd, [resolve(checkout, "bin/trial.js"), ...line.replaceAll("SIZE", size).split(" ")]);
   const line = COMMANDS[name];
   if (line !== undefined) {
-    trial(line.includes("failure.json") ? `${RUN} --out failure.json` : "run healthy --seed 1");
+    await trial(
+      line.includes("failure.json") ? `${RUN} --out failure.json` : "run healthy --seed 1",
+    );
     return trial(line);
   }
   mkdirSync(join(cwd, "node_modules"));
@@ -101,11 +114,15 @@ function measure(checkout: string, name: string, size: string): Timed {
 console.log("command   input    theirs      ours  ratio  answers");
 for (const name of chosen.length > 0 ? chosen : NAMES) {
   for (const size of values.size === undefined ? ["small", "medium"] : [values.size]) {
-    const [theirs, ours] = [measure(other, name, size), measure(".", name, size)];
+    const [theirs, ours] = await Promise.all([
+      measure(other, name, size),
+      measure(".", name, size),
+    ]);
+    if (values.verbose) console.log(`${theirs.output}\n\n${ours.output}\n`);
     const times = [theirs, ours].map(({ seconds }) => `${seconds.toFixed(1).padStart(7)} s`);
     const ratio = (ours.seconds / theirs.seconds).toFixed(2);
     console.log(
-      `${name.padEnd(9)} ${size.padEnd(6)}${times.join(" ")}   ${ratio}  ${theirs.answer}, ${ours.answer}`,
+      `${name.padEnd(9)} ${size.padEnd(6)}${times.join(" ")}   ${ratio}  ${answerOf(theirs)}, ${answerOf(ours)}`,
     );
   }
 }
