@@ -1,6 +1,6 @@
 /**
- * Gives a large trial a larger young generation. V8 fixes its size when a thread starts, so the command starts
- * over in a worker thread, and the main thread serves as its terminal.
+ * Gives a large trial a larger young generation. V8 fixes its size when a thread starts, so the command
+ * starts over in a worker thread, and the main thread serves as its terminal.
  */
 import { once } from "node:events";
 import { statSync } from "node:fs";
@@ -28,7 +28,7 @@ export interface Command {
   readonly script: () => URL;
 }
 
-/** Returns a terminal whose command starts over before a large trial, unless it has already written or read. */
+/** Its command starts over before a large trial, unless it has printed something or may have read a pipe. */
 export function startingOver(terminal: Terminal, command: Command): Terminal {
   let hasWritten = false;
   const noted =
