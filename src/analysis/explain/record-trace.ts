@@ -10,9 +10,10 @@
 import type { RecordEffect } from "../../checks/stream-account.ts";
 import type { TransferEffect } from "../../checks/transfer-account.ts";
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
+import { readMarker } from "../../model/protocol/transaction-marker.ts";
 import { onEmptyRestart } from "../../observe/wipes.ts";
-import type { RecordBatch } from "../../protocol/records.ts";
-import type { Micros, Observation, ObservationOf, Observers, SimNode } from "../../sim/index.ts";
+import { isRemoved, lastOffset, type RecordBatch } from "../../protocol/records.ts";
+import type { Micros, Observation, ObservationOf, Observers } from "../../sim/index.ts";
 import { accountIn } from "../../trial/judge/judge.ts";
 import { Trial, type TrialOptions } from "../../trial/trial.ts";
 import { listOf } from "../../util/maps.ts";
@@ -31,6 +32,7 @@ export type RecordEventKind =
   | "resent"
   | "appended"
   | "copied"
+  | "existing"
   | "committed"
   | "acknowledged"
   | "failed"
@@ -40,6 +42,8 @@ export type RecordEventKind =
   | "counted"
   | "too-late"
   | "offset-committed"
+  | "transaction-committed"
+  | "transaction-aborted"
   | "truncated"
   | "not-recovered"
   | "deleted"
@@ -61,6 +65,13 @@ export interface RecordVersion {
   readonly value: string | null;
   /** True for a transaction marker. */
   readonly isControl: boolean;
+  /** Set for a batch of the topic's existing data, whose content is not simulated. */
+  readonly isExisting?: true;
+  /**
+   * How the transaction ended that the record is part of, or that the marker ends. `open` means that no log
+   * has a marker after the record. Absent outside transactions.
+   */
+  readonly transaction?: "committed" | "aborted" | "open";
   /** The client that sent it, or null if unknown. */
   readonly producer: string | null;
   /** The leader epoch in which it was written. */
@@ -103,30 +114,35 @@ export function traceRecord(options: TrialOptions, record: RecordName): RecordTr
     onWorld(current) {
       options.onWorld?.(current);
       const { world } = current;
-      found.tracer = new RecordTracer(world.observers, record, (id) => world.node(id));
+      found.tracer = new RecordTracer(world.observers, record, (id) => world.node(id).name);
     },
   });
   trial.run();
-  const leader = trial.roles.leader(record.topic, record.partition);
-  const read = trial.scenario.streams?.from === record.topic;
-  const effect = read ? trial.effects?.streams?.effectOf(record.partition, record.offset) : null;
-  const reported = (found.tracer as RecordTracer).finish(trial.world.now, {
-    leader: leader?.name ?? null,
-    stateOf: (text) => accountIn(trial.world)?.stateOf(record.topic, record.partition, text),
-  });
-  const value = reported.lives.at(-1)?.value ?? null;
-  const transfer = value === null ? null : trial.effects?.transfers?.effectOf(value);
-  return {
-    ...reported,
-    ...(effect == null ? {} : { effect }),
-    ...(transfer == null ? {} : { transfer }),
-  };
+  return (found.tracer as RecordTracer).finish(endingOf(trial, record.topic, record.partition));
 }
 
-/** How the trial ended: the partition's leader, and what became of the record with a given value. */
-interface Ending {
+/** What only the end of a trial shows about the records of one partition. */
+export interface Ending {
+  readonly endedAt: Micros;
   readonly leader: string | null;
+  /** What became of the record with this value, whichever copy decided it. */
   stateOf(value: string): number | undefined;
+  effectOf(offset: number): RecordEffect | null;
+  transferOf(value: string): TransferEffect | null;
+}
+
+/** Call it once the trial has run. */
+export function endingOf(trial: Trial, topic: string, partition: number): Ending {
+  const { world, effects } = trial;
+  const account = accountIn(world);
+  const streams = trial.scenario.streams?.from === topic ? effects?.streams : undefined;
+  return {
+    endedAt: world.now,
+    leader: trial.roles.leader(topic, partition)?.name ?? null,
+    stateOf: (value) => account?.stateOf(topic, partition, value),
+    effectOf: (offset) => streams?.effectOf(partition, offset) ?? null,
+    transferOf: (value) => effects?.transfers?.effectOf(value) ?? null,
+  };
 }
 
 /** A version under construction. */
@@ -138,11 +154,17 @@ interface Draft {
   readonly holders: Set<string>;
   /** Nodes that served it and consumers that polled it, so that each is reported once. */
   readonly shown: Set<string>;
+  /** By broker, the marker that ends the record's transaction in that broker's log. */
+  readonly markers: Map<string, RecordBatch>;
   committed: boolean;
   deleted: boolean;
 }
 
-class RecordTracer {
+/**
+ * Follows one offset through a trial's observations. An HTML report replays them from its recording, so a
+ * field that this class reads must be listed in `ui/report/recording/trails.ts`.
+ */
+export class RecordTracer {
   readonly #record: RecordName;
   readonly #nameOf: (node: number) => string;
   readonly #drafts = new Map<string, Draft>();
@@ -154,11 +176,22 @@ class RecordTracer {
   readonly #acknowledgedOffsets = new Map<RecordEvent, number>();
   #logEnd = 0;
 
-  constructor(observers: Observers, record: RecordName, node: (id: number) => SimNode) {
+  constructor(observers: Observers, record: RecordName, nameOf: (node: number) => string) {
     this.#record = record;
-    this.#nameOf = (id) => node(id).name;
+    this.#nameOf = nameOf;
     const ours = (fact: { readonly topic: string; readonly partition: number }) =>
       fact.topic === record.topic && fact.partition === record.partition;
+    this.#watchLogs(observers, ours);
+    this.#watchClients(observers, ours);
+    watchGroupReaders(observers, record, (event) => {
+      // If there are several versions, use the one that this consumer saw.
+      const seen = [...this.#drafts.values()].filter(({ shown }) => shown.has(event.node));
+      seen.at(-1)?.events.push(event);
+    });
+  }
+
+  #watchLogs(observers: Observers, ours: IsOurs): void {
+    const record = this.#record;
     const on = <K extends KafkaObservation["kind"]>(
       kind: K,
       listen: (fact: ObservationOf<K>, name: string, at: Micros) => void,
@@ -172,12 +205,17 @@ class RecordTracer {
     on("LogAppended", (fact, name, at) => this.#appended(fact, name, at));
     on("LogTruncated", (fact, name, at) => {
       const { offset } = record;
+      this.#cutMarkers(name, fact.to);
       if (fact.to > offset) return;
       const detail = `log truncated from ${fact.from} to ${fact.to} (${fact.reason})`;
       this.#gone(name, { kind: "truncated", at, leaderEpoch: fact.leaderEpoch, detail });
     });
     on("LogLoaded", (fact, name, at) => {
       const { offset } = record;
+      this.#cutMarkers(name, fact.logEndOffset);
+      for (const batch of fact.unseen ?? []) {
+        if (batch.existing !== undefined) this.#hold(batch, "existing", name, at, -1);
+      }
       const hole = (fact.holes ?? []).some(({ from, to }) => from <= offset && offset < to);
       if (fact.logEndOffset > offset && !hole) return;
       const detail = hole ? "a hole in the log" : `the log now ends at ${fact.logEndOffset}`;
@@ -195,13 +233,13 @@ class RecordTracer {
       this.#gone(name, { kind: "deleted", at, leaderEpoch: -1, detail });
     });
     on("LogCleaned", (fact, name, at) => {
-      const gone = fact.removed.some(({ batch, positions }) =>
+      const gone = fact.removed.find(({ batch, positions }) =>
         positions.includes(record.offset - batch.baseOffset),
       );
-      if (!gone) return;
+      if (gone === undefined) return;
       const version = this.#held.get(name);
       if (version !== undefined) version.deleted = true;
-      const detail = "compaction: a later record has the same key";
+      const detail = `compaction: ${whyCleaned(version, gone.aborted === true)}`;
       this.#gone(name, { kind: "deleted", at, leaderEpoch: -1, detail });
     });
     on("ReplicaStopped", (fact, name, at) => {
@@ -225,18 +263,9 @@ class RecordTracer {
       const detail = `high watermark ${highWatermark}`;
       version.events.push({ kind: "exposed", at, node: name, leaderEpoch, detail });
     });
-    this.#watchClients(observers, ours);
-    watchGroupReaders(observers, record, (event) => {
-      // If there are several versions, use the one that this consumer saw.
-      const seen = [...this.#drafts.values()].filter(({ shown }) => shown.has(event.node));
-      seen.at(-1)?.events.push(event);
-    });
   }
 
-  #watchClients(
-    observers: Observers,
-    ours: (fact: { readonly topic: string; readonly partition: number }) => boolean,
-  ): void {
+  #watchClients(observers: Observers, ours: IsOurs): void {
     const said = (value: string | null, event: RecordEvent) => {
       if (value === null) return;
       listOf(this.#values, value).push(event);
@@ -303,10 +332,7 @@ class RecordTracer {
   #appended(fact: ObservationOf<"LogAppended">, name: string, at: Micros): void {
     const { batch, leaderEpoch } = fact;
     const from = batch.baseOffset;
-    const to = from + batch.lastOffsetDelta;
-    if (to >= this.#logEnd) this.#logEnd = to + 1;
     const { offset } = this.#record;
-    const here = from <= offset && offset <= to;
     if (fact.asLeader) {
       for (let i = 0; i < batch.records.length; i++) {
         const value = batch.records[i]?.value ?? null;
@@ -322,20 +348,63 @@ class RecordTracer {
         listOf(this.#values, value).push(event);
       }
     }
-    if (!here) return;
-    const place = offset - from;
-    const id = `${batch.partitionLeaderEpoch} ${from} ${batch.crc}`;
+    if (batch.isControl && from > offset) this.#marked(fact, name, at);
+    this.#hold(batch, fact.asLeader ? "appended" : "copied", name, at, leaderEpoch);
+  }
+
+  /** A producer's first marker after the record ends the record's transaction. */
+  #marked(fact: ObservationOf<"LogAppended">, name: string, at: Micros): void {
+    const { batch, leaderEpoch } = fact;
+    const version = this.#held.get(name);
+    if (version === undefined || version.markers.has(name)) return;
+    const { isTransactional, isControl, producerId } = version.batch;
+    if (!isTransactional || isControl || producerId !== batch.producerId) return;
+    version.markers.set(name, batch);
+    if (!fact.asLeader) return;
+    const kind = `transaction-${endedBy(batch)}` as const;
+    version.events.push({
+      kind,
+      at,
+      node: name,
+      leaderEpoch,
+      detail: `offset ${batch.baseOffset}`,
+    });
+  }
+
+  #cutMarkers(name: string, logEndOffset: number): void {
+    for (const { markers } of this.#drafts.values()) {
+      if ((markers.get(name)?.baseOffset ?? -1) >= logEndOffset) markers.delete(name);
+    }
+  }
+
+  #hold(batch: RecordBatch, kind: RecordEventKind, name: string, at: Micros, leaderEpoch: number) {
+    this.#logEnd = Math.max(this.#logEnd, lastOffset(batch) + 1);
+    const place = this.#record.offset - batch.baseOffset;
+    // A follower may copy a batch from which its leader has already compacted the record.
+    if (place < 0 || place > batch.lastOffsetDelta || isRemoved(batch, place)) return;
+    // Each replica may get existing data in other ranges.
+    const id = batch.existing
+      ? ""
+      : `${batch.partitionLeaderEpoch} ${batch.baseOffset} ${batch.crc}`;
     let version = this.#drafts.get(id);
     if (version === undefined) {
       const events: RecordEvent[] = [];
       const sets = { holders: new Set<string>(), shown: new Set<string>() };
-      version = { id, batch, place, events, ...sets, committed: false, deleted: false };
+      version = {
+        id,
+        batch,
+        place,
+        events,
+        ...sets,
+        markers: new Map(),
+        committed: false,
+        deleted: false,
+      };
       this.#drafts.set(id, version);
     }
     const before = this.#held.get(name);
     // The previous record was not truncated first. Only a buggy replica overwrites its log.
     if (before !== undefined && before !== version) before.holders.delete(name);
-    const kind = fact.asLeader ? "appended" : "copied";
     version.events.push({ kind, at, node: name, leaderEpoch, detail: "" });
     version.holders.add(name);
     this.#held.set(name, version);
@@ -356,10 +425,19 @@ class RecordTracer {
     version.events.push({ kind: "committed", at, node: name, leaderEpoch, detail: "" });
   }
 
-  finish(endedAt: Micros, ending: Ending): RecordTrace {
-    const drafts = [...this.#drafts.values()];
-    const lives = drafts.map((version) => this.#finished(version, ending));
-    return { record: this.#record, lives, logEnd: this.#logEnd, endedAt };
+  finish(ending: Ending): RecordTrace {
+    const lives = [...this.#drafts.values()].map((version) => this.#finished(version, ending));
+    const effect = ending.effectOf(this.#record.offset);
+    const value = lives.at(-1)?.value ?? null;
+    const transfer = value === null ? null : ending.transferOf(value);
+    return {
+      record: this.#record,
+      lives,
+      logEnd: this.#logEnd,
+      endedAt: ending.endedAt,
+      ...(effect !== null && { effect }),
+      ...(transfer !== null && { transfer }),
+    };
   }
 
   #finished(draft: Draft, { leader, stateOf }: Ending): RecordVersion {
@@ -389,11 +467,13 @@ class RecordTracer {
       key: record?.key ?? null,
       value,
       isControl: batch.isControl,
+      ...(batch.existing !== undefined && { isExisting: true }),
+      ...(batch.isTransactional && { transaction: transactionOf(draft, leader) }),
       producer: said.find(({ kind }) => kind === "sent")?.node ?? null,
       leaderEpoch: batch.partitionLeaderEpoch,
       batch: {
-        baseOffset: batch.baseOffset,
-        lastOffset: batch.baseOffset + batch.lastOffsetDelta,
+        baseOffset: batch.existing ? this.#record.offset : batch.baseOffset,
+        lastOffset: batch.existing ? this.#record.offset : lastOffset(batch),
         producerId: batch.producerId,
         producerEpoch: batch.producerEpoch,
         baseSequence: batch.baseSequence,
@@ -407,8 +487,31 @@ class RecordTracer {
   }
 }
 
+type IsOurs = (fact: { readonly topic: string; readonly partition: number }) => boolean;
+
+function endedBy(marker: RecordBatch): "committed" | "aborted" {
+  return readMarker({ ...marker, cleaned: null })?.committed ? "committed" : "aborted";
+}
+
+function transactionOf(
+  { batch, markers }: Draft,
+  leader: string | null,
+): NonNullable<RecordVersion["transaction"]> {
+  const marker = batch.isControl ? batch : (markers.get(leader ?? "") ?? [...markers.values()][0]);
+  return marker === undefined ? "open" : endedBy(marker);
+}
+
+function whyCleaned(version: Draft | undefined, isAborted: boolean): string {
+  if (version?.batch.isControl) return "no record of its transaction is left";
+  if (isAborted) return "its transaction was aborted";
+  return version?.batch.records[version.place]?.value === null
+    ? "the tombstone has expired, or a later record has the same key"
+    : "a later record has the same key";
+}
+
 /** Orders simultaneous events so that causes precede effects. */
 const RANK: { readonly [K in RecordEventKind]: number } = {
+  existing: 0,
   sent: 0,
   resent: 1,
   appended: 2,
@@ -423,6 +526,8 @@ const RANK: { readonly [K in RecordEventKind]: number } = {
   counted: 11,
   "too-late": 12,
   "offset-committed": 13,
+  "transaction-committed": 13,
+  "transaction-aborted": 13,
   truncated: 14,
   "not-recovered": 15,
   deleted: 16,

@@ -1,8 +1,8 @@
 /** Writes the reports of the trials that a campaign's page links to. */
 
-import { dirname, resolve } from "node:path";
+import { basename } from "node:path";
 import { REPORT } from "../../campaign/files/output-kinds.ts";
-import { joinPath, relativePath } from "../../campaign/files/paths.ts";
+import { joinPath } from "../../campaign/files/paths.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import type { CampaignScenario } from "../../campaign/planning/schedule.ts";
 import type { CampaignSummary } from "../../campaign/results/summary.ts";
@@ -13,7 +13,12 @@ import { expectedOfEach } from "../../trial/failure/requirements.ts";
 import type { Question } from "../../trial/gate/question.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
-import { type CampaignTrial, findTrial, worstFirst } from "../../ui/report/files/campaign-trial.ts";
+import {
+  type CampaignTrial,
+  findTrial,
+  unmetKinds,
+  worstFirst,
+} from "../../ui/report/files/campaign-trial.ts";
 import { trialCommands } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
@@ -31,7 +36,10 @@ export interface LinkedCampaign {
   readonly question: Question;
 }
 
-/** Returns the URL of each report, relative to `page`. Real Kafka is too slow to get any. */
+/**
+ * Writes the reports into a folder beside `page`, so that they can be moved with it. Returns the URL of each,
+ * relative to `page`. Real Kafka is too slow to get any.
+ */
 export function writeLinkedReports(
   campaign: LinkedCampaign,
   page: string,
@@ -40,16 +48,16 @@ export function writeLinkedReports(
   const links = new Map<CampaignTrial, string>();
   // Any other path may be a pipe or a device, next to which no folder belongs.
   const folder = page.replace(/\.html?$/, "-trials");
-  for (const trial of campaign.kafka === null ? notableTrials(campaign) : []) {
-    const { file, scenario, seed } = trial;
-    if (file === null && folder === page) continue;
+  const names = new Set<string>();
+  for (const trial of campaign.kafka === null && folder !== page ? notableTrials(campaign) : []) {
     const html = linkedReport(trial, campaign, io);
     if (html === null) continue;
-    const name = `${encodeURIComponent(scenario)}-${folderName(seed, campaign.variant)}.html`;
-    const path = file === null ? joinPath(folder, name) : joinPath(dirname(file), "report.html");
-    if (!io.outputs.tryWrite(path, html, REPORT)) continue;
-    const link = relativePath(dirname(resolve(io.cwd, page)), resolve(io.cwd, path));
-    links.set(trial, link.split("/").map(encodeURIComponent).join("/"));
+    const stem = `${encodeURIComponent(trial.scenario)}-${folderName(trial.seed, campaign.variant)}`;
+    // A stored failure can have the seed of another trial.
+    const name = `${stem}${names.has(stem) ? `.${links.size + 1}` : ""}.html`;
+    names.add(stem);
+    if (io.outputs.tryWrite(joinPath(folder, name), html, REPORT))
+      links.set(trial, [basename(folder), name].map(encodeURIComponent).join("/"));
   }
   return links;
 }
@@ -71,6 +79,7 @@ function notableTrials({ summary, trials }: LinkedCampaign): CampaignTrial[] {
     summary.end?.reason === "interrupted" ? [] : list;
   const all = new Set([
     ...firstFailures,
+    ...unlessInterrupted(unmetKinds(trials)).map((kind) => kind.trials[0]),
     ...unlessInterrupted([...knownBugs, ...losses]).map((example) => findTrial(trials, example)),
     ...otherFailures.flat(),
     ...unlessInterrupted(worst),

@@ -40,6 +40,7 @@ export interface ReadParts {
   /** How long a new group may take for its first rebalance. */
   readonly joining: Micros;
   readonly noWrites: readonly Stall[];
+  /** Unlike the outcome, it also gets the records that wait for a group's first rebalance. */
   readonly onLag?: ((change: LagChange) => void) | undefined;
 }
 
@@ -302,7 +303,9 @@ export class ReadStalls {
   #update(cursor: Cursor, at: Micros): void {
     const lag = cursor.isResponsible ? cursor.waiting.count : 0;
     this.#expire(cursor, at);
-    this.lags.set(cursor, lag, at, lag === 0 ? NO_VOLUME : cursor.waiting.volume);
+    const isReported = this.#parts.onLag !== undefined && cursor.reader.kind === "group";
+    const waiting = isReported ? cursor.waiting.count : lag;
+    this.lags.set(cursor, waiting, at, waiting === 0 ? NO_VOLUME : cursor.waiting.volume);
     if (lag === 0 && (cursor.doomed === null || !cursor.isResponsible)) this.#endStall(cursor, at);
     else if (cursor.since < 0) cursor.since = at;
   }

@@ -11,7 +11,7 @@ import type { Decision } from "../../../trial/gate/decide.ts";
 import { type StatusCounts, worstStatus } from "../../../trial/status.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { type CampaignOutcome, campaignOutcome, decided } from "../campaign-outcome.ts";
-import type { CampaignTrial, ListedTrial } from "./campaign-trial.ts";
+import { type CampaignTrial, type ListedTrial, unmetKinds } from "./campaign-trial.ts";
 
 export interface CampaignReport {
   readonly tool: ToolVersion;
@@ -34,10 +34,10 @@ export interface CampaignReport {
   readonly trials: readonly ListedTrial[];
   /** By scenario, the arguments of `trial run` apart from the seed. */
   readonly runArguments: { readonly [scenario: string]: string };
-  /** One entry per scenario and check. */
+  /** One entry per scenario and check or requirement. */
   readonly failures: readonly {
     readonly scenario: string;
-    /** The violated check, or the kind of failure if there is none. */
+    /** The violated check, the failed requirement, or else the kind of failure. */
     readonly what: string;
     readonly description: string | null;
     /** The first trial's observations. */
@@ -94,26 +94,37 @@ export function campaignReport(input: CampaignReportInput): CampaignReport {
       },
     ),
     trials: trials.map((trial) => {
-      const { fingerprint: _, ...listed } = trial;
+      const { fingerprint: _, unmet: _unmet, ...listed } = trial;
       return { ...listed, link: input.links.get(trial) };
     }),
     runArguments,
-    failures: summary.failureKinds().map(({ trials: shown, needs }) => {
-      const { scenario, kind, check, description, observed, file } = shown[0] as FailureEntry;
-      return {
-        scenario,
-        what: check ?? kind,
-        description,
-        observed,
-        needs,
-        trials: shown.map((one) => ({
-          seed: one.seed,
-          link: one.file === null ? null : (links.get(one.file) ?? null),
-        })),
-        command:
-          file === null || links.has(file) ? null : `${TRIAL_COMMAND} view ${shellWord(file)}`,
-      };
-    }),
+    failures: [
+      ...summary.failureKinds().map(({ trials: shown, needs }) => {
+        const { scenario, kind, check, description, observed, file } = shown[0] as FailureEntry;
+        return {
+          scenario,
+          what: check ?? kind,
+          description,
+          observed,
+          needs,
+          trials: shown.map((one) => ({
+            seed: one.seed,
+            link: one.file === null ? null : (links.get(one.file) ?? null),
+          })),
+          command:
+            file === null || links.has(file) ? null : `${TRIAL_COMMAND} view ${shellWord(file)}`,
+        };
+      }),
+      ...unmetKinds(trials).map(({ name, reason, trials: shown }) => ({
+        scenario: shown[0].scenario,
+        what: name,
+        description: null,
+        observed: reason,
+        needs: null,
+        trials: shown.map((trial) => ({ seed: trial.seed, link: input.links.get(trial) ?? null })),
+        command: null,
+      })),
+    ],
     goals: summary.goalsReached().map(({ name, trials: count }) => [name, count] as const),
     goalsNeverReached: summary.goalsNeverReached(),
     outside: summary

@@ -1,8 +1,11 @@
 /** What a campaign's report knows about each trial. */
 import type { TrialSummary } from "../../../campaign/workers/task.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { amountUnder } from "../../../trial/failure/amounts.ts";
+import { parseFailOn } from "../../../trial/failure/conditions.ts";
 import type { Decision } from "../../../trial/gate/decide.ts";
 import { STATUSES, type Status } from "../../../trial/status.ts";
+import { groupBy } from "../../../util/group-by.ts";
 
 export interface ListedTrial {
   readonly scenario: string;
@@ -26,6 +29,48 @@ export interface ListedTrial {
 export interface CampaignTrial extends ListedTrial {
   /** Null if the trial crashed. The page leaves it out, because it does not compress. */
   readonly fingerprint: string | null;
+  /** The user's requirements that it failed. The page has them among its failures. */
+  readonly unmet: readonly Unmet[];
+}
+
+interface Unmet {
+  /** For example `--fail-on loss`. */
+  readonly name: string;
+  readonly reason: string;
+  /** Orders the trials that failed the same requirement. */
+  readonly amount: number;
+}
+
+/** The trials of one scenario that failed one requirement. */
+export interface UnmetKind extends Pick<Unmet, "name"> {
+  /** The worst first. */
+  readonly trials: readonly [CampaignTrial, ...CampaignTrial[]];
+  /** How the worst one failed it. */
+  readonly reason: string;
+}
+
+export function unmetKinds(trials: readonly CampaignTrial[]): UnmetKind[] {
+  const failures = trials
+    .flatMap((trial) => trial.unmet.map((unmet) => ({ trial, ...unmet })))
+    .sort((a, b) => b.amount - a.amount || worstFirst(a.trial, b.trial));
+  return [...groupBy(failures, ({ trial, name }) => `${trial.scenario} ${name}`)]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, [{ name, reason, trial }, ...others]]) => ({
+      name,
+      reason,
+      trials: [trial, ...others.map((other) => other.trial)],
+    }));
+}
+
+function unmetOf({ outcome, ...trial }: TrialSummary, { failed }: Decision): Unmet[] {
+  return failed.map(({ name, reason }) => {
+    const failOn = parseFailOn(name.replace(/^--fail-on /, ""));
+    return {
+      name,
+      reason,
+      amount: failOn && outcome ? amountUnder(failOn, { ...trial, outcome }) : 0,
+    };
+  });
 }
 
 /** Summarizes a trial that finished `at` milliseconds after the campaign started. */
@@ -47,6 +92,7 @@ export function campaignTrial(
     at: Math.round(at),
     file: file ?? (rerun?.isExtra ? rerun.file : null),
     fingerprint: trial.error === null ? trial.fingerprint : null,
+    unmet: unmetOf(trial, decision),
   };
 }
 

@@ -1,214 +1,140 @@
 /** The report for one trial: its result, the timeline, and the panels for a closer look. */
 
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { PublicFinding } from "../../../checks/finding.ts";
+import type { JSX } from "preact";
+import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { WhyReport } from "../files/why-report.ts";
 import type { Recording } from "../recording/format.ts";
 import { CausePanel } from "./cause-panel.tsx";
-import { changesFromHash, inputOf, isChanged, noChanges } from "./changes.ts";
 import { Charts } from "./charts.tsx";
 import { ComparePanel } from "./compare-panel.tsx";
+import type { JumpProps } from "./event-list.tsx";
 import { GroupLanes } from "./group-lanes.tsx";
 import { Header } from "./header.tsx";
 import { Lanes, Legend, PartitionChoice } from "./lanes.tsx";
-import { WayPanel } from "./record-panel.tsx";
+import { LinkedState } from "./link.ts";
+import { RecordPanel } from "./record-panel.tsx";
 import { RunPanel } from "./run-panel.tsx";
 import { SearchPanel } from "./search-panel.tsx";
 import { simulateWindow } from "./simulator-client.ts";
 import { SpaceTime } from "./space-time.tsx";
 import { StatePanel } from "./state-panel.tsx";
-import { mainPartition } from "./subject.ts";
+import { Tabs } from "./tabs.tsx";
 import { Timeline } from "./timeline.ts";
 import { Toolbar } from "./toolbar.tsx";
+import { useRerun, useResult } from "./use-result.ts";
+import { useView } from "./use-view.ts";
 import { Verdict } from "./verdict.tsx";
 import { ViewModel } from "./view-model.ts";
+import { OF_ONE_RUN, type Tab, type ViewState, viewFormat } from "./view-state.ts";
 import { WhyPanel } from "./why-panel.tsx";
 
 export interface AppProps {
   readonly why: WhyReport | null;
-  readonly recording: Recording;
+  /** The trial that the file holds. */
+  readonly original: Recording;
   readonly other: Recording | null;
 }
 
-const TABS = [
-  ["cause", "Cause"],
-  ["way", "Record"],
-  ["messages", "Messages"],
-  ["search", "Search"],
-  ["run", "Run again"],
-  ["compare", "Compare"],
-] as const;
-type Tab = (typeof TABS)[number][0];
-
-export function App(props: AppProps) {
-  // Either the trial stored in the file, or one that was run in the page.
-  const [recording, setRecording] = useState(props.recording);
-  const [other, setOther] = useState(props.other);
-  const timeline = useMemo(() => new Timeline(recording), [recording]);
-  const [partition, setPartition] = useState(() => mainPartition(recording));
-  const [tab, setTab] = useState<Tab>(() => firstTab(props));
-  const view = useMemo(
-    () => new ViewModel(timeline.end, recording.focus.at, partition, recording.window),
-    [timeline],
+export function App(props: AppProps): JSX.Element {
+  const { original } = props;
+  const state = useMemo(() => new LinkedState(viewFormat(original)), [original]);
+  useView(state, () => JSON.stringify(state.value.show));
+  const { show } = state.value;
+  const { value: rerun, error } = useRerun(original, show);
+  const recording = show === null ? original : rerun;
+  if (recording !== undefined)
+    return <Report key={JSON.stringify(show)} {...props} state={state} recording={recording} />;
+  return (
+    <main>
+      <h1>{error === undefined ? "Running the trial again…" : "The trial could not run again"}</h1>
+      <Notice state={state} text={error ?? "This link shows a run that is made in the page."} />
+    </main>
   );
-  useEffect(() => view.changed(), [view, tab]);
-  // The request comes from further down the page, so scroll to the comparison and focus it.
-  const [compared, setCompared] = useState<Recording | null>(null);
+}
+
+interface NoticeProps {
+  readonly state: LinkedState<ViewState>;
+  readonly text: string;
+}
+
+/** It takes the focus, because it replaces the page in which the reader was. */
+function Notice({ state, text }: NoticeProps): JSX.Element {
+  const notice = useRef<HTMLParagraphElement>(null);
+  useLayoutEffect(() => notice.current?.focus(), []);
+  return (
+    <p class="notice" role="status" tabIndex={-1} ref={notice}>
+      {text}{" "}
+      <button type="button" onClick={() => state.set({ ...OF_ONE_RUN, show: null })}>
+        Back to the original
+      </button>
+    </p>
+  );
+}
+
+interface ReportProps extends AppProps {
+  readonly state: LinkedState<ViewState>;
+  /** The original, or a run that was made in the page. */
+  readonly recording: Recording;
+}
+
+function Report({ state, recording, original, other, why }: ReportProps): JSX.Element {
+  const timeline = useMemo(() => new Timeline(recording), [recording]);
+  const view = useMemo(() => new ViewModel(state, timeline), [timeline]);
+  useView(view, () => `${view.partition} ${state.value.tab} ${state.value.messagesAt}`);
+  const { messagesAt } = state.value;
+  const messages = useResult(messagesAt === null ? null : String(messagesAt), () =>
+    simulateWindow(recording, messagesAt as number),
+  );
   useEffect(() => {
-    if (compared === null) return;
-    const heading = document.getElementById("side-by-side");
-    heading?.scrollIntoView({ block: "start" });
-    heading?.focus({ preventScroll: true });
-  }, [compared]);
-  const choose = (index: number) => {
-    setPartition(index);
-    view.set({ partition: index, offset: null });
-  };
+    if (messages.value !== undefined) view.load(messagesAt as number, messages.value);
+  }, [messages.value]);
+  const tab = state.value.tab ?? firstTab(recording, other);
   const lanes = useRef<HTMLElement>(null);
-  const jumpTo = (at: number): void => {
-    view.moveTo(at);
+  const onJump: JumpProps["onJump"] = (at, selection) => {
+    view.moveTo(at, selection);
     lanes.current?.scrollIntoView({ block: "nearest" });
   };
-  const jumpInStory = (at: number): void => {
-    const main = mainPartition(recording);
-    if (main !== partition) choose(main);
-    jumpTo(at);
-  };
-  const goTo = (at: number, finding: PublicFinding | null) => {
-    const index = recording.partitions.indexOf(`${finding?.topic}-${finding?.partition}`);
-    if (index >= 0) {
-      choose(index);
-      view.set({ offset: finding?.offset ?? null });
-    }
-    jumpTo(at);
-  };
-  const changed = recording !== props.recording;
+  const shared = { timeline, view };
   return (
     <>
       <Header recording={recording} />
       <main>
-        {changed && (
-          <p class="guarantee warn" role="status">
-            This run was made in the page. It is not the trial that the report was written for.{" "}
-            <button type="button" onClick={() => setRecording(props.recording)}>
-              Back to the original
-            </button>
-          </p>
-        )}
-        <Verdict timeline={timeline} view={view} onMoment={goTo} onJump={jumpInStory} />
-        {props.why !== null && !changed && <WhyPanel why={props.why} view={view} onJump={jumpTo} />}
-        <section class="timeline" aria-label="Timeline" ref={lanes}>
-          <Toolbar timeline={timeline} view={view} />
-          <PartitionChoice timeline={timeline} partition={partition} onPartition={choose} />
-          <Lanes
-            id="lanes"
-            key={recording.trial.fingerprint}
-            title="Timeline of the trial"
-            timeline={timeline}
-            view={view}
-            partition={partition}
-            onPartition={choose}
+        {recording !== original && (
+          <Notice
+            state={state}
+            text="This run was made in the page. It is not the trial that the report was written for."
           />
+        )}
+        <Verdict {...shared} onJump={onJump} />
+        {why !== null && recording === original && (
+          <WhyPanel why={why} view={view} onJump={onJump} />
+        )}
+        <section class="timeline" aria-label="Timeline" ref={lanes}>
+          <Toolbar {...shared} />
+          <PartitionChoice {...shared} />
+          <Lanes id="lanes" title="Timeline of the trial" {...shared} partition={view.partition} />
           <Legend />
         </section>
-        {recording.charts && <Charts timeline={timeline} charts={recording.charts} view={view} />}
-        <GroupLanes timeline={timeline} view={view} partition={partition} />
+        {recording.charts && <Charts {...shared} charts={recording.charts} />}
+        <GroupLanes {...shared} partition={view.partition} />
         <div class={tab === "compare" ? "columns wide" : "columns"}>
-          <section class="panel" aria-label="Closer">
-            <div class="tabs" role="tablist">
-              {TABS.map(([id, label]) => (
-                <button
-                  key={id}
-                  id={`tab-${id}`}
-                  type="button"
-                  role="tab"
-                  aria-selected={tab === id}
-                  aria-controls="tab-panel"
-                  onClick={() => setTab(id)}
-                >
-                  {label}
-                </button>
-              ))}
-            </div>
-            <div id="tab-panel" role="tabpanel" aria-labelledby={`tab-${tab}`}>
-              {tab === "messages" && (
-                <Messages timeline={timeline} view={view} recording={recording} />
-              )}
-              {tab === "cause" && <CausePanel onJump={jumpTo} timeline={timeline} view={view} />}
-              {tab === "way" && <WayPanel timeline={timeline} view={view} />}
-              {tab === "search" && <SearchPanel timeline={timeline} view={view} />}
-              {tab === "run" && (
-                <RunPanel
-                  recording={props.recording}
-                  onShow={setRecording}
-                  onCompare={(run) => {
-                    setOther(run);
-                    setTab("compare");
-                    setCompared(run);
-                  }}
-                />
-              )}
-              {tab === "compare" && (
-                <ComparePanel
-                  timeline={timeline}
-                  other={other}
-                  view={view}
-                  partition={partition}
-                  onPartition={choose}
-                />
-              )}
-            </div>
-          </section>
-          <StatePanel
-            timeline={timeline}
-            view={view}
-            onOffset={(offset) => {
-              view.set({ offset });
-              if (tab !== "way") setTab("way");
-            }}
-          />
+          <Tabs tab={tab} onTab={(chosen) => state.set({ tab: chosen })}>
+            {tab === "cause" && <CausePanel {...shared} onJump={onJump} />}
+            {tab === "record" && <RecordPanel {...shared} />}
+            {tab === "messages" && <SpaceTime {...shared} loaded={messages} />}
+            {tab === "search" && <SearchPanel {...shared} />}
+            {tab === "run" && <RunPanel original={original} state={state} />}
+            {tab === "compare" && <ComparePanel {...shared} original={original} other={other} />}
+          </Tabs>
+          <StatePanel {...shared} />
         </div>
       </main>
     </>
   );
 }
 
-/**
- * Picks the initial tab: a comparison if there are two runs, a rerun if the URL has changes,
- * otherwise the causes if anything went wrong.
- */
-function firstTab({ recording, other }: AppProps): Tab {
+/** A comparison if there are two runs, otherwise the causes if anything went wrong. */
+function firstTab({ finding }: Recording, other: Recording | null): Tab {
   if (other !== null) return "compare";
-  const changes = changesFromHash(location.hash, recording);
-  if (changes !== null && isChanged(changes, recording)) return "run";
-  return recording.finding !== null ? "cause" : "messages";
-}
-
-interface MessagesProps {
-  readonly timeline: Timeline;
-  readonly view: ViewModel;
-  readonly recording: Recording;
-}
-
-function Messages({ timeline, view, recording }: MessagesProps) {
-  const [loading, setLoading] = useState<string | null>(null);
-  const load = async () => {
-    setLoading("simulates…");
-    try {
-      const input = inputOf(noChanges(recording), recording);
-      view.set({ window: await simulateWindow(input, view.cursor), message: null, hovered: null });
-      setLoading(null);
-    } catch (error) {
-      setLoading((error as Error).message);
-    }
-  };
-  return (
-    <SpaceTime
-      key={recording.trial.fingerprint}
-      timeline={timeline}
-      view={view}
-      onLoad={load}
-      loading={loading}
-    />
-  );
+  return finding !== null ? "cause" : "messages";
 }

@@ -129,11 +129,15 @@ function Head({ names }: { readonly names: readonly string[] }) {
   return (
     <thead>
       <tr>
-        {names.map((name) => (
-          <th key={name} scope="col">
-            {name}
-          </th>
-        ))}
+        {names.map((name) =>
+          name === "" ? (
+            <td key={name} />
+          ) : (
+            <th key={name} scope="col">
+              {name}
+            </th>
+          ),
+        )}
       </tr>
     </thead>
   );
@@ -235,7 +239,7 @@ function Failures({ report }: Part) {
     <section class="panel">
       <header>
         <h2>Failures</h2>
-        <span class="muted">grouped by check; click a seed to open its report</span>
+        <span class="muted">grouped by check or requirement; a linked seed opens its report</span>
       </header>
       <ul class="failures">
         {failures.map((failure) => (

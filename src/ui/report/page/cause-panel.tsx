@@ -1,35 +1,33 @@
-/** Lists the state changes that led to the finding, and the spans of each outage. */
+/** Lists the whole story, and the spans of each outage. */
 
 import type { JSX } from "preact";
-import { useMemo } from "preact/hooks";
 import {
   groupedOutages,
   type OutageGroup,
   shownSpans,
 } from "../../../analysis/summary/format-outages.ts";
-import type { PublicFinding } from "../../../checks/finding.ts";
-import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
 import { causesOf } from "../../../trial/outcome/outages/outages.ts";
 import { briefly } from "../../../trial/phrases.ts";
-import { causalPast, causes, nodesOfFinding } from "./causality.ts";
 import { EventList, type JumpProps, type ListedEvent } from "./event-list.tsx";
 import { plural } from "./format.ts";
+import { listed, narrativeOf } from "./story.tsx";
 import type { Timeline } from "./timeline.ts";
-
-const STEPS_SHOWN = 12;
 
 interface CauseProps extends JumpProps {
   readonly timeline: Timeline;
 }
 
-export function CausePanel({ timeline, ...jump }: CauseProps): JSX.Element {
-  const { finding, trial } = timeline.recording;
+export function CausePanel({ timeline, view, onJump }: CauseProps): JSX.Element {
+  const { recording } = timeline;
+  const { finding, trial, partitions } = recording;
   const outages = groupedOutages(trial.outcome);
+  const narrative = narrativeOf(recording);
+  const partitionOf = ({ members, partition }: OutageGroup): string => {
+    const selected = partitions[view.partition];
+    return members.find((member) => member.partition === selected)?.partition ?? partition;
+  };
   return (
     <div class="cause">
-      {finding !== null && finding.outage === undefined && (
-        <FindingSteps timeline={timeline} finding={finding} {...jump} />
-      )}
       {outages.map((outage, i) => (
         <details key={i} class="outage-cause" open={i === 0}>
           <summary>
@@ -38,9 +36,21 @@ export function CausePanel({ timeline, ...jump }: CauseProps): JSX.Element {
               {namesIn(outage, "client")} on {namesIn(outage, "partition")}
             </span>
           </summary>
-          <EventList events={outageSteps(outage)} {...jump} />
+          <EventList
+            events={outageSteps(outage)}
+            view={view}
+            onJump={(at) => onJump(at, { partition: partitionOf(outage) })}
+          />
         </details>
       ))}
+      {narrative.length > 0 && (
+        <details class="whole-story" open={finding?.outage === undefined}>
+          <summary>
+            The whole story <span class="muted">{plural(narrative.length, "event")}</span>
+          </summary>
+          <EventList events={narrative.map(listed)} view={view} onJump={onJump} />
+        </details>
+      )}
       {finding === null && <p class="note">This trial has no failure or harm to explain.</p>}
     </div>
   );
@@ -48,45 +58,6 @@ export function CausePanel({ timeline, ...jump }: CauseProps): JSX.Element {
 
 function namesIn({ members }: OutageGroup, field: "client" | "partition"): string {
   return [...new Set(members.map((member) => member[field]))].join(", ");
-}
-
-function FindingSteps({
-  timeline,
-  finding,
-  ...jump
-}: CauseProps & { readonly finding: TrialFinding }): JSX.Element {
-  const partition = timeline.recording.partitions[jump.view.partition] ?? "";
-  const { reported } = finding;
-  const steps = useMemo(
-    () => findingSteps(timeline, reported ?? finding, partition),
-    [timeline, partition],
-  );
-  return (
-    <details class="finding-cause" open>
-      <summary>
-        Before{" "}
-        {reported === undefined ? `the finding (${finding.check})` : `${reported.check} failed`}{" "}
-        <span class="muted">the faults and changes to {partition} that may have led to it</span>
-      </summary>
-      <EventList events={steps} limit={STEPS_SHOWN} {...jump} />
-    </details>
-  );
-}
-
-function findingSteps(
-  timeline: Timeline,
-  finding: PublicFinding,
-  partition: string,
-): ListedEvent[] {
-  const nodes = nodesOfFinding(timeline, finding);
-  const past = causalPast(timeline, timeline.recording.window, nodes, finding.at);
-  const steps = causes(timeline, past, partition).map(
-    ([at, node, { kind }, , description = ""]): ListedEvent =>
-      kind.startsWith("Fault")
-        ? { at, description, tone: "fault" }
-        : { at, description: `${timeline.nodes[node]?.name}: ${description}` },
-  );
-  return [...steps, { at: finding.at, description: finding.observed, tone: "harm" }];
 }
 
 function outageSteps(outage: OutageGroup): ListedEvent[] {

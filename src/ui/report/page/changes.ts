@@ -6,6 +6,7 @@
  * identified by their index in the recorded plan.
  */
 import type { Fault } from "../../../faults/plan.ts";
+import { notesOfRequirements } from "../../../scenario/settings/setting-requirements.ts";
 import { formatDuration, parseDuration } from "../../../sim/time.ts";
 import { recordedStartDate } from "../../../trial/assemble/recorded-date.ts";
 import type { Recording } from "../recording/format.ts";
@@ -33,19 +34,18 @@ export function isChanged(changes: Changes, { trial }: Recording): boolean {
   return seed !== trial.seed || anew || off.length + moved.length + set.length > 0;
 }
 
-export function changesToHash(changes: Changes, { trial }: Recording): string {
+export function writeChanges(changes: Changes, { trial }: Recording): URLSearchParams {
   const parts = new URLSearchParams({ trial: trial.scenario.name, seed: changes.seed });
   if (trial.variant !== null) parts.set("variant", trial.variant);
   if (changes.anew) parts.set("faults", "anew");
   if (changes.off.length > 0) parts.set("off", changes.off.join(","));
   for (const [fault, at] of changes.moved) parts.append("move", `${fault}@${formatDuration(at)}`);
   for (const { key, value } of changes.set) parts.append("set", `${key}=${value}`);
-  return `#${parts.toString()}`;
+  return parts;
 }
 
 /** Returns null if the URL has no changes or refers to another trial. */
-export function changesFromHash(hash: string, recording: Recording): Changes | null {
-  const parts = new URLSearchParams(hash.replace(/^#/, ""));
+export function readChanges(parts: URLSearchParams, recording: Recording): Changes | null {
   if (parts.get("trial") !== recording.trial.scenario.name) return null;
   const moved: [number, number][] = [];
   for (const text of parts.getAll("move")) {
@@ -76,8 +76,22 @@ export function inputOf(changes: Changes, recording: Recording): SimulationInput
     faults.push(moved === undefined ? fault : { ...fault, at: moved[1] });
   });
   faults.sort((a, b) => a.at - b.at);
+  // As in a failure file, recorded faults take along what they left untested.
+  const missed = trial.requirements.flatMap((one) =>
+    one.state === "untested" && one.kind !== "setting" && !changes.anew ? one : [],
+  );
+  const notes = [
+    ...recording.notes.filter(({ name }) => !changes.set.some(({ key }) => key === name)),
+    ...notesOfRequirements(missed),
+  ];
   return {
-    scenario: { scenario: trial.scenario, drawn: trial.drawn, isShipped: recording.isShipped },
+    scenario: {
+      scenario: trial.scenario,
+      drawn: trial.drawn,
+      isShipped: recording.isShipped,
+      notes,
+    },
+    question: recording.question,
     seed: changes.seed,
     variant: trial.variant,
     plan: changes.anew ? null : { faults },

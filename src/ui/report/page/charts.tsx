@@ -26,19 +26,18 @@ export function Charts({ timeline, charts, view }: ChartsProps) {
     <section class="timeline charts" aria-label="Throughput, latency and lag">
       <TimeCanvas
         id="charts"
-        key={timeline.recording.trial.fingerprint}
+        rows={rows}
         view={view}
         height={bottomOf(rows) + 6}
-        label={`Throughput, latency and lag over time. ${formatLoad(timeline.recording.trial.outcome.load)}`}
+        label={`Throughput, latency and lag over time. ${formatLoad(timeline.recording.trial.outcome.load)}.`}
         draw={(canvas) => {
           const x = timeScale(canvas, view);
           drawLanes(canvas, timeline, faults, view);
           for (const row of rows) drawChart(canvas, charts, row, x);
           drawCursor(canvas, x(view.cursor));
         }}
-        onPoint={(x, y, canvas) => {
-          if (x < canvas.left) return null;
-          const at = timeScale(canvas, view).invert(x);
+        onPoint={({ y, at }) => {
+          if (at === null) return null;
           const [fault, chart] = [rowAt(faults, y), rowAt(rows, y)];
           const text = fault
             ? formatRow(timeline, fault, at)
@@ -80,7 +79,8 @@ function ChartLegend({
         Each step is {briefly(step)} long.
         {load &&
           " The bars are acknowledgments per second, and the colored lines are the p99 latency of the records that were due then."}
-        {lags.length > 0 && " Lag counts the acknowledged records that a reader has not polled."}
+        {lags.length > 0 &&
+          " Lag counts the acknowledged records that a reader has not polled. The result leaves out a group's lag before its first assignment."}
         {others > 0 && ` ${plural(others, "further reader")} had at most as much lag.`}
       </p>
     </>

@@ -1,6 +1,7 @@
 /** Compares two runs: their results, timelines and state changes. */
-import { useMemo, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Difference } from "../../../analysis/replay/verify.ts";
+import { statusLabel } from "../../../trial/status.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import type { Recording } from "../recording/format.ts";
 import { align } from "./align.ts";
@@ -9,18 +10,30 @@ import { grouped, seconds } from "./format.ts";
 import { Lanes } from "./lanes.tsx";
 import { firstDifference } from "./simulator-client.ts";
 import { Timeline } from "./timeline.ts";
+import { useRerun } from "./use-result.ts";
+import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
 
 export interface ComparePanelProps {
   readonly timeline: Timeline;
-  readonly other: Recording | null;
   readonly view: ViewModel;
-  readonly partition: number;
-  readonly onPartition: (partition: number) => void;
+  readonly original: Recording;
+  /** The file's second trial. A rerun takes its place. */
+  readonly other: Recording | null;
 }
 
-export function ComparePanel(props: ComparePanelProps) {
-  if (props.other === null) {
+export function ComparePanel({ timeline, view, original, other: stored }: ComparePanelProps) {
+  useView(view, () => JSON.stringify(view.state.value.compare));
+  const { compare } = view.state.value;
+  const rerun = useRerun(original, compare);
+  const other = compare === null ? stored : rerun.value;
+  if (other === undefined)
+    return (
+      <p class="note" role="status">
+        {rerun.error ?? "Running the trial again…"}
+      </p>
+    );
+  if (other === null) {
     return (
       <p class="note">
         There is nothing to compare yet. Rerun the trial with changes and choose “Compare with the
@@ -28,23 +41,37 @@ export function ComparePanel(props: ComparePanelProps) {
       </p>
     );
   }
-  return <Comparison {...props} other={props.other} />;
+  return (
+    <Comparison
+      key={other.trial.fingerprint}
+      timeline={timeline}
+      view={view}
+      other={other}
+      isRerun={compare !== null}
+    />
+  );
 }
 
-function Comparison({
-  timeline,
-  other,
-  view,
-  partition,
-  onPartition,
-}: ComparePanelProps & { other: Recording }) {
+interface ComparisonProps extends Pick<ComparePanelProps, "timeline" | "view"> {
+  readonly other: Recording;
+  readonly isRerun: boolean;
+}
+
+function Comparison({ timeline, other, view, isRerun }: ComparisonProps) {
+  useView(view, () => String(view.partition));
+  const heading = useRef<HTMLHeadingElement>(null);
+  useLayoutEffect(() => {
+    // The button that asked for this comparison is gone, and the focus with it.
+    if (isRerun && document.activeElement === document.body) heading.current?.focus();
+  }, []);
   const right = useMemo(() => new Timeline(other), [other]);
   const alignment = useMemo(() => align(timeline, right), [timeline, right]);
+  const partition = right.partitionsByName.get(timeline.partitions[view.partition]?.name ?? "");
   const from = Math.max(0, alignment.first - 4);
   const rows = alignment.rows.slice(from, from + 60);
   return (
     <div class="compare">
-      <h2 id="side-by-side" tabIndex={-1}>
+      <h2 id="side-by-side" tabIndex={-1} ref={heading}>
         Side by side
       </h2>
       <Verdicts left={timeline.recording} right={other} />
@@ -55,8 +82,7 @@ function Comparison({
         title="Timeline of the other run"
         timeline={right}
         view={view}
-        partition={partition}
-        onPartition={onPartition}
+        partition={partition?.index ?? 0}
       />
       <h3>State changes</h3>
       <p class="note">
@@ -121,7 +147,7 @@ function Step({
 function Verdicts({ left, right }: { left: Recording; right: Recording }) {
   const rows: [string, (recording: Recording) => string][] = [
     ["outcome", ({ summary }) => summary.headline],
-    ["status", ({ trial }) => trial.status],
+    ["status", ({ summary }) => statusLabel(summary)],
     ["finding", ({ finding }) => finding?.check ?? "none"],
     ["clause", ({ trial }) => trial.outside[0]?.clause ?? "–"],
     ["seed", ({ trial }) => trial.seed],
@@ -139,7 +165,7 @@ function Verdicts({ left, right }: { left: Recording; right: Recording }) {
     <table class="verdicts">
       <thead>
         <tr>
-          <th scope="col" />
+          <td />
           <th scope="col">this run</th>
           <th scope="col">other run</th>
         </tr>

@@ -6,6 +6,7 @@ import { type GroupLane, type GroupPartition, lagAt } from "./group-timeline.ts"
 import { AXIS_HEIGHT } from "./lane-rows.ts";
 import { drawOutages } from "./outage-bars.ts";
 import { epochColor } from "./palette.ts";
+import { fittedName } from "./text-width.ts";
 import type { PartitionLane, Segment, Timeline } from "./timeline.ts";
 
 export type GroupRow = { readonly y: number; readonly height: number; readonly label: string } & (
@@ -66,10 +67,10 @@ export function drawGroups(
   for (const row of rows) {
     context.fillStyle = row.kind === "group" ? palette.text : palette.muted;
     const middle = row.y + (row.kind === "partition" ? 10 : row.height / 2);
-    context.fillText(row.label, left - 8, middle, left - 12);
+    context.fillText(fittedName(context, row.label, left - 12), left - 8, middle);
     if (row.kind !== "partition") continue;
     const lag = lagAt(row.partition, viewport.cursor);
-    if (lag !== null) context.fillText(`lag ${lag}`, left - 8, row.y + 24);
+    context.fillText(`lag ${lag}`, left - 8, row.y + 24);
   }
   context.textAlign = "left";
 }
@@ -115,7 +116,7 @@ function drawLag(
   context.globalAlpha = 0.75;
   context.beginPath();
   for (let pixel = left; pixel < width; pixel++) {
-    const lag = lagAt(partition, viewport.from + (pixel - left) * perPixel) ?? 0;
+    const lag = lagAt(partition, viewport.from + (pixel - left) * perPixel);
     const tall = (lag / group.mostBehind) * room;
     if (tall > 0) context.rect(pixel, bottom - tall, 1, tall);
   }

@@ -13,7 +13,7 @@ import { AXIS_HEIGHT, type Row } from "./lane-rows.ts";
 import { drawOutages } from "./outage-bars.ts";
 import { epochColor } from "./palette.ts";
 import { lastAtOrBefore } from "./replica-log.ts";
-import { clippedText, FONT, textWidth } from "./text-width.ts";
+import { clippedText, FONT, fittedName, textWidth } from "./text-width.ts";
 import type {
   ClientLane,
   FaultBar,
@@ -113,12 +113,9 @@ function drawLabel(canvas: Canvas, row: Row): void {
   const strong = row.kind === "partition" || row.kind === "topic";
   context.fillStyle = strong ? palette.text : palette.muted;
   const mark = row.kind === "partition" ? (row.open ? "▾ " : "▸ ") : "";
-  const text = mark + row.label;
   // Widths are measured in the regular font, and bold is about a tenth wider.
-  const room = (left - 14) / (strong ? 1.1 : 1);
-  const width = textWidth(context, text);
-  const letters = Math.floor((text.length * (room - 11)) / width);
-  const shown = width > room ? `${text.slice(0, letters)}…` : text;
+  const room = (left - 10) / (strong ? 1.1 : 1) - textWidth(context, mark);
+  const shown = mark + fittedName(context, row.label, room);
   if (strong) context.font = STRONG_FONT;
   context.fillText(shown, left - 8, row.y + Math.min(row.height / 2, 12));
   if (strong) context.font = FONT;

@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import type { Moment } from "../recording/format.ts";
 import { plural, seconds } from "./format.ts";
 import { useView } from "./use-view.ts";
-import type { ViewModel } from "./view-model.ts";
+import type { Selection, ViewModel } from "./view-model.ts";
 
 export interface ListedEvent extends Moment {
   readonly tone?: "fault" | "harm" | undefined;
@@ -11,7 +11,7 @@ export interface ListedEvent extends Moment {
 
 export interface JumpProps {
   readonly view: ViewModel;
-  readonly onJump: (at: number) => void;
+  readonly onJump: (at: number, selection?: Selection) => void;
 }
 
 interface EventListProps extends JumpProps {

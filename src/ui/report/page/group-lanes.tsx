@@ -28,7 +28,7 @@ export function GroupLanes({ timeline, view, partition }: GroupLanesProps) {
     <section class="timeline" aria-label="Consumer groups">
       <TimeCanvas
         id="groups"
-        key={timeline.recording.trial.fingerprint}
+        rows={rows}
         view={view}
         height={height}
         label="Consumer groups: generations, assignments and the lag of each partition."
@@ -36,16 +36,15 @@ export function GroupLanes({ timeline, view, partition }: GroupLanesProps) {
           drawGroups(canvas, timeline, rows, view);
           drawCursor(canvas, timeScale(canvas, view)(view.cursor));
         }}
-        onPoint={(x, y, canvas) => {
+        onPoint={({ y, at }) => {
           const row = rowAt(rows, y);
-          if (row === undefined || x < canvas.left) return null;
-          const at = timeScale(canvas, view).invert(x);
+          if (row === undefined || at === null) return row?.label ?? null;
           return `${seconds(at, digitsFor(view.to - view.from) + 1)}  ${formatRow(row, at)}`;
         }}
       />
       <p class="note">
         Each group shows its generations and rebalances, and each member its assignment. A partition
-        shows its owner, or red if it has none, with the lag of its committed offset above it.
+        shows its owner, or red if it has none, with the group's lag above it.
       </p>
     </section>
   );
@@ -65,11 +64,9 @@ function formatRow(row: GroupRow, at: number): string {
       const { partition } = row;
       const reader = labelAt(partition.readers, at);
       const committed = committedAt(partition, at);
-      const behind =
-        committed === null
-          ? "nothing committed"
-          : `committed ${grouped(committed)}, lag ${grouped(lagAt(partition, at) ?? 0)}`;
-      return `${row.label}: ${reader === "" ? "no member reads it" : `${reader} reads it`}, ${behind}`;
+      const offset = committed === null ? "nothing committed" : `committed ${grouped(committed)}`;
+      const lag = `lag up to ${grouped(lagAt(partition, at))}`;
+      return `${row.label}: ${reader === "" ? "no member reads it" : `${reader} reads it`}, ${offset}, ${lag}`;
     }
   }
 }

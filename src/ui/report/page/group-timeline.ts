@@ -14,6 +14,8 @@ export interface GroupPartition {
   /** Acknowledged commits, in time order. */
   readonly at: number[];
   readonly offset: number[];
+  /** The times at which the lag of the charts changes, and its values. */
+  readonly lag: { readonly at: readonly number[]; readonly records: readonly number[] };
 }
 
 export interface GroupLane {
@@ -29,9 +31,6 @@ export interface GroupLane {
 
 /** A member's partitions, by name. */
 type Assignment = Map<string, { topic: string; partition: number }>;
-
-/** The number of samples used to find the largest lag. */
-const SAMPLES = 400;
 
 export function groupLanes(timeline: Timeline): GroupLane[] {
   const groups = new Map<string, GroupLane>();
@@ -90,20 +89,16 @@ export function groupLanes(timeline: Timeline): GroupLane[] {
     reassigned.clear();
   }
   addCommits(timeline, laneOf);
-  for (const lane of groups.values()) finish(lane, end);
+  for (const lane of groups.values()) finish(lane);
   return [...groups.values()];
 }
 
 /** Sorts a group's rows, and finds its largest lag. */
-function finish(lane: GroupLane, end: number): void {
+function finish(lane: GroupLane): void {
   lane.members.sort((a, b) => (a.name < b.name ? -1 : 1));
   lane.partitions.sort((a, b) => a.lane.index - b.lane.index);
-  for (const partition of lane.partitions) {
-    for (let i = 1; i <= SAMPLES; i++) {
-      const lag = lagAt(partition, (end * i) / SAMPLES) ?? 0;
-      lane.mostBehind = Math.max(lane.mostBehind, lag);
-    }
-  }
+  for (const { lag } of lane.partitions)
+    lane.mostBehind = Math.max(lane.mostBehind, ...lag.records);
 }
 
 /** Ends the last segment where the next one starts, and drops it if it is empty. */
@@ -121,7 +116,11 @@ function partitionOf(timeline: Timeline, group: GroupLane, name: string): GroupP
   // The partition was created later, so the recording has no log for it.
   if (lane === undefined) return null;
   return getOrCreate(group.byName, name, () => {
-    const partition = { lane, readers: [], at: [], offset: [] };
+    const { step = 0, lags = [] } = timeline.recording.charts ?? {};
+    const steps = lags.find(({ client }) => client === group.group)?.partitions[name];
+    const { intervals = [], values = [] } = steps ?? {};
+    const lag = { at: intervals.map((interval) => interval * step), records: values };
+    const partition = { lane, readers: [], at: [], offset: [], lag };
     group.partitions.push(partition);
     return partition;
   });
@@ -146,16 +145,7 @@ export function committedAt({ at, offset }: GroupPartition, time: number): numbe
   return offset[lastAtOrBefore(at, time)] ?? null;
 }
 
-/**
- * Returns the distance from the group's offset to the high watermark, or null before its first
- * commit.
- */
-export function lagAt(partition: GroupPartition, time: number): number | null {
-  const committed = committedAt(partition, time);
-  if (committed === null) return null;
-  let end = 0;
-  for (const replica of partition.lane.replicas) {
-    end = Math.max(end, replica.highWatermark[replica.position(time)] ?? 0);
-  }
-  return Math.max(0, end - committed);
+/** Returns the most records that waited for the group in the chart's interval around this time. */
+export function lagAt({ lag }: GroupPartition, time: number): number {
+  return lag.records[lastAtOrBefore(lag.at, time)] ?? 0;
 }

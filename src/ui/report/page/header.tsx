@@ -6,6 +6,7 @@ import { briefly } from "../../../trial/phrases.ts";
 import { colorStatus, type LabeledStatus, statusLabel } from "../../../trial/status.ts";
 import { describeVariant } from "../../../trial/variant/names.ts";
 import type { Recording } from "../recording/format.ts";
+import { switchTheme } from "./theme.ts";
 
 export function Header({ recording }: { readonly recording: Recording }) {
   const { trial } = recording;
@@ -40,14 +41,7 @@ export function ThemeButton() {
       type="button"
       class="theme"
       aria-label="Switch between light and dark"
-      onClick={() => {
-        const { dataset } = document.documentElement;
-        const dark =
-          dataset["theme"] === "dark" ||
-          (dataset["theme"] === undefined && matchMedia("(prefers-color-scheme: dark)").matches);
-        dataset["theme"] = dark ? "light" : "dark";
-        dispatchEvent(new Event("trial-theme"));
-      }}
+      onClick={switchTheme}
     >
       ◐
     </button>

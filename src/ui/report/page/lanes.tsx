@@ -5,73 +5,64 @@ import { digitsFor, seconds } from "./format.ts";
 import { formatRow, layoutRows, rowAt } from "./lane-rows.ts";
 import { TimeCanvas } from "./time-canvas.tsx";
 import type { Timeline } from "./timeline.ts";
-import { isFolded } from "./topic-lanes.ts";
+import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
 
 export interface LanesProps {
   readonly timeline: Timeline;
   readonly view: ViewModel;
   readonly partition: number;
-  readonly onPartition: (partition: number) => void;
   readonly id: string;
   readonly title: string;
 }
 
-export function Lanes({ timeline, view, partition, onPartition, id, title }: LanesProps) {
+export function Lanes({ timeline, view, partition, id, title }: LanesProps) {
   const { rows, height } = useMemo(() => layoutRows(timeline, partition), [timeline, partition]);
   return (
     <TimeCanvas
       id={id}
       view={view}
       height={height}
-      label={`${title}. Arrow keys pan, plus and minus zoom, 0 shows the whole trial.`}
+      rows={rows}
+      label={`${title}. Enter selects the partition that is read.`}
       draw={(canvas) => {
         drawLanes(canvas, timeline, rows, view);
         drawReadings(canvas, rows, view.cursor);
         drawCursor(canvas, timeScale(canvas, view)(view.cursor));
       }}
-      onPoint={(x, y, canvas) => {
+      onPoint={({ y, at }) => {
         const row = rowAt(rows, y);
-        if (row === undefined || x < canvas.left) return null;
-        const at = timeScale(canvas, view).invert(x);
+        if (row === undefined || at === null) return row?.label ?? null;
         const digits = digitsFor(view.to - view.from);
         return `${seconds(at, digits + 1)}  ${formatRow(timeline, row, at)}`;
       }}
-      onClick={(_x, y, canvas) => {
+      onClick={({ y, at }) => {
         const row = rowAt(rows, y);
-        if (row?.kind === "topic" && _x < canvas.left) {
-          onPartition(row.topic.partitions[0]?.index ?? partition);
-          return true;
-        }
-        if (row?.kind === "partition" && (_x < canvas.left || !row.open)) {
-          onPartition(row.partition.index);
-          return _x < canvas.left;
-        }
-        return false;
+        const ofTopic = row?.kind === "topic" && at === null ? row.topic.partitions[0] : undefined;
+        const chosen = row?.kind === "partition" ? row.partition : ofTopic;
+        if (chosen === undefined) return false;
+        if (at === null) view.select(chosen.name);
+        else view.moveTo(at, { partition: chosen.name });
+        return true;
       }}
     />
   );
 }
 
-/** Selects a partition whose row is folded into its topic's. */
-export function PartitionChoice({
-  timeline,
-  partition,
-  onPartition,
-}: Pick<LanesProps, "timeline" | "partition" | "onPartition">) {
-  if (!isFolded(timeline)) return null;
+export function PartitionChoice({ timeline, view }: Pick<LanesProps, "timeline" | "view">) {
+  const { partitions } = timeline;
+  useView(view, () => String(view.partition));
+  if (partitions.length < 2) return null;
   return (
     <label class="toolbar">
-      The partitions are folded into their topics. Show the replicas of
+      Show the replicas of
       <select
         id="partition"
-        value={partition}
-        onChange={(event) => onPartition(Number(event.currentTarget.value))}
+        value={partitions[view.partition]?.name}
+        onChange={({ currentTarget }) => view.select(currentTarget.value)}
       >
-        {timeline.partitions.map(({ index, name }) => (
-          <option key={index} value={index}>
-            {name}
-          </option>
+        {partitions.map(({ name }) => (
+          <option key={name}>{name}</option>
         ))}
       </select>
     </label>

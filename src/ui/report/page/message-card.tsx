@@ -1,4 +1,6 @@
 /** Shows one message as it was sent, with Kafka's field names. */
+
+import { withoutPadding } from "../record-text.ts";
 import type { RecordedMessage } from "../recording/format.ts";
 import { seconds } from "./format.ts";
 import { formatMessage } from "./message-filter.ts";
@@ -15,7 +17,7 @@ export function MessageCard({ timeline, view }: { timeline: Timeline; view: View
     <div class="message-card">
       <header>
         <b>{formatMessage(timeline, view.window, message)}</b>
-        <button type="button" aria-label="Close" onClick={() => view.set({ message: null })}>
+        <button type="button" aria-label="Close" onClick={() => view.state.set({ message: null })}>
           ×
         </button>
       </header>
@@ -31,7 +33,8 @@ export function MessageCard({ timeline, view }: { timeline: Timeline; view: View
           </button>
         )}
       </p>
-      <pre>{fieldLines(message[6], "").join("\n")}</pre>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
+      <pre tabIndex={0}>{fieldLines(message[6], "").join("\n")}</pre>
     </div>
   );
 }
@@ -44,7 +47,9 @@ export function fieldLines(value: unknown, indent: string): string[] {
     const label = Array.isArray(value) ? "-" : `${name}:`;
     const short = JSON.stringify(inner) ?? "";
     if (typeof inner !== "object" || inner === null) {
-      lines.push(`${indent}${label} ${typeof inner === "string" && inner !== "" ? inner : short}`);
+      lines.push(
+        `${indent}${label} ${typeof inner === "string" && inner !== "" ? withoutPadding(inner) : short}`,
+      );
     } else if (short.length <= 64) {
       lines.push(
         `${indent}${label} ${short.replaceAll('"', "").replaceAll(",", ", ").replaceAll(":", ": ")}`,

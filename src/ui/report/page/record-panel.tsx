@@ -1,94 +1,137 @@
-/** The panel that traces one offset across replicas and clients. */
+/** The panel that shows the trace of one offset, as `trial explain --record` prints it. */
+import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
+import type { RecordEvent, RecordVersion } from "../../../analysis/explain/record-trace.ts";
+import { formatTransfer } from "../../../analysis/summary/format-transfers.ts";
+import {
+  formatEffect,
+  formatFate,
+  formatRecord,
+  formatRecordEvent,
+  formatTraceHeadline,
+  recordFields,
+} from "../record-text.ts";
 import { seconds } from "./format.ts";
-import { lostValues, recordWay } from "./record-path.ts";
 import { mainRecord } from "./subject.ts";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
 
-export function WayPanel({ timeline, view }: { timeline: Timeline; view: ViewModel }) {
+interface RecordPanelProps {
+  readonly timeline: Timeline;
+  readonly view: ViewModel;
+}
+
+export function RecordPanel(props: RecordPanelProps): JSX.Element {
+  if (props.timeline.partitions.length === 0) return <p class="note">This trial has no topic.</p>;
+  return <Trace {...props} />;
+}
+
+function Trace({ timeline, view }: RecordPanelProps): JSX.Element {
   useView(view, () => `${view.partition} ${view.offset} ${view.cursor}`);
   const { partition } = view;
   const main = useMemo(() => mainRecord(timeline, partition), [timeline, partition]);
   // The field stays empty while the user replaces its number.
   const [isEdited, setEdited] = useState(false);
   const offset = view.offset ?? (isEdited ? null : (main?.offset ?? null));
-  const lost = useMemo(
-    () => lostValues(timeline, partition, offset ?? -1),
+  const trace = useMemo(
+    () => (offset === null ? null : timeline.trail(partition).trace(offset)),
     [timeline, partition, offset],
   );
-  const steps = useMemo(
-    () => (offset === null ? [] : recordWay(timeline, partition, offset)),
-    [timeline, partition, offset],
-  );
-  const values = [...new Set(steps.map(({ value }) => value))];
   return (
-    <div class="way">
+    <div class="record">
       <p class="filters">
         <label>
           offset{" "}
           <input
             type="number"
             min={0}
-            id="way-offset"
+            id="record-offset"
             value={offset ?? ""}
             onBlur={() => setEdited(false)}
-            onInput={({ currentTarget }) => {
-              const text = currentTarget.value;
+            onInput={({ currentTarget: { value } }) => {
               setEdited(true);
-              view.set({ offset: text === "" ? null : Math.max(0, Math.floor(Number(text))) });
+              const typed = Math.max(0, Math.floor(Number(value)));
+              view.state.adjust({
+                offset: value === "" || !Number.isSafeInteger(typed) ? null : typed,
+              });
             }}
           />
         </label>
         of {timeline.recording.partitions[partition]}
         {offset === main?.offset && `: ${main.reason}`}
-        {values.length > 1 && (
-          <b class="bad">{values.length} different records were at this offset</b>
-        )}
       </p>
-      {main === null && <p class="note">Nothing was written to this partition.</p>}
-      {main !== null && offset === null && (
-        <p class="note">Type an offset, or click one in the table of logs.</p>
+      {trace === null && (
+        <p class="note">
+          {main === null
+            ? "The load wrote nothing to this partition."
+            : "Type an offset, or choose one in the table of logs."}
+        </p>
       )}
-      {offset !== null && steps.length === 0 && (
+      {trace?.lives.length === 0 && (
         <p class="note">Nothing was ever written at offset {offset}.</p>
       )}
-      {steps.length > 0 && (
-        <table class="steps">
-          <thead>
-            <tr>
-              <th scope="col">time</th>
-              <th scope="col">node</th>
-              <th scope="col">what happens</th>
-            </tr>
-          </thead>
-          {values.map((value) => (
-            <tbody key={value}>
-              <tr>
-                <th colSpan={3} scope="rowgroup">
-                  Record <code>{value}</code>
-                  {lost.has(value) && <span class="bad"> was acknowledged, then lost</span>}
-                </th>
-              </tr>
-              {steps
-                .filter((step) => step.value === value)
-                .map((step, i) => (
-                  // Identical steps can occur at the same time, so use the index as the key.
-                  <tr key={i} class={step.at <= view.cursor ? "" : "later"}>
-                    <td>
-                      <button type="button" class="link" onClick={() => view.moveTo(step.at)}>
-                        {seconds(step.at)}
-                      </button>
-                    </td>
-                    <th scope="row">{step.node}</th>
-                    <td class={step.tone}>{step.description}</td>
-                  </tr>
-                ))}
-            </tbody>
+      {trace !== null && trace.lives.length > 0 && (
+        <div class="trace">
+          <h2>{formatTraceHeadline(trace)}</h2>
+          {trace.lives.map((version, i) => (
+            <Version key={i} version={version} view={view} />
           ))}
-        </table>
+          {trace.effect && <Field label="result" text={formatEffect(trace.effect)} />}
+          {trace.transfer && <Field label="result" text={formatTransfer(trace.transfer)} />}
+        </div>
       )}
     </div>
   );
+}
+
+function Field({ label, text }: { readonly label: string; readonly text: string }): JSX.Element {
+  return (
+    <p class="field">
+      <span class="muted">{label}</span> <span>{text}</span>
+    </p>
+  );
+}
+
+interface VersionProps {
+  readonly version: RecordVersion;
+  readonly view: ViewModel;
+}
+
+function Version({ version, view }: VersionProps): JSX.Element {
+  return (
+    <div class={`version ${version.fate}`}>
+      <h3>
+        <code>{formatRecord(version)}</code>
+      </h3>
+      {recordFields(version).map(([label, text]) => (
+        <Field key={label} label={label} text={text} />
+      ))}
+      <table class="steps" aria-label="What happened to it">
+        <tbody>
+          {version.events.map((event, i) => (
+            // Identical events can occur at the same time, so use the index as the key.
+            <tr key={i} class={event.at <= view.cursor ? undefined : "later"}>
+              <td>
+                <button type="button" class="link" onClick={() => view.moveTo(event.at)}>
+                  {seconds(event.at)}
+                </button>
+              </td>
+              <th scope="row">{event.node}</th>
+              <td class={toneOf(event, version)}>{formatRecordEvent(event)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <Field label="fate" text={formatFate(version)} />
+    </div>
+  );
+}
+
+/** No step of a record that was lost or aborted looks like a success. */
+function toneOf({ kind }: RecordEvent, { fate, transaction }: RecordVersion): string | undefined {
+  if (["failed", "truncated", "not-recovered", "transaction-aborted"].includes(kind)) return "bad";
+  const isSafe =
+    (fate === "kept" || fate === "deleted") && (transaction ?? "committed") === "committed";
+  return isSafe && (kind === "committed" || kind === "acknowledged") ? "good" : undefined;
 }

@@ -15,10 +15,6 @@ export interface Batches {
   readonly baseOffset: Float64Array;
   readonly epoch: readonly number[];
   readonly count: readonly number[];
-  /** The index of each batch's first value in `values`. */
-  readonly valueStart: Int32Array;
-  /** Indexes into the string table, or -1 for null. */
-  readonly values: Float64Array;
 }
 
 /** The start of a leader epoch, linked to the previous one. */
@@ -96,18 +92,6 @@ export class ReplicaLog {
     const last = this.last[position] ?? null;
     for (let at = last?.epochs ?? null; at !== null; at = at.before) epochs.push(at);
     return epochs.reverse();
-  }
-
-  /** Returns up to `limit` batches from offset `from` on, oldest first. */
-  batchesFrom(position: number, from: number, limit: number): number[] {
-    const found: number[] = [];
-    const { baseOffset, count } = this.#batches;
-    for (let entry = this.last[position] ?? null; entry !== null; entry = entry.before) {
-      const base = baseOffset[entry.batch] as number;
-      if (base + (count[entry.batch] as number) <= from) break;
-      found.push(entry.batch);
-    }
-    return found.reverse().slice(0, limit);
   }
 }
 

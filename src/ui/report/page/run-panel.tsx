@@ -1,64 +1,45 @@
 /** The panel for rerunning a trial with another seed, other settings or edited faults. */
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { parseDuration, SECOND } from "../../../sim/time.ts";
 import type { Recording } from "../recording/format.ts";
-import {
-  type Changes,
-  changesFromHash,
-  changesToHash,
-  inputOf,
-  isChanged,
-  noChanges,
-} from "./changes.ts";
+import { type Changes, isChanged, noChanges } from "./changes.ts";
 import { grouped } from "./format.ts";
 import { Badge } from "./header.tsx";
-import { simulate } from "./simulator-client.ts";
+import type { LinkedState } from "./link.ts";
 import { SummaryRows } from "./summary.tsx";
+import { useRerun } from "./use-result.ts";
+import { useView } from "./use-view.ts";
 import { copyText } from "./verdict.tsx";
+import { OF_ONE_RUN, type ViewState } from "./view-state.ts";
 
 export interface RunPanelProps {
   /** The file's own trial, to which the changes apply. */
-  readonly recording: Recording;
-  /** Shows a new run in place of the original. */
-  readonly onShow: (recording: Recording) => void;
-  /** Compares a new run with the original. */
-  readonly onCompare: (recording: Recording) => void;
+  readonly original: Recording;
+  readonly state: LinkedState<ViewState>;
 }
 
-export function RunPanel({ recording, onShow, onCompare }: RunPanelProps) {
-  const [changes, setChanges] = useState<Changes>(
-    () => changesFromHash(location.hash, recording) ?? noChanges(recording),
-  );
-  const [outcome, setOutcome] = useState<Recording | null>(null);
-  const [error, setError] = useState<string | null>(null);
-  const [running, setRunning] = useState(false);
-  const change = (part: Partial<Changes>) => {
-    const next = { ...changes, ...part };
-    setChanges(next);
-    // The previous result no longer matches the settings.
-    setOutcome(null);
-    setError(null);
-    history.replaceState(null, "", changesToHash(next, recording));
-  };
-  const fail = (words: string) => {
-    setOutcome(null);
-    setError(words);
-  };
-  const run = async () => {
-    setRunning(true);
-    setOutcome(null);
-    setError(null);
-    try {
-      setOutcome(await simulate(inputOf(changes, recording)));
-    } catch (problem) {
-      setError((problem as Error).message);
-    }
-    setRunning(false);
-  };
-  useEffect(() => {
-    if (isChanged(changes, recording)) run();
-  }, []);
+export function RunPanel({ original: recording, state }: RunPanelProps) {
+  useView(state, () => JSON.stringify([state.value.changes, state.value.hasRun]));
+  const { changes, hasRun } = state.value;
   const { trial } = recording;
+  const rerun = useRerun(recording, hasRun && trial.variantReport === undefined ? changes : null);
+  const [typed, setTyped] = useState("");
+  const [mistake, fail] = useState<string | null>(null);
+  const change = (part: Partial<Changes>, how: "set" | "adjust" = "set"): void => {
+    fail(null);
+    // The previous result no longer matches the form.
+    state[how]({ changes: { ...changes, ...part }, hasRun: false, tab: "run" });
+  };
+  /** Moves the typed setting into the changes. */
+  const submit = (runs: boolean): void => {
+    const set = runs && typed.trim() === "" ? changes.set : withSetting(changes.set, typed);
+    fail(set === null ? "expected key=value, as in min.insync.replicas=2" : null);
+    if (set === null) return;
+    setTyped("");
+    state.set({ changes: { ...changes, set }, hasRun: runs, tab: "run" });
+  };
+  const error = mistake ?? rerun.error;
+  const running = hasRun && rerun.value === undefined && rerun.error === undefined;
   if (trial.variantReport !== undefined) {
     return (
       <p class="note">
@@ -81,7 +62,7 @@ export function RunPanel({ recording, onShow, onCompare }: RunPanelProps) {
             size={12}
             onInput={({ currentTarget: { value } }) =>
               // By default, a new seed also generates a new cluster and new faults.
-              change({ seed: value, anew: value !== recording.trial.seed })
+              change({ seed: value, anew: value !== recording.trial.seed }, "adjust")
             }
           />
         </label>
@@ -99,33 +80,46 @@ export function RunPanel({ recording, onShow, onCompare }: RunPanelProps) {
       {!changes.anew && (
         <FaultList recording={recording} changes={changes} change={change} fail={fail} />
       )}
-      <Settings changes={changes} change={change} fail={fail} />
+      <Settings
+        changes={changes}
+        change={change}
+        text={typed}
+        onText={setTyped}
+        onSet={() => submit(false)}
+      />
       <p class="filters">
-        <button type="button" id="run-again" class="main" disabled={running} onClick={run}>
-          {running ? "runs…" : "Run"}
+        <button
+          type="button"
+          id="run-again"
+          class="main"
+          aria-disabled={running}
+          onClick={() => submit(true)}
+        >
+          {running ? "Running…" : "Run"}
         </button>
-        <button type="button" onClick={() => change(noChanges(recording))}>
+        <button
+          type="button"
+          onClick={() => {
+            setTyped("");
+            change(noChanges(recording));
+          }}
+        >
           No changes
         </button>
-        <button type="button" onClick={() => copyText(location.href)}>
+        <button type="button" onClick={() => copyText(state.url)}>
           Copy link
         </button>
         <span class="muted">
           {grouped(trial.events)} events in the original run. The URL records your changes.
         </span>
       </p>
-      {error !== null && (
-        <p class="guarantee bad" role="alert">
+      {error !== undefined && (
+        <p class="note bad" role="alert">
           {error}
         </p>
       )}
-      {outcome !== null && (
-        <OutcomeCard
-          outcome={outcome}
-          recording={recording}
-          onShow={onShow}
-          onCompare={onCompare}
-        />
+      {rerun.value !== undefined && mistake === null && (
+        <OutcomeCard outcome={rerun.value} original={recording} state={state} />
       )}
     </div>
   );
@@ -141,7 +135,14 @@ interface PartProps {
 
 function FaultList({ recording, changes, change, fail }: PartProps) {
   const { faults } = recording.trial.plan;
-  if (faults.length === 0) return <p class="note">No faults in this trial.</p>;
+  const steps = recording.stepTable?.rows.filter(({ isFault }) => isFault) ?? [];
+  const ofSteps = steps.length > 0 && (
+    <p class="note">
+      Every rerun takes the scenario's steps, which have these faults:{" "}
+      {steps.map(({ description }) => description).join("; ")}.
+    </p>
+  );
+  if (faults.length === 0) return ofSteps || <p class="note">No faults in this trial.</p>;
   const words = new Map(
     recording.faults.map(({ fault, description }) => [JSON.stringify(fault), description]),
   );
@@ -194,18 +195,21 @@ function secondsText(at: number): string {
   return `${at / SECOND}s`;
 }
 
-function Settings({ changes, change, fail }: Omit<PartProps, "recording">) {
-  const [text, setText] = useState("");
-  const add = () => {
-    const equals = text.indexOf("=");
-    if (equals <= 0) {
-      fail("expected key=value, as in min.insync.replicas=2");
-      return;
-    }
-    const entry = { key: text.slice(0, equals).trim(), value: text.slice(equals + 1).trim() };
-    change({ set: [...changes.set.filter(({ key }) => key !== entry.key), entry] });
-    setText("");
-  };
+/** Returns null unless the text has the form `key=value`. */
+function withSetting(set: Changes["set"], text: string): Changes["set"] | null {
+  const equals = text.indexOf("=");
+  if (equals <= 0) return null;
+  const entry = { key: text.slice(0, equals).trim(), value: text.slice(equals + 1).trim() };
+  return [...set.filter(({ key }) => key !== entry.key), entry];
+}
+
+interface SettingsProps extends Pick<PartProps, "changes" | "change"> {
+  readonly text: string;
+  readonly onText: (text: string) => void;
+  readonly onSet: () => void;
+}
+
+function Settings({ changes, change, text, onText, onSet }: SettingsProps) {
   return (
     <div class="settings">
       <p class="filters">
@@ -214,12 +218,12 @@ function Settings({ changes, change, fail }: Omit<PartProps, "recording">) {
           aria-label="Setting"
           placeholder="min.insync.replicas=2"
           value={text}
-          onInput={(e) => setText(e.currentTarget.value)}
+          onInput={(e) => onText(e.currentTarget.value)}
           onKeyDown={(e) => {
-            if (e.key === "Enter") add();
+            if (e.key === "Enter") onSet();
           }}
         />
-        <button type="button" id="run-set-add" onClick={add}>
+        <button type="button" id="run-set-add" onClick={onSet}>
           Set
         </button>
         {changes.set.map(({ key, value }) => (
@@ -242,21 +246,21 @@ interface OutcomeProps extends RunPanelProps {
   readonly outcome: Recording;
 }
 
-function OutcomeCard({ outcome, recording, onShow, onCompare }: OutcomeProps) {
-  const { trial } = outcome;
-
-  const same = trial.fingerprint === recording.trial.fingerprint;
+function OutcomeCard({ outcome, original, state }: OutcomeProps) {
+  const { trial, summary } = outcome;
+  const { changes, show } = state.value;
+  const same = trial.fingerprint === original.trial.fingerprint;
+  const remark = isChanged(changes, original) ? ", so the changes had no effect on its events" : "";
   return (
     <div class="outcome" id="outcome" role="status">
       <p>
-        <Badge status={trial.status} isSuspected={outcome.summary.isSuspected} />{" "}
-        <b>{outcome.summary.headline}</b>
+        <Badge {...summary} /> <b>{summary.headline}</b>
       </p>
       <p>
         <span class="mono" data-fingerprint={trial.fingerprint}>
           {trial.fingerprint}
         </span>
-        {same ? " (identical to the original run, so the changes had no effect)" : ""}
+        {same ? ` (identical to the original run${remark})` : ""}
       </p>
       <SummaryRows rows={outcome.summary.rows} />
       <p class="muted">
@@ -264,10 +268,20 @@ function OutcomeCard({ outcome, recording, onShow, onCompare }: OutcomeProps) {
         {grouped(trial.counts.failed)} failed, {grouped(trial.counts.indeterminate)} indeterminate
       </p>
       <p class="filters">
-        <button type="button" id="show-run" onClick={() => onShow(outcome)}>
+        <button
+          type="button"
+          id="show-run"
+          onClick={() => state.set({ ...OF_ONE_RUN, show: changes, compare: null })}
+        >
           Show this run
         </button>
-        <button type="button" id="compare-run" onClick={() => onCompare(outcome)}>
+        <button
+          type="button"
+          id="compare-run"
+          onClick={() =>
+            state.set({ ...(show && OF_ONE_RUN), show: null, compare: changes, tab: "compare" })
+          }
+        >
           Compare with the original
         </button>
       </p>

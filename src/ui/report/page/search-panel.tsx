@@ -1,5 +1,5 @@
 /** The search panel. */
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { seconds } from "./format.ts";
 import { type Found, parseQuery, search, searchItems } from "./search.ts";
 import type { Timeline } from "./timeline.ts";
@@ -15,11 +15,11 @@ const EXAMPLES = [
 ];
 
 export function SearchPanel({ timeline, view }: { timeline: Timeline; view: ViewModel }) {
-  useView(view, () => `${view.window.from}`);
-  const [text, setText] = useState("");
+  useView(view, () => `${view.window.from} ${view.state.value.search}`);
+  const text = view.state.value.search ?? "";
   const { window } = view;
   const items = useMemo(() => searchItems(timeline, window), [timeline, window]);
-  const query = parseQuery(text);
+  const query = parseQuery(text, timeline.recording.nodes);
   const wrong = typeof query === "string" ? query : null;
   const found = typeof query === "string" || text.trim() === "" ? [] : search(items, query, LIMIT);
   return (
@@ -31,12 +31,14 @@ export function SearchPanel({ timeline, view }: { timeline: Timeline; view: View
           aria-label="Search"
           placeholder="text, at b1, from b1, to b2, not followed by … within 1s"
           value={text}
-          onInput={({ currentTarget }) => setText(currentTarget.value)}
+          onInput={({ currentTarget }) =>
+            view.state.adjust({ search: currentTarget.value || null })
+          }
         />
       </p>
       <p class="examples">
         {EXAMPLES.map((example) => (
-          <button key={example} type="button" onClick={() => setText(example)}>
+          <button key={example} type="button" onClick={() => view.state.set({ search: example })}>
             {example}
           </button>
         ))}
@@ -64,10 +66,7 @@ function Row({ found, view }: { found: Found; view: ViewModel }) {
       <button
         type="button"
         class="link"
-        onClick={() => {
-          view.set({ message: found.message });
-          view.moveTo(found.at);
-        }}
+        onClick={() => view.moveTo(found.at, { message: found.message })}
       >
         {seconds(found.at)}
       </button>{" "}

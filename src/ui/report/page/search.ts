@@ -7,7 +7,7 @@
  *     LeaderAndIsr.request followed by truncated within 500ms
  */
 import { parseDuration } from "../../../sim/time.ts";
-import type { RecordedWindow } from "../recording/format.ts";
+import type { RecordedNode, RecordedWindow } from "../recording/format.ts";
 import { formatMessage } from "./message-filter.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -46,7 +46,8 @@ export interface Query {
 }
 
 /** Returns the query, or an error message. */
-export function parseQuery(text: string): Query | string {
+export function parseQuery(text: string, nodes: readonly RecordedNode[]): Query | string {
+  const pattern = (part: string): Pattern => patternOf(part, nodes);
   const match =
     /^(.*?)\s+(not\s+)?followed\s+by\s+(.*?)(?:\s+within\s+(\S+(?:\s?[a-zµ]+)?))?$/i.exec(
       text.trim(),
@@ -63,7 +64,7 @@ export function parseQuery(text: string): Query | string {
   };
 }
 
-function pattern(text: string): Pattern {
+function patternOf(text: string, nodes: readonly RecordedNode[]): Pattern {
   const words: string[] = [];
   const place: { at: string | null; from: string | null; to: string | null } = {
     at: null,
@@ -77,9 +78,12 @@ function pattern(text: string): Pattern {
   for (let i = 0; i < parts.length; i++) {
     const word = parts[i] as string;
     const next = parts[i + 1];
-    const named = next !== undefined && /^(b|zk|p|c)\d+$|^final$|^admin$/.test(next);
-    if ((word === "at" || word === "from" || word === "to") && named) {
-      place[word] = next;
+    // A broker that is also a controller has two names.
+    const node = nodes.find(({ name, also }) =>
+      [name, also?.name ?? name].some((one) => one.toLowerCase() === next),
+    );
+    if ((word === "at" || word === "from" || word === "to") && node !== undefined) {
+      place[word] = node.name;
       i++;
     } else words.push(word);
   }

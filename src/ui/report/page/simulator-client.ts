@@ -4,6 +4,7 @@ import type { Difference } from "../../../analysis/replay/verify.ts";
 import { connectWorker, type Port } from "../../shared/worker-port.ts";
 import type { RecordedWindow, Recording } from "../recording/format.ts";
 import { DEFAULT_WINDOW } from "../recording/window-limits.ts";
+import { type Changes, inputOf, noChanges, writeChanges } from "./changes.ts";
 import type { SimulationInput, SimulationRequest, SimulationResponse } from "./simulator.ts";
 
 type Asked<T> = T extends unknown ? Omit<T, "id"> : never;
@@ -40,18 +41,38 @@ function failed(response: SimulationResponse): never {
   throw new Error("error" in response ? response.error : "unexpected response from the simulator");
 }
 
-/** Runs and records a trial. Errors have a message that can be shown to the user. */
-export async function simulate(input: SimulationInput): Promise<Recording> {
-  const response = await simulator.ask({ ask: "record", input });
-  return "recording" in response ? response.recording : failed(response);
+/** The latest results, so that Back need not run a trial again. */
+const recent = new Map<string, Promise<unknown>>();
+const RECENT = 6;
+
+function once<Result>(key: string, compute: () => Promise<Result>): Promise<Result> {
+  const result = (recent.get(key) as Promise<Result> | undefined) ?? compute();
+  recent.delete(key);
+  recent.set(key, result);
+  for (const old of [...recent.keys()].slice(0, -RECENT)) recent.delete(old);
+  return result;
+}
+
+/** Runs and records a trial with changes. Errors have a message that can be shown to the user. */
+export function simulate(original: Recording, changes: Changes): Promise<Recording> {
+  return once(writeChanges(changes, original).toString(), async () => {
+    const response = await simulator.ask({ ask: "record", input: inputOf(changes, original) });
+    return "recording" in response ? response.recording : failed(response);
+  });
 }
 
 /** Records the messages around a given time. */
-export async function simulateWindow(input: SimulationInput, at: number): Promise<RecordedWindow> {
-  const limits = { ...DEFAULT_WINDOW, focus: at };
-  const focus = { at, description: "the cursor" };
-  const response = await simulator.ask({ ask: "window", input, limits, focus });
-  return "recording" in response ? response.recording.window : failed(response);
+export function simulateWindow(recording: Recording, at: number): Promise<RecordedWindow> {
+  const { fingerprint } = recording.trial;
+  return once(`${fingerprint} ${at}`, async () => {
+    const input = inputOf(noChanges(recording), recording);
+    const limits = { ...DEFAULT_WINDOW, focus: at };
+    const focus = { at, description: "the cursor" };
+    const response = await simulator.ask({ ask: "window", input, limits, focus });
+    const again = "recording" in response ? response.recording : failed(response);
+    if (again.trial.fingerprint === fingerprint) return again.window;
+    throw new Error("the page cannot repeat this trial, which needs real Kafka or your own code");
+  });
 }
 
 /** Returns the first event at which two trials differ, or null if they are identical. */

@@ -10,12 +10,13 @@ import type { Override } from "../../../scenario/overrides.ts";
 import { type ResolvedScenario, resolveScenario } from "../../../scenario/scenario.ts";
 import type { TrialOptions } from "../../../trial/trial.ts";
 import { runTrial } from "../../../trial/trial.ts";
-import type { Moment, Recording, ScenarioSource } from "../recording/format.ts";
+import type { Moment, RecordedQuestion, Recording, ScenarioSource } from "../recording/format.ts";
 import { recordTrial } from "../recording/recorder.ts";
 import type { WindowLimits } from "../recording/window-limits.ts";
 
 export interface SimulationInput {
   readonly scenario: ResolvedScenario;
+  readonly question: RecordedQuestion;
   readonly seed: string;
   readonly variant: string | null;
   readonly plan: FaultPlan | null;
@@ -57,12 +58,14 @@ function optionsOf(input: SimulationInput): TrialOptions {
   });
   if (plan === null && source !== null) {
     // As on the command line, the seed generates the cluster and the faults.
-    const drawn = resolveScenario(fileOf(source), seed, overrides, [], variant ?? null);
+    const drawn = resolveScenario(fileOf(source), seed, overrides, scenario.notes, variant ?? null);
     return { scenario: drawn, seed, variant, plan };
   }
   const file = fileOf(scenario.scenario);
   const resolved =
-    set.length === 0 ? scenario : { ...resolveScenario(file, seed, set), drawn: scenario.drawn };
+    set.length === 0
+      ? scenario
+      : { ...resolveScenario(file, seed, set, scenario.notes), drawn: scenario.drawn };
   return { scenario: resolved, seed, variant, plan, ...(plan !== null && { startDate }) };
 }
 
@@ -79,12 +82,10 @@ function respond(request: SimulationRequest): SimulationResponse {
     );
     return { id, difference };
   }
-  const { tool, overrides, source } = input;
-  const known =
-    request.ask === "window"
-      ? { window: request.limits, known: { focus: request.focus, moments: [] } }
-      : {};
-  return { id, recording: recordTrial({ trial, tool, overrides, source, commands: [], ...known }) };
+  const { tool, overrides, source, question } = input;
+  const known = request.ask === "window" ? { window: request.limits, focus: request.focus } : {};
+  const options = { trial, tool, overrides, source, question, commands: [], ...known };
+  return { id, recording: recordTrial(options) };
 }
 
 interface WorkerScope {

@@ -1,6 +1,6 @@
 /** The space-time diagram of messages between nodes. */
-import { useMemo, useState } from "preact/hooks";
-import type { Canvas } from "./canvas.ts";
+import { useMemo } from "preact/hooks";
+import type { RecordedMessage, RecordedWindow } from "../recording/format.ts";
 import { drawCursor, timeScale } from "./draw-lanes.ts";
 import {
   drawMessages,
@@ -11,18 +11,17 @@ import {
 } from "./draw-messages.ts";
 import { MessageCard } from "./message-card.tsx";
 import { filterMessages, formatMessage } from "./message-filter.ts";
-import { TimeCanvas } from "./time-canvas.tsx";
+import { type Point, TimeCanvas } from "./time-canvas.tsx";
 import { SERVERS, type Timeline } from "./timeline.ts";
-import { lookClose } from "./toolbar.tsx";
+import type { Result } from "./use-result.ts";
 import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
 
 export interface SpaceTimeProps {
   readonly timeline: Timeline;
   readonly view: ViewModel;
-  /** Records the messages around the cursor. */
-  readonly onLoad: () => void;
-  readonly loading: string | null;
+  /** The messages that the page's state asks for, if the file does not hold them. */
+  readonly loaded: Result<RecordedWindow>;
 }
 
 const GROUPS = {
@@ -32,38 +31,36 @@ const GROUPS = {
   client: "clients",
 } as const;
 
-export function SpaceTime({ timeline, view, onLoad, loading }: SpaceTimeProps) {
-  useView(
-    view,
-    () =>
-      `${view.window.from} ${view.message} ${view.partition} ${farOff(view)} ${outOfWindow(view)}`,
-  );
-  const [type, setType] = useState("");
-  const [partition, setPartition] = useState("all");
-  const [heartbeats, setHeartbeats] = useState(false);
-  const [hidden, setHidden] = useState<ReadonlySet<number>>(() => silent(timeline, view));
-  const nodes = timeline.nodes.filter(({ id }) => !hidden.has(id));
+export function SpaceTime({ timeline, view, loaded }: SpaceTimeProps) {
+  const { state } = view;
+  useView(view, () => {
+    const { messageType, messagePartition, heartbeats, hidden } = state.value;
+    const chosen = [messageType, messagePartition, heartbeats, hidden, view.message];
+    return JSON.stringify([...chosen, view.window.from, farOff(view), outOfWindow(view)]);
+  });
   const { window } = view;
+  const { messageType, messagePartition, heartbeats, messagesAt } = state.value;
+  const type = window.types.find((name) => name === messageType) ?? "";
+  const partition = timeline.partitionsByName.get(messagePartition ?? "");
+  const hidden = useMemo(() => hiddenNodes(timeline, view), [window, state.value.hidden]);
+  const nodes = timeline.nodes.filter(({ id }) => !hidden.has(id));
   const messages = useMemo(
     () =>
       filterMessages(window, {
         type,
-        partition: partition === "all" ? -1 : Number(partition),
-        heartbeats,
+        partition: partition?.index ?? -1,
+        heartbeats: heartbeats === true,
         hidden,
       }),
     [window, type, partition, heartbeats, hidden],
   );
   const drawing: MessageDrawing = { timeline, view, nodes, messages };
   const toggle = (ids: readonly number[]) => {
-    const next = new Set(hidden);
-    const hide = ids.some((id) => !next.has(id));
-    for (const id of ids) {
-      if (hide) next.add(id);
-      else next.delete(id);
-    }
-    setHidden(next);
+    const hide = ids.some((id) => !hidden.has(id));
+    const next = timeline.nodes.filter(({ id }) => (ids.includes(id) ? hide : hidden.has(id)));
+    state.set({ hidden: next.map(({ name }) => name) });
   };
+  const isLoading = messagesAt !== null && loaded.value === undefined && loaded.error === undefined;
   return (
     <div class="space-time">
       <div class="filters">
@@ -72,7 +69,7 @@ export function SpaceTime({ timeline, view, onLoad, loading }: SpaceTimeProps) {
           <select
             aria-label="Type of message"
             value={type}
-            onChange={(e) => setType(e.currentTarget.value)}
+            onChange={(e) => state.set({ messageType: e.currentTarget.value || null })}
           >
             <option value="">all</option>
             {[...window.types].sort().map((name) => (
@@ -84,19 +81,21 @@ export function SpaceTime({ timeline, view, onLoad, loading }: SpaceTimeProps) {
           partition{" "}
           <select
             aria-label="Partition of messages"
-            value={partition}
-            onChange={(e) => setPartition(e.currentTarget.value)}
+            value={partition?.name ?? ""}
+            onChange={(e) => state.set({ messagePartition: e.currentTarget.value || null })}
           >
-            <option value="all">all</option>
-            {timeline.recording.partitions.map((name, i) => (
-              <option key={name} value={i}>
-                {name}
-              </option>
+            <option value="">all</option>
+            {timeline.recording.partitions.map((name) => (
+              <option key={name}>{name}</option>
             ))}
           </select>
         </label>
         <label>
-          <input type="checkbox" checked={heartbeats} onChange={() => setHeartbeats(!heartbeats)} />{" "}
+          <input
+            type="checkbox"
+            checked={heartbeats === true}
+            onChange={() => state.set({ heartbeats: heartbeats ? null : true })}
+          />{" "}
           heartbeats
         </label>
         <fieldset class="nodes" aria-label="Nodes that are shown">
@@ -133,26 +132,22 @@ export function SpaceTime({ timeline, view, onLoad, loading }: SpaceTimeProps) {
         id="messages"
         view={view.detail}
         height={messagesHeight(nodes)}
-        label={`Messages between nodes, ${messages.length} in the recorded window. The event list below describes them.`}
+        label={`Messages between nodes, ${messages.length} in the recorded window. Here, up and down select the previous and the next one.`}
+        rows={[]}
+        onStep={(direction) => stepToMessage(drawing, direction)}
         draw={(canvas) => {
           drawMessages(canvas, drawing);
           drawCursor(canvas, timeScale(canvas, view.detail)(view.cursor));
         }}
-        onPoint={(x, y, canvas) => {
-          const number = nearest(drawing, canvas, x, y);
-          if (number !== view.hovered) view.set({ hovered: number });
-          if (number === null) return null;
-          return formatMessage(
-            timeline,
-            window,
-            window.messages[number] as (typeof window.messages)[number],
-          );
+        onPoint={(point) => {
+          view.hover(nearest(drawing, point));
+          const message = window.messages[view.hovered ?? -1];
+          return message === undefined ? null : formatMessage(timeline, window, message);
         }}
-        onClick={(x, y, canvas) => {
-          const number = nearest(drawing, canvas, x, y);
-          if (number === null) return false;
-          view.set({ message: number });
-          return true;
+        onClick={(point) => {
+          const message = nearest(drawing, point);
+          if (message !== null) state.set({ message });
+          return message !== null;
         }}
       />
       <p class="note hints">
@@ -173,14 +168,29 @@ export function SpaceTime({ timeline, view, onLoad, loading }: SpaceTimeProps) {
         </span>
         <span>✕ never arrived</span>
         {farOff(view) && (
-          <button type="button" onClick={() => lookClose(timeline, view)}>
+          <button
+            type="button"
+            onClick={() =>
+              state.set({ ...view.cursorAt(timeline.recording.focus.at), closeUp: null })
+            }
+          >
             Zoom to the key event
           </button>
         )}
         {outOfWindow(view) && (
-          <button type="button" id="load-window" disabled={loading !== null} onClick={onLoad}>
-            {loading ?? "Load the messages around the cursor"}
+          <button
+            type="button"
+            id="load-window"
+            aria-disabled={isLoading}
+            onClick={() => isLoading || state.set({ messagesAt: view.cursor, message: null })}
+          >
+            {isLoading ? "Running the trial again…" : "Load the messages around the cursor"}
           </button>
+        )}
+        {loaded.error !== undefined && (
+          <span class="bad" role="alert">
+            {loaded.error}
+          </span>
         )}
       </p>
       <MessageCard timeline={timeline} view={view} />
@@ -189,10 +199,11 @@ export function SpaceTime({ timeline, view, onLoad, loading }: SpaceTimeProps) {
 }
 
 /** Nodes without messages in the window start out hidden. */
-function silent(timeline: Timeline, { window }: ViewModel): ReadonlySet<number> {
+function hiddenNodes(timeline: Timeline, { window, state }: ViewModel): ReadonlySet<number> {
   const heard = new Set(window.messages.flatMap(([, , from, to]) => [from, to]));
   const unheard = timeline.nodes.filter(
-    ({ id, group }) => !heard.has(id) && !SERVERS.includes(group),
+    ({ id, name, group }) =>
+      state.value.hidden?.includes(name) ?? (!heard.has(id) && !SERVERS.includes(group)),
   );
   return new Set(unheard.map(({ id }) => id));
 }
@@ -209,8 +220,27 @@ function inGroup(group: string, wanted: string): boolean {
   return wanted === "client" ? !SERVERS.includes(group) : group === wanted;
 }
 
-/** The arrow under the pointer. */
-function nearest(drawing: MessageDrawing, canvas: Canvas, px: number, py: number): number | null {
+/** Selects the neighbor of the selected message, or of the cursor. Returns the height of its sender. */
+function stepToMessage(
+  { view, nodes, messages }: MessageDrawing,
+  direction: 1 | -1,
+): number | null {
+  const messageOf = (number: number) => view.window.messages[number] as RecordedMessage;
+  const { cursor, message: selected } = view;
+  const isAtCursor = selected !== null && view.window.messages[selected]?.[0] === cursor;
+  const isAhead = (number: number): boolean =>
+    isAtCursor
+      ? (number - selected) * direction > 0
+      : (messageOf(number)[0] - cursor) * direction >= 0;
+  const message = direction > 0 ? messages.find(isAhead) : messages.findLast(isAhead);
+  if (message === undefined) return null;
+  const [sentAt, , from] = messageOf(message);
+  view.state.adjust({ ...view.cursorAt(sentAt), message });
+  return lineOf(nodes).get(from) ?? null;
+}
+
+/** The arrow at a point. Of several, it is the selected one. */
+function nearest(drawing: MessageDrawing, { x: px, y: py, canvas }: Point): number | null {
   const { view, nodes } = drawing;
   const x = timeScale(canvas, view.detail);
   const lines = lineOf(nodes);
@@ -232,6 +262,7 @@ function nearest(drawing: MessageDrawing, canvas: Canvas, px: number, py: number
       Math.min(1, ((px - x1) * (x2 - x1) + (py - y1) * (end - y1)) / length),
     );
     const away = Math.hypot(px - x1 - share * (x2 - x1), py - y1 - share * (end - y1));
+    if (away < 1 && number === view.message) return number;
     if (away < distance) {
       distance = away;
       best = number;

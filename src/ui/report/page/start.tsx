@@ -11,6 +11,7 @@ import "./style.css";
 import "./explanation.css";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { SweepPage } from "./sweep-page.tsx";
+import { restoreTheme } from "./theme.ts";
 
 /** The page of an extension. */
 export interface ExtensionPage {
@@ -29,6 +30,7 @@ export function startPage(pages: readonly ExtensionPage[]): Promise<void> {
 
 async function start(pages: readonly ExtensionPage[]): Promise<void> {
   const root = document.getElementById("root") as HTMLElement;
+  restoreTheme();
   const began = performance.now();
   const [recording, other, campaign, sweep, why, ...embedded] = await Promise.all([
     readEmbedded("recording"),
@@ -50,7 +52,7 @@ async function start(pages: readonly ExtensionPage[]): Promise<void> {
     render(
       <App
         why={why === null ? null : (JSON.parse(why) as WhyReport)}
-        recording={parsed}
+        original={parsed}
         other={other === null ? null : (JSON.parse(other) as Recording)}
       />,
       root,

@@ -1,43 +1,38 @@
 /** Shows the cluster's state at the cursor, and highlights the latest change. */
-import { type LogCells, logCells, type StateTable, stateAt } from "./cluster-state.ts";
+import { useMemo } from "preact/hooks";
+import { type StateTable, stateAt } from "./cluster-state.ts";
 import { seconds } from "./format.ts";
+import { type LogCell, logRows, shownOffsets } from "./log-cells.ts";
 import { epochColor } from "./palette.ts";
 import { lastAtOrBefore } from "./replica-log.ts";
-import type { Timeline } from "./timeline.ts";
+import type { PartitionLane, Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
 import type { ViewModel } from "./view-model.ts";
 
 export interface StatePanelProps {
   readonly timeline: Timeline;
   readonly view: ViewModel;
-  readonly onOffset: (offset: number) => void;
 }
 
 /** The number of offsets shown. */
 const CELLS = 7;
 
-export function StatePanel({ timeline, view, onOffset }: StatePanelProps) {
+export function StatePanel({ timeline, view }: StatePanelProps) {
   useView(view, () => `${view.cursor} ${view.partition} ${view.offset}`);
   const { cursor, partition } = view;
   if (timeline.partitions.length === 0) return null;
   const before = lastChange(timeline, partition, cursor) - 1;
   const tables = stateAt(timeline, partition, cursor);
   const earlier = stateAt(timeline, partition, before);
-  const finding = timeline.recording.finding;
-  const own =
-    finding !== null &&
-    `${finding.topic}-${finding.partition}` === timeline.recording.partitions[partition];
-  const around = view.offset ?? (own ? (finding.offset ?? null) : null);
-  const cells = logCells(timeline, partition, cursor, around, CELLS);
   return (
     <section class="state" aria-labelledby="state-title">
       <header>
         <h2 id="state-title">State at the cursor</h2>
-        <output class="time" aria-live="polite">
+        <output class="time" aria-live="off">
           {seconds(cursor)} · {timeline.recording.partitions[partition]}
         </output>
       </header>
-      <LogTable cells={cells} onOffset={onOffset} picked={view.offset} />
+      <LogTable timeline={timeline} view={view} />
       {tables.map((table, i) => (
         <Table key={table.title} table={table} before={earlier[i] as StateTable} />
       ))}
@@ -62,11 +57,15 @@ function Table({ table, before }: { readonly table: StateTable; readonly before:
       </caption>
       <thead>
         <tr>
-          {table.columns.map((column) => (
-            <th key={column} scope="col">
-              {column}
-            </th>
-          ))}
+          {table.columns.map((column) =>
+            column === "" ? (
+              <td key={column} />
+            ) : (
+              <th key={column} scope="col">
+                {column}
+              </th>
+            ),
+          )}
         </tr>
       </thead>
       <tbody>
@@ -89,28 +88,33 @@ function Table({ table, before }: { readonly table: StateTable; readonly before:
   );
 }
 
-interface LogTableProps {
-  readonly cells: LogCells;
-  readonly picked: number | null;
-  readonly onOffset: (offset: number) => void;
-}
-
-function LogTable({ cells, onOffset, picked }: LogTableProps) {
+function LogTable({ timeline, view }: StatePanelProps) {
+  useView(view, () => `${view.cursor} ${view.partition} ${view.offset}`);
+  const { cursor, partition, offset: picked } = view;
+  const lane = timeline.partitions[partition] as PartitionLane;
+  const { finding } = timeline.recording;
+  const named = `${finding?.topic}-${finding?.partition}` === lane.name ? finding?.offset : null;
+  const offsets = shownOffsets(lane, cursor, picked ?? named ?? null, CELLS);
+  const traces = useMemo(
+    () => timeline.trail(partition).traceInLogs(offsets),
+    [timeline, partition, offsets[0]],
+  );
   return (
     <table class="log">
       <caption>
-        <b>Logs</b> records by offset, colored by leader epoch, and outlined where replicas differ
+        <b>Logs</b> records by offset, colored by leader epoch, outlined where replicas differ, and
+        struck through if aborted
       </caption>
       <thead>
         <tr>
           <th scope="col">offset</th>
-          {cells.offsets.map((offset) => (
+          {offsets.map((offset) => (
             <th key={offset} scope="col">
               <button
                 type="button"
                 class={offset === picked ? "offset on" : "offset"}
                 title={`Follow offset ${offset}`}
-                onClick={() => onOffset(offset)}
+                onClick={() => view.state.set({ offset, tab: "record" })}
               >
                 {offset}
               </button>
@@ -119,30 +123,36 @@ function LogTable({ cells, onOffset, picked }: LogTableProps) {
         </tr>
       </thead>
       <tbody>
-        {cells.rows.map((row) => (
-          <tr key={row.name}>
-            <th scope="row">{row.name}</th>
-            {row.cells.map((cell, i) => {
-              const words = [cell.differs ? "differs" : "", cell.committed ? "" : "open", "cell"];
-              return (
-                <td key={cells.offsets[i]}>
-                  {cell.epoch < 0 ? (
-                    <span class="cell empty">·</span>
-                  ) : (
-                    <span
-                      class={words.join(" ").trim()}
-                      style={{ "--epoch": epochColor(cell.epoch) }}
-                      title={`${cell.text}, epoch ${cell.epoch}, ${cell.committed ? "below" : "at or above"} the high watermark`}
-                    >
-                      <bdi>{cell.text}</bdi>
-                    </span>
-                  )}
-                </td>
-              );
-            })}
+        {logRows(timeline, lane, traces, cursor).map(({ name, cells }) => (
+          <tr key={name}>
+            <th scope="row">{name}</th>
+            {cells.map((cell, i) => (
+              <td key={offsets[i]}>
+                <Cell {...cell} />
+              </td>
+            ))}
           </tr>
         ))}
       </tbody>
     </table>
+  );
+}
+
+function Cell({ text, description, epoch, differs, isBelowHighWatermark, isAborted }: LogCell) {
+  if (epoch === null) return <span class="cell empty">{text}</span>;
+  const marks = [
+    "cell",
+    differs && "differs",
+    !isBelowHighWatermark && "open",
+    isAborted && "aborted",
+  ];
+  return (
+    <span
+      class={marks.filter(Boolean).join(" ")}
+      style={{ "--epoch": epochColor(epoch) }}
+      title={description}
+    >
+      <bdi>{text}</bdi>
+    </span>
   );
 }

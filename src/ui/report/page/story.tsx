@@ -1,25 +1,39 @@
-/** The story of a loss or a violation, with which a trial's report opens. */
+/** The story with which a trial's report opens. It is the one that the terminal tells. */
 import type { JSX } from "preact";
-import type { RecordedTrial } from "../recording/format.ts";
+import { STORY_EVENTS } from "../../../analysis/summary/summary.ts";
+import type { NarratedEvent } from "../../../trial/events.ts";
+import { omissionLines } from "../../../trial/story/budget.ts";
+import { inBrief, shortStory } from "../../../trial/story/short-story.ts";
+import type { Recording } from "../recording/format.ts";
 import { EventList, type JumpProps, type ListedEvent } from "./event-list.tsx";
 import { seconds } from "./format.ts";
 
 interface StoryProps extends JumpProps {
-  readonly trial: RecordedTrial;
+  readonly recording: Recording;
 }
 
-export function Story({ trial: { story, phases }, ...jump }: StoryProps): JSX.Element | null {
-  if (story.length === 0) return null;
-  const load = phases.find(({ name }) => name === "chaos");
-  const events = story.map(({ at, description, faults, lost }): ListedEvent => {
-    if (lost !== undefined) return { at, description, tone: "harm" };
-    return { at, description, tone: faults.length > 0 ? "fault" : undefined };
-  });
+/** Returns every event of the story, as `--verbose` tells it. */
+export function narrativeOf({ summary, trial }: Recording): readonly NarratedEvent[] {
+  return summary.rows.find(({ role }) => role === "story")?.narrative ?? trial.narrative;
+}
+
+export function listed({ at, description, kind, lost }: NarratedEvent): ListedEvent {
+  if (lost !== undefined || kind === "harm" || kind === "finding")
+    return { at, description, tone: "harm" };
+  return { at, description, tone: kind === "fault" ? "fault" : undefined };
+}
+
+export function Story({ recording, ...jump }: StoryProps): JSX.Element | null {
+  const narrative = narrativeOf(recording);
+  const shown = shortStory(narrative, STORY_EVENTS);
+  if (shown.length === 0) return null;
+  const load = recording.trial.phases.find(({ name }) => name === "chaos");
   return (
     <nav class="story panel" aria-label="Story">
-      <EventList events={events} {...jump} />
+      <EventList events={shown.map(inBrief).map(listed)} {...jump} />
       <p class="note">
-        Select a line to see it in the timeline.
+        {omissionLines(narrative, shown).map((line) => `${line} `)}
+        Select a line to see it in the timeline. The tab Cause has the whole story.
         {load &&
           ` A scenario's times count from the start of the load, at ${seconds(load.from, 3)}.`}
       </p>

@@ -19,23 +19,14 @@ export interface MainRecord {
 }
 
 /** Returns null if nothing was written to the partition. */
-export function mainRecord({ recording, batches }: Timeline, partition: number): MainRecord | null {
-  const { finding, lost, sends, partitions } = recording;
-  const lostValues = new Set(
-    lost.filter((write) => write.partition === partition).map(({ value }) => value),
-  );
-  const written = new Set<number>();
-  let firstLost = lost.find((write) => write.partition === partition && write.offset >= 0)?.offset;
-  batches.count.forEach((count, batch) => {
-    if (batches.partition[batch] !== partition) return;
-    for (let i = 0; i < count; i++) {
-      const offset = (batches.baseOffset[batch] as number) + i;
-      written.add(offset);
-      // With acks=0, only the log knows the offset.
-      if (lostValues.has(batches.values[(batches.valueStart[batch] as number) + i] as number))
-        firstLost ??= offset;
-    }
-  });
+export function mainRecord(timeline: Timeline, partition: number): MainRecord | null {
+  const { finding, lost, sends, partitions, strings } = timeline.recording;
+  const trail = timeline.trail(partition);
+  const written = new Set(trail.offsets);
+  const [first] = lost.filter((write) => write.partition === partition);
+  // With acks=0, only the log knows the offset.
+  const firstLost =
+    first && (first.offset >= 0 ? first.offset : trail.offsetOf(strings[first.value] ?? ""));
   let slowest = -1;
   sends.took.forEach((took, row) => {
     const isStored = sends.partition[row] === partition && written.has(sends.offset[row] as number);

@@ -27,6 +27,15 @@ export function fittedText(context: CanvasRenderingContext2D, text: string, room
   return fitted;
 }
 
+/** Shortens a name in its middle, because names such as those of partitions differ at their ends. */
+export function fittedName(context: CanvasRenderingContext2D, name: string, room: number): string {
+  if (textWidth(context, name) <= room) return name;
+  const [end = ""] = /-\d+$|.{0,3}$/.exec(name) ?? [];
+  let start = name.slice(0, -end.length);
+  while (start !== "" && textWidth(context, `${start}…${end}`) > room) start = start.slice(0, -1);
+  return `${start}…${end}`;
+}
+
 /** Draws as much of the text as fits into `room` pixels. */
 export function clippedText(
   context: CanvasRenderingContext2D,

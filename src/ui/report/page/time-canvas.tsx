@@ -5,9 +5,10 @@
  */
 import { select } from "d3-selection";
 import { type D3ZoomEvent, type ZoomBehavior, zoom, zoomIdentity } from "d3-zoom";
-import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Canvas } from "./canvas.ts";
+import { KEYS_HELP, moveByKey } from "./canvas-keys.ts";
+import { type Box, timeScale } from "./draw-lanes.ts";
 import { readPalette } from "./palette.ts";
 import type { Span } from "./view-model.ts";
 
@@ -18,11 +19,22 @@ export interface TimeCanvasProps {
   readonly id: string;
   /** Redraws the whole canvas. */
   readonly draw: (canvas: Canvas) => void;
-  /** Returns a description of what is under the pointer, for the status line. */
-  readonly onPoint?: (x: number, y: number, canvas: Canvas) => string | null;
-  /** Handles a click. Returns true to keep the cursor from moving. */
-  readonly onClick?: (x: number, y: number, canvas: Canvas) => boolean;
-  readonly children?: ComponentChildren;
+  /** The rows that the keys up and down go through. */
+  readonly rows: readonly Box[];
+  /** Takes those keys in place of the rows. It returns the height to read at. */
+  readonly onStep?: (direction: 1 | -1) => number | null;
+  /** Returns a description of what is at a point, for the tooltip. */
+  readonly onPoint: (point: Point) => string | null;
+  /** Handles a click, a tap or Enter. Returns true to keep the cursor from moving. */
+  readonly onClick?: (point: Point) => boolean;
+}
+
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+  /** The time at `x`, or null over the labels. */
+  readonly at: number | null;
+  readonly canvas: Canvas;
 }
 
 export function labelWidth(width: number): number {
@@ -32,19 +44,38 @@ export function labelWidth(width: number): number {
 export function TimeCanvas(props: TimeCanvasProps) {
   const element = useRef<HTMLCanvasElement>(null);
   const tip = useRef<HTMLDivElement>(null);
+  const stage = useRef<Stage | null>(null);
+  /** The height at which the keyboard reads. */
+  const reading = useRef<number | null>(null);
   const latest = useRef(props);
   latest.current = props;
 
   useEffect(() => {
-    const node = element.current as HTMLCanvasElement;
-    const stage = new Stage(node, () => latest.current);
-    return () => stage.dispose();
+    stage.current = new Stage(element.current as HTMLCanvasElement, () => latest.current);
+    return () => stage.current?.dispose();
   }, []);
 
   // Redraw when the properties change. The stage handles changes to the view model.
-  useEffect(() => {
-    latest.current.view.changed();
-  });
+  useEffect(() => stage.current?.redraw());
+
+  const describe = (point: Point | undefined): void => {
+    const box = tip.current as HTMLDivElement;
+    box.textContent = (point && latest.current.onPoint(point)) ?? "";
+    if (point !== undefined) placeTip(box, point);
+  };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    const { key } = event;
+    if (key === "Escape") describe(undefined);
+    const isVertical = key === "ArrowUp" || key === "ArrowDown";
+    if (!isVertical && key !== "Enter" && !moveByKey(event, props.view)) return;
+    event.preventDefault();
+    const y = heightAfter(props, reading.current, isVertical ? (key === "ArrowUp" ? -1 : 1) : 0);
+    reading.current = y;
+    const point = y === null ? undefined : stage.current?.pointAtCursor(y);
+    if (key === "Enter" && point !== undefined) props.onClick?.({ ...point, x: 0, at: null });
+    describe(point);
+  };
 
   return (
     <div class="time-canvas">
@@ -53,70 +84,48 @@ export function TimeCanvas(props: TimeCanvasProps) {
         id={props.id}
         tabIndex={0}
         role="img"
-        aria-label={props.label}
+        aria-label={`${props.label} ${KEYS_HELP}`}
         style={{ height: `${props.height}px` }}
-        onPointerMove={(event) => {
-          const canvas = stages.get(event.currentTarget)?.canvas();
-          const words =
-            canvas === undefined
-              ? null
-              : (props.onPoint?.(event.offsetX, event.offsetY, canvas) ?? null);
-          const box = tip.current as HTMLDivElement;
-          box.textContent = words ?? "";
-          box.hidden = words === null;
-          if (words === null) return;
-          const right = event.offsetX > event.currentTarget.clientWidth / 2;
-          box.style.left = right ? "auto" : `${event.offsetX + 14}px`;
-          box.style.right = right
-            ? `${event.currentTarget.clientWidth - event.offsetX + 14}px`
-            : "auto";
-          box.style.top = `${event.offsetY + 16}px`;
-        }}
-        onPointerLeave={() => {
-          (tip.current as HTMLDivElement).hidden = true;
-        }}
-        onKeyDown={(event) => {
-          if (moveByKey(event.key, event.shiftKey, props.view)) event.preventDefault();
+        onPointerMove={(event) =>
+          describe(event.pointerType === "touch" ? undefined : stage.current?.pointOf(event))
+        }
+        onPointerLeave={() => describe(undefined)}
+        onBlur={() => describe(undefined)}
+        onKeyDown={onKeyDown}
+        onClick={(event) => {
+          const point = stage.current?.pointOf(event);
+          if (point === undefined) return;
+          if (!props.onClick?.(point) && point.at !== null) props.view.moveTo(point.at);
+          // A finger cannot hover.
+          describe(point);
         }}
       />
-      <div class="tip" ref={tip} hidden />
-      {props.children}
+      <div class="tip" ref={tip} aria-live="polite" />
     </div>
   );
 }
 
-/** Arrow keys pan, + and - zoom, Home and End jump to the ends, and 0 shows everything. */
-function moveByKey(key: string, shift: boolean, view: Span): boolean {
-  const step = shift ? 0.5 : 0.1;
-  switch (key) {
-    case "ArrowLeft":
-      view.pan(-step);
-      return true;
-    case "ArrowRight":
-      view.pan(step);
-      return true;
-    case "+":
-    case "=":
-      view.zoom(0.7);
-      return true;
-    case "-":
-      view.zoom(1 / 0.7);
-      return true;
-    case "0":
-      view.look(0, view.end);
-      return true;
-    case "Home":
-      view.moveTo(0);
-      return true;
-    case "End":
-      view.moveTo(view.end);
-      return true;
-    default:
-      return false;
-  }
+/** Returns the height at which the keyboard reads after it has moved up or down by a row, or by none. */
+function heightAfter(
+  { rows, onStep }: TimeCanvasProps,
+  y: number | null,
+  direction: -1 | 0 | 1,
+): number | null {
+  if (onStep !== undefined) return direction === 0 ? y : onStep(direction);
+  const current = rows.findLastIndex((row) => y !== null && row.y <= y);
+  const row = rows[Math.max(0, Math.min(rows.length - 1, current + direction))];
+  return row === undefined ? null : row.y + row.height / 2;
 }
 
-const stages = new WeakMap<Element, Stage>();
+function placeTip({ style }: HTMLElement, { x, y, canvas: { width } }: Point): void {
+  const isRight = x > width / 2;
+  style.left = isRight ? "auto" : `${x + 14}px`;
+  style.right = isRight ? `${width - x + 14}px` : "auto";
+  style.top = `${y + 16}px`;
+}
+
+/** A finger pans once it has moved this many pixels sideways. */
+const SWIPE_FROM = 10;
 
 /** Converts a wheel event to a zoom exponent: 0.5 per notch, and less on a touchpad. */
 function zoomStep({ deltaY, deltaMode }: WheelEvent): number {
@@ -135,6 +144,9 @@ class Stage {
   // Print always uses the light theme.
   readonly #print = matchMedia("print");
   #palette = readPalette();
+  #frame = 0;
+  /** Where the only finger on the canvas went down, or was when it last panned. */
+  #finger: { readonly x: number; readonly y: number; readonly isPanning: boolean } | null = null;
   readonly #repaint = () => {
     this.#palette = readPalette();
     this.draw();
@@ -143,16 +155,19 @@ class Stage {
   constructor(element: HTMLCanvasElement, props: () => TimeCanvasProps) {
     this.#element = element;
     this.#props = props;
-    stages.set(element, this);
     this.#zoom = zoom<HTMLCanvasElement, unknown>()
       .filter((event: Event) => this.#isOurs(event))
       .wheelDelta(zoomStep)
       .on("zoom", (event: D3ZoomEvent<HTMLCanvasElement, unknown>) => this.#zoomed(event));
-    const selection = select(element);
-    selection.call(this.#zoom).on("dblclick.zoom", null);
-    selection.on("click", (event: MouseEvent) => this.#clicked(event));
-    const { view } = props();
-    this.#release = view.subscribe(() => this.draw());
+    select(element).call(this.#zoom).on("dblclick.zoom", null);
+    element.addEventListener(
+      "pointerdown",
+      ({ pointerType, isPrimary, clientX: x, clientY: y }) => {
+        this.#finger = pointerType === "touch" && isPrimary ? { x, y, isPanning: false } : null;
+      },
+    );
+    element.addEventListener("pointermove", (event) => this.#swiped(event));
+    this.#release = props().view.subscribe(() => this.redraw());
     this.#resize = new ResizeObserver(() => this.draw());
     this.#resize.observe(element);
     this.#theme.addEventListener("change", this.#repaint);
@@ -161,6 +176,7 @@ class Stage {
   }
 
   dispose(): void {
+    cancelAnimationFrame(this.#frame);
     this.#release();
     this.#resize.disconnect();
     this.#theme.removeEventListener("change", this.#repaint);
@@ -170,9 +186,10 @@ class Stage {
 
   /**
    * The plain wheel scrolls the page. With Ctrl, which a touchpad pinch also sends, it zooms. With
-   * Shift or sideways, it pans.
+   * Shift or sideways, it pans. Two fingers zoom, and one is left to the page and to `#swiped`.
    */
   #isOurs(event: Event): boolean {
+    if (event.type === "touchstart") return (event as TouchEvent).touches.length > 1;
     if (event instanceof WheelEvent) {
       if (event.ctrlKey || event.metaKey) return true;
       const sideways = Math.abs(event.deltaX) > Math.abs(event.deltaY);
@@ -184,6 +201,16 @@ class Stage {
       return false;
     }
     return !(event instanceof MouseEvent && event.button !== 0);
+  }
+
+  /** A sideways swipe pans. The browser takes a vertical one, and scrolls the page. */
+  #swiped({ pointerType, clientX: x, clientY: y }: PointerEvent): void {
+    const finger = this.#finger;
+    if (finger === null || pointerType !== "touch") return;
+    const sideways = Math.abs(x - finger.x);
+    if (!finger.isPanning && sideways < Math.max(SWIPE_FROM, Math.abs(y - finger.y))) return;
+    this.#finger = { x, y, isPanning: true };
+    this.#props().view.pan((finger.x - x) / this.#width());
   }
 
   #width(): number {
@@ -224,14 +251,23 @@ class Stage {
     };
   }
 
-  #clicked(event: MouseEvent): void {
-    if (event.defaultPrevented) return;
+  pointOf({ offsetX: x, offsetY: y }: MouseEvent): Point {
     const canvas = this.canvas();
-    const { view, onClick } = this.#props();
-    if (onClick?.(event.offsetX, event.offsetY, canvas)) return;
-    if (event.offsetX < canvas.left) return;
-    const share = (event.offsetX - canvas.left) / (canvas.width - canvas.left);
-    view.moveTo(view.from + share * (view.to - view.from));
+    const at = x < canvas.left ? null : timeScale(canvas, this.#props().view).invert(x);
+    return { x, y, at, canvas };
+  }
+
+  pointAtCursor(y: number): Point {
+    const canvas = this.canvas();
+    const { view } = this.#props();
+    const x = timeScale(canvas, view).clamp(true)(view.cursor);
+    return { x, y, at: view.cursor, canvas };
+  }
+
+  /** Draws in the next frame. */
+  redraw(): void {
+    cancelAnimationFrame(this.#frame);
+    this.#frame = requestAnimationFrame(() => this.draw());
   }
 
   draw(): void {

@@ -8,6 +8,7 @@ import { Observers } from "../../../sim/index.ts";
 import { getOrCreate, listOf } from "../../../util/maps.ts";
 import { fromDeltas } from "../recording/columns.ts";
 import type { RecordedFact, Recording } from "../recording/format.ts";
+import { TrailPlayer } from "../recording/trail-player.ts";
 import { keeperLanes, QuorumRoles } from "./quorum-roles.ts";
 import { type Batches, lastAtOrBefore, ReplicaLog } from "./replica-log.ts";
 
@@ -56,11 +57,6 @@ export interface PartitionLane {
   readonly leading: Map<number, Segment[]>;
 }
 
-export interface Sends {
-  readonly at: Float64Array;
-  readonly value: Float64Array;
-}
-
 /** One producer's completed sends by outcome, sorted by time. */
 export interface ClientLane {
   readonly node: LaneNode;
@@ -86,9 +82,6 @@ export class Timeline {
   readonly controllers: Committed<number | null>[] = [];
   readonly clients: readonly ClientLane[];
   readonly batches: Batches;
-  readonly sends: Sends;
-  readonly polls: { readonly at: Float64Array; readonly first: Float64Array };
-  readonly pollValues: Float64Array;
   readonly transitions: readonly RecordedFact[];
   readonly transitionTimes: Float64Array;
   /** The key of each state change, as `time node kind`. */
@@ -96,6 +89,7 @@ export class Timeline {
   /** The times of all observations, ascending. */
   readonly factTimes: Float64Array;
   readonly appliedAt: Float64Array;
+  readonly #trails = new Map<number, TrailPlayer>();
 
   constructor(recording: Recording) {
     this.recording = recording;
@@ -125,15 +119,12 @@ export class Timeline {
     this.appliedAt = fromDeltas(recording.zookeeper.at);
     this.#walkTxns();
     this.#walkMetadata();
-    const { sends, polls } = recording;
-    this.sends = { at: fromDeltas(sends.at), value: fromDeltas(sends.value) };
-    this.polls = { at: fromDeltas(polls.at), first: fromDeltas(polls.first) };
-    this.pollValues = fromDeltas(polls.values);
     this.clients = this.#clientLanes();
   }
 
-  text(position: number): string {
-    return position < 0 ? "null" : (this.recording.strings[position] ?? "?");
+  /** Returns what traces the records of a partition. */
+  trail(partition: number): TrailPlayer {
+    return getOrCreate(this.#trails, partition, () => new TrailPlayer(this.recording, partition));
   }
 
   /** Returns the node for a broker ID. */
@@ -343,16 +334,17 @@ export class Timeline {
       return getOrCreate(lanes, id, create);
     };
     const { sends, polls } = this.recording;
+    const [sentAt, polledAt] = [fromDeltas(sends.at), fromDeltas(polls.at)];
     const lostSends = new Set(this.recording.lost.map(({ send }) => send));
     for (let i = 0; i < sends.node.length; i++) {
-      const at = (this.sends.at[i] as number) + (sends.took[i] as number);
+      const at = (sentAt[i] as number) + (sends.took[i] as number);
       const own = lane(sends.node[i] as number);
       const outcome = sends.outcome[i] as number;
       const acknowledged = lostSends.has(i) ? own.lost : own.ok;
       (outcome === 1 ? acknowledged : outcome === 2 ? own.failed : own.indeterminate).push(at);
     }
     for (let i = 0; i < polls.node.length; i++) {
-      lane(polls.node[i] as number).polled.push(this.polls.at[i] as number);
+      lane(polls.node[i] as number).polled.push(polledAt[i] as number);
     }
     // Applications use their own clients, so their rows show only the faults that hit them.
     for (const { id, group, status, cut } of this.nodes) {
@@ -382,18 +374,5 @@ function wordOf(state: string): string {
 }
 
 function decodeBatches({ batches }: Recording): Batches {
-  const valueStart = new Int32Array(batches.count.length);
-  let start = 0;
-  for (let i = 0; i < valueStart.length; i++) {
-    valueStart[i] = start;
-    start += batches.count[i] as number;
-  }
-  return {
-    partition: batches.partition,
-    baseOffset: fromDeltas(batches.baseOffset),
-    epoch: batches.epoch,
-    count: batches.count,
-    valueStart,
-    values: fromDeltas(batches.values),
-  };
+  return { ...batches, baseOffset: fromDeltas(batches.baseOffset) };
 }

@@ -1,5 +1,7 @@
 /** The toolbar for stepping and zooming. Every button has a keyboard shortcut. */
 import { useEffect, useState } from "preact/hooks";
+import { parseDuration } from "../../../sim/time.ts";
+import { moveByKey } from "./canvas-keys.ts";
 import { digitsFor, seconds } from "./format.ts";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
@@ -10,18 +12,21 @@ export interface ToolbarProps {
   readonly view: ViewModel;
 }
 
+const ZOOM_KEYS = ["+", "=", "-", "0"];
+
 export function Toolbar({ timeline, view }: ToolbarProps) {
   useView(view, () => `${view.cursor} ${view.node}`);
-  const step = (forward: boolean, every: boolean) => stepFrom(timeline, view, forward, every);
+  const step = (forward: boolean, every: boolean) => stepFrom(timeline, view, { forward, every });
   useEffect(() => {
     const listen = (event: KeyboardEvent) => {
       const { target } = event;
       if (target instanceof HTMLElement && /^(INPUT|SELECT|TEXTAREA)$/.test(target.tagName)) return;
-      if (event.ctrlKey || event.metaKey || event.altKey) return;
+      if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
+      if (ZOOM_KEYS.includes(event.key)) moveByKey(event, view);
       const forward = event.key === "]" || event.key === "." || event.key === "n";
       const back = event.key === "[" || event.key === "," || event.key === "p";
       if (!forward && !back) return;
-      step(forward, event.key === "." || event.key === ",");
+      stepFrom(timeline, view, { forward, every: ".,".includes(event.key), isHeld: event.repeat });
       event.preventDefault();
     };
     addEventListener("keydown", listen);
@@ -48,14 +53,12 @@ export function Toolbar({ timeline, view }: ToolbarProps) {
         of{" "}
         <select
           aria-label="Whose steps"
-          value={view.node === null ? "" : String(view.node)}
-          onChange={({ currentTarget }) =>
-            view.set({ node: currentTarget.value === "" ? null : Number(currentTarget.value) })
-          }
+          value={timeline.nodes[view.node ?? -1]?.name ?? ""}
+          onChange={({ currentTarget }) => view.state.set({ node: currentTarget.value || null })}
         >
           <option value="">all nodes</option>
           {timeline.nodes.map(({ id, name }) => (
-            <option key={id} value={id}>
+            <option key={id} value={name}>
               {name}
             </option>
           ))}
@@ -64,6 +67,7 @@ export function Toolbar({ timeline, view }: ToolbarProps) {
       <span class="group">
         <button
           type="button"
+          aria-label="Zoom in"
           title="Zoom in ( + , or Ctrl and wheel )"
           onClick={() => view.zoom(0.5)}
         >
@@ -71,6 +75,7 @@ export function Toolbar({ timeline, view }: ToolbarProps) {
         </button>
         <button
           type="button"
+          aria-label="Zoom out"
           title="Zoom out ( - , or Ctrl and wheel )"
           onClick={() => view.zoom(2)}
         >
@@ -87,6 +92,7 @@ export function Toolbar({ timeline, view }: ToolbarProps) {
           close-up
         </button>
       </span>
+      <TimeField view={view} />
       <SpanLabel view={view} />
       <span class="now">
         <b class="time">{seconds(view.cursor)}</b>{" "}
@@ -95,6 +101,36 @@ export function Toolbar({ timeline, view }: ToolbarProps) {
           : ""}
       </span>
     </div>
+  );
+}
+
+/** Moves the cursor to a typed time. A number without a unit is seconds. */
+function TimeField({ view }: { readonly view: ViewModel }) {
+  const [problem, setProblem] = useState("");
+  const go = (text: string): void => {
+    const at = parseDuration(/^[\d.]+$/.test(text) ? `${text}s` : text);
+    if (at === null) {
+      setProblem(`expected a time such as 12.3s, found "${text}"`);
+      return;
+    }
+    setProblem(at > view.end ? `the trial ends at ${seconds(view.end, 3)}` : "");
+    view.moveTo(at);
+  };
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault();
+        go(String(new FormData(event.currentTarget).get("time")).replaceAll(" ", ""));
+      }}
+    >
+      <input id="go-to" name="time" size={7} placeholder="12.3s" aria-label="Time to go to" />{" "}
+      <button type="submit">go</button>{" "}
+      {problem !== "" && (
+        <span class="bad" role="alert">
+          {problem}
+        </span>
+      )}
+    </form>
   );
 }
 
@@ -131,29 +167,27 @@ function SpanLabel({ view }: { readonly view: ViewModel }) {
   );
 }
 
-/** Zooms in on the key event, far enough to show individual messages. */
-export function lookClose(timeline: Timeline, view: ViewModel): void {
-  const { focus } = timeline.recording;
-  view.detail.look(focus.at - 40_000, focus.at + 25_000);
-  view.moveTo(focus.at);
+interface Step {
+  readonly forward: boolean;
+  /** True for any event, and false for a state change. */
+  readonly every: boolean;
+  /** True while a key is held down. */
+  readonly isHeld?: boolean;
 }
 
 /** Moves to the next state change or event, optionally of the selected node. */
-export function stepFrom(
-  timeline: Timeline,
-  view: ViewModel,
-  forward: boolean,
-  every: boolean,
-): void {
+function stepFrom(timeline: Timeline, view: ViewModel, { forward, every, isHeld }: Step): void {
+  const moveTo = (at: number): void => view.state[isHeld ? "adjust" : "set"](view.cursorAt(at));
   const transition = timeline.transitionFrom(view.cursor, forward, view.node)?.[0];
   if (!every) {
-    if (transition !== undefined) view.moveTo(transition);
+    if (transition !== undefined) moveTo(transition);
     return;
   }
+  const { cursor, node: stepped } = view;
   let best = transition ?? (forward ? Number.POSITIVE_INFINITY : -1);
   const consider = (at: number, node: number) => {
-    if (at < 0 || (view.node !== null && node !== view.node)) return;
-    if (forward ? at > view.cursor && at < best : at < view.cursor && at > best) best = at;
+    if (at < 0 || (stepped !== null && node !== stepped)) return;
+    if (forward ? at > cursor && at < best : at < cursor && at > best) best = at;
   };
   const { messages, observations } = view.window;
   for (const [sentAt, arrivedAt, from, to] of messages) {
@@ -161,5 +195,5 @@ export function stepFrom(
     consider(arrivedAt, to);
   }
   for (const [at, node] of observations) consider(at, node);
-  if (Number.isFinite(best) && best >= 0) view.moveTo(best);
+  if (Number.isFinite(best) && best >= 0) moveTo(best);
 }

@@ -1,16 +1,43 @@
 /** Leads from a campaign's page to its trials: to a report if one was written, or else to a command. */
 
 import type { JSX } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import { findTrial, type ListedTrial, statusWord, worstFirst } from "../files/campaign-trial.ts";
 import { grouped, plural } from "./format.ts";
+import { LinkedState, type LinkFormat } from "./link.ts";
+import { useView } from "./use-view.ts";
 import { Command } from "./verdict.tsx";
 
 const TRIALS_SHOWN = 10;
+
+/** The state of a campaign's page. */
+interface ListState {
+  readonly filter: string;
+  /** How many of the matching trials are shown. */
+  readonly limit: number;
+}
+
+const LIST_FORMAT: LinkFormat<ListState> = {
+  read: (link) => ({
+    filter: link.get("filter") ?? "",
+    limit: Math.max(TRIALS_SHOWN, Number(link.get("limit")) || 0),
+  }),
+  write: ({ filter, limit }) =>
+    new URLSearchParams({
+      ...(filter !== "" && { filter }),
+      ...(limit !== TRIALS_SHOWN && { limit: String(limit) }),
+    }),
+};
+
+/** A number must be the whole seed. Any other term may be a part of the trial's name or status. */
+function matches(trial: ListedTrial, term: string): boolean {
+  const name = `${trial.scenario} seed ${trial.seed} ${statusWord(trial)}`.toLowerCase();
+  return /^\d+$/.test(term) ? term === trial.seed : name.includes(term);
+}
 
 interface TrialLinkProps extends Pick<ListedTrial, "scenario" | "seed"> {
   readonly report: CampaignReport;
@@ -30,17 +57,12 @@ function nameOf({
 }
 
 export function TrialList({ report }: { readonly report: CampaignReport }): JSX.Element {
-  const [filter, setFilter] = useState("");
-  const [limit, setLimit] = useState(TRIALS_SHOWN);
+  const state = useMemo(() => new LinkedState(LIST_FORMAT), []);
+  useView(state, () => JSON.stringify(state.value));
+  const { filter, limit } = state.value;
   const sorted = useMemo(() => report.trials.toSorted(worstFirst), [report]);
-  const terms = filter.split(" ").filter((term) => term !== "");
-  const matching = sorted.filter((trial) =>
-    terms.every(
-      (term) =>
-        term === trial.seed ||
-        (!/^\d+$/.test(term) && `${trial.scenario} ${statusWord(trial)}`.includes(term)),
-    ),
-  );
+  const terms = filter.toLowerCase().split(/\s+/);
+  const matching = sorted.filter((trial) => terms.every((term) => matches(trial, term)));
   return (
     <section class="panel trials">
       <header>
@@ -51,7 +73,7 @@ export function TrialList({ report }: { readonly report: CampaignReport }): JSX.
           aria-label="Filter the trials"
           placeholder="scenario, seed or status"
           value={filter}
-          onInput={({ currentTarget }) => setFilter(currentTarget.value)}
+          onInput={({ currentTarget }) => state.adjust({ filter: currentTarget.value })}
         />
       </header>
       <ul>
@@ -70,7 +92,7 @@ export function TrialList({ report }: { readonly report: CampaignReport }): JSX.
       </ul>
       {matching.length > limit && (
         <p class="note">
-          <button type="button" onClick={() => setLimit(limit * 4)}>
+          <button type="button" onClick={() => state.set({ limit: limit * 4 })}>
             Show more
           </button>
         </p>

@@ -33,11 +33,7 @@ export function TrialsPlot({ trials, wallMs }: TrialsPlotProps) {
         <h2>Trials over time</h2>
         <span class="muted">one mark per trial</span>
       </header>
-      <svg
-        viewBox={`0 0 ${width} ${HEIGHT}`}
-        role="img"
-        aria-label={`${trials.length} trials over time`}
-      >
+      <svg viewBox={`0 0 ${width} ${HEIGHT}`} aria-label={`${trials.length} trials over time`}>
         <text x={MARGIN.left - 8} y={14} text-anchor="end">
           events
         </text>
@@ -80,7 +76,7 @@ export function TrialsPlot({ trials, wallMs }: TrialsPlotProps) {
           return link === undefined ? (
             mark
           ) : (
-            <a key={key} href={link}>
+            <a key={key} href={link} aria-label={`${scenario} seed ${seed}`}>
               {mark}
             </a>
           );

@@ -1,11 +1,20 @@
-/** Rerenders a component when its part of the view model changes. */
+/** Rerenders a component when its part of the page's state changes. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { ViewModel } from "./view-model.ts";
+
+interface Watched {
+  subscribe(listener: () => void): () => void;
+}
 
 /** `key` returns a string that changes whenever the component's content does. */
-export function useView(view: ViewModel, key: () => string): void {
-  const [, set] = useState(key);
-  const latest = useRef(key);
-  latest.current = key;
-  useLayoutEffect(() => view.subscribe(() => set(latest.current())), [view]);
+export function useView(view: Watched, key: () => string): void {
+  const [, rerender] = useState({});
+  const latest = useRef({ key, rendered: "" });
+  latest.current = { key, rendered: key() };
+  useLayoutEffect(
+    () =>
+      view.subscribe(() => {
+        if (latest.current.key() !== latest.current.rendered) rerender({});
+      }),
+    [view],
+  );
 }

@@ -10,31 +10,38 @@ import type { JumpProps } from "./event-list.tsx";
 import { grouped, plural, seconds } from "./format.ts";
 import { Steps } from "./steps.tsx";
 import { Story } from "./story.tsx";
+import { mainPartition } from "./subject.ts";
 import { capitalized, SummaryRows } from "./summary.tsx";
 import type { Timeline } from "./timeline.ts";
 
 export interface VerdictProps extends JumpProps {
   readonly timeline: Timeline;
-  readonly onMoment: (at: number, finding: PublicFinding | null) => void;
 }
 
-export function Verdict({ timeline, onMoment, ...jump }: VerdictProps) {
+export function Verdict({ timeline, view, onJump }: VerdictProps) {
   const { recording } = timeline;
-  const { finding } = recording;
+  const { finding, partitions } = recording;
   const { headline, rows } = recording.summary;
+  const main = partitions[mainPartition(recording)] ?? null;
+  const jump = { view, onJump: (at: number) => onJump(at, { partition: main }) };
+  const onFinding = ({ at, topic, partition: index, offset = -1 }: PublicFinding): void => {
+    const partition = `${topic}-${index}`;
+    onJump(
+      at,
+      partitions.includes(partition) ? { partition, offset: offset < 0 ? null : offset } : {},
+    );
+  };
   return (
     <section class={`verdict ${colorStatus(recording.summary)}`} aria-labelledby="claim">
       <div class="claim">
         <h1 id="claim">{capitalized(headline)}</h1>
         {recording.stepTable && <Steps table={recording.stepTable} {...jump} />}
         {finding !== null && isOwnRequirement(finding) && (
-          <Evidence finding={finding} onMoment={onMoment} />
+          <Evidence finding={finding} onFinding={onFinding} />
         )}
-        <Story trial={recording.trial} {...jump} />
-        {/* The lanes below show the timeline. */}
+        <Story recording={recording} {...jump} />
         <SummaryRows rows={rows.filter(({ role }) => role !== "story")} />
-        <Findings recording={recording} onMoment={onMoment} />
-        <Moments recording={recording} onMoment={onMoment} />
+        <Findings recording={recording} onFinding={onFinding} />
       </div>
       <Facts recording={recording} />
     </section>
@@ -48,13 +55,13 @@ function isOwnRequirement(finding: TrialFinding): boolean {
 
 interface EvidenceProps {
   readonly finding: PublicFinding;
-  readonly onMoment: (at: number, finding: PublicFinding | null) => void;
+  readonly onFinding: (finding: PublicFinding) => void;
 }
 
-function Evidence({ finding, onMoment }: EvidenceProps) {
+function Evidence({ finding, onFinding }: EvidenceProps) {
   return (
     <p class="evidence">
-      <button type="button" class="at" onClick={() => onMoment(finding.at, finding)}>
+      <button type="button" class="at" onClick={() => onFinding(finding)}>
         {seconds(finding.at, 3)}
       </button>{" "}
       {finding.observed} <span class="check">{finding.check}</span>
@@ -64,11 +71,8 @@ function Evidence({ finding, onMoment }: EvidenceProps) {
 
 function Findings({
   recording,
-  onMoment,
-}: {
-  recording: Recording;
-  onMoment: EvidenceProps["onMoment"];
-}) {
+  onFinding,
+}: { readonly recording: Recording } & Pick<EvidenceProps, "onFinding">) {
   const { violations, outside } = recording.trial;
   const all = [...violations, ...outside];
   if (all.length === 0) return null;
@@ -78,31 +82,11 @@ function Findings({
       <ul>
         {all.map((finding) => (
           <li key={`${finding.check} ${finding.at} ${finding.observed}`}>
-            <Evidence finding={finding} onMoment={onMoment} />
+            <Evidence finding={finding} onFinding={onFinding} />
           </li>
         ))}
       </ul>
     </details>
-  );
-}
-
-function Moments({
-  recording,
-  onMoment,
-}: {
-  recording: Recording;
-  onMoment: EvidenceProps["onMoment"];
-}) {
-  const { moments } = recording;
-  if (moments.length < 2 || recording.trial.story.length > 0) return null;
-  return (
-    <nav class="moments" aria-label="Key events">
-      {moments.map(({ at, description }) => (
-        <button type="button" key={`${at} ${description}`} onClick={() => onMoment(at, null)}>
-          <span class="time">{seconds(at, 3)}</span> {description}
-        </button>
-      ))}
-    </nav>
   );
 }
 
@@ -179,10 +163,14 @@ export function Command({ label, command }: { readonly label: string; readonly c
 
 /** Copies through a selection, because pages opened from disk may lack the clipboard API. */
 export function copyText(text: string): void {
+  const focused = document.activeElement as HTMLElement | null;
   const area = document.createElement("textarea");
   area.value = text;
+  // At the end of the page, its selection would scroll there.
+  area.style.cssText = "position: fixed; top: 0; opacity: 0";
   document.body.append(area);
   area.select();
   document.execCommand("copy");
   area.remove();
+  focused?.focus({ preventScroll: true });
 }

@@ -14,7 +14,7 @@ function record(text: string) {
     tool: { version: "0", build: "0" },
     overrides: [],
     commands: [],
-    known: { focus: { at: 0, description: "" }, moments: [] },
+    focus: { at: 0, description: "" },
   });
 }
 

@@ -6,7 +6,13 @@ import { partitionOfKey, topicOfKey } from "../../../trial/outcome/records/topic
 import { groupBy } from "../../../util/group-by.ts";
 import { plural } from "../../../util/numbers.ts";
 import type { LoadMeter, SendResult } from "../../../workloads/load-meter.ts";
-import type { IntervalLatency, RecordedCharts, RecordedLag, RecordedLoad } from "./format.ts";
+import type {
+  IntervalLatency,
+  RecordedCharts,
+  RecordedLag,
+  RecordedLoad,
+  RecordedSteps,
+} from "./format.ts";
 
 /** A chart can tell this many series apart by their colors. */
 const MOST_SERIES = 6;
@@ -171,5 +177,20 @@ function lagOver(changes: readonly LagChange[], grid: Grid): Omit<RecordedLag, "
     }
     peak = Math.max(peak, highest);
   }
-  return { peak, records };
+  const byPartition = [...groupBy(changes, ({ partition }) => partition)];
+  const partitions = byPartition.map(([name, own]) => [name, peaksOver(own, grid.step)]);
+  return { peak, records, partitions: Object.fromEntries(partitions) };
+}
+
+/** `changes` are those of one reader in one partition. */
+function peaksOver(changes: readonly LagChange[], step: Micros): RecordedSteps {
+  const peaks = new Map<number, number>();
+  let lag = 0;
+  for (const [interval, own] of groupBy(changes, ({ at }) => Math.floor(at / step))) {
+    let highest = lag;
+    for (const { by } of own) highest = Math.max(highest, (lag += by));
+    peaks.set(interval, highest).set(interval + 1, lag);
+  }
+  const steps = [...peaks].filter(([, peak], i, all) => peak !== all[i - 1]?.[1]);
+  return { intervals: steps.map(([interval]) => interval), values: steps.map(([, peak]) => peak) };
 }

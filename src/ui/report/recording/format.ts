@@ -3,7 +3,8 @@
  *
  * It has three levels of detail:
  * - Facts hold every state transition in full.
- * - Columns hold per-record events (appends, high watermarks, sends, polls) as integer arrays.
+ * - Columns hold per-record events (appends, high watermarks, sends, polls) as integer arrays. The timeline
+ *   draws them, and each partition's trail has what it takes to follow one record.
  * - The window holds every message and observation around the focus, with Kafka's field names.
  *   Recording a different window means running the trial again.
  *
@@ -15,15 +16,23 @@ import type { Summary } from "../../../analysis/summary/summary.ts";
 import type { Fault } from "../../../faults/plan.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
 import type { Override } from "../../../scenario/overrides.ts";
+import type { ResolvedScenario } from "../../../scenario/scenario.ts";
+import type { Requirements } from "../../../trial/failure/findings.ts";
 import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
+import type { Question } from "../../../trial/gate/question.ts";
 import type { Load } from "../../../trial/outcome/health/load.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import type { StepRow, StepTable } from "../../../trial/steps/step-table.ts";
+import type { RecordedTrail } from "./trails.ts";
 
 export interface Recording {
   readonly tool: ToolVersion;
   readonly trial: RecordedTrial;
   readonly summary: Summary;
+  /** What the user asked of the trial. A rerun in the page has to answer the same. */
+  readonly question: RecordedQuestion;
+  /** What the scenario's settings leave untested or qualify. */
+  readonly notes: NonNullable<ResolvedScenario["notes"]>;
   readonly overrides: readonly Override[];
   /**
    * The scenario file as written, before random choices and overrides. Null if only the resolved
@@ -41,8 +50,6 @@ export interface Recording {
   /** The records that the verdict counts as lost, in order of acknowledgment. */
   readonly lost: readonly RecordedLoss[];
   readonly focus: Moment;
-  /** The events around the finding that the page can jump to, in time order. */
-  readonly moments: readonly Moment[];
   /** Absent unless the trial took `steps` or `quorumSteps`. */
   readonly stepTable?: StepTable<RecordedStep>;
   readonly faults: readonly RecordedFault[];
@@ -53,12 +60,21 @@ export interface Recording {
   readonly log: LogColumns;
   readonly sends: SendColumns;
   readonly polls: PollColumns;
+  /** By partition. */
+  readonly trails: readonly RecordedTrail[];
   /** Absent if no group committed an offset. */
   readonly commits?: CommitColumns;
   /** Absent if no record was due, and no reader had any lag. */
   readonly charts?: RecordedCharts;
   readonly zookeeper: RecordedZooKeeper;
   readonly window: RecordedWindow;
+}
+
+export interface RecordedQuestion extends Question {
+  /** What a failure file has kept of a property's failure, with the fingerprint of that trial. */
+  readonly stored?: Pick<Requirements, "property" | "violations" | "failedAt"> & {
+    readonly fingerprint: string;
+  };
 }
 
 /** The parsed contents of a scenario file. */
@@ -82,7 +98,7 @@ export interface Moment {
 }
 
 export interface RecordedStep extends StepRow {
-  /** When the step had ended, and the cluster was in the state that its cells show. */
+  /** The last microsecond of the step, in which the cluster was in the state that its cells show. */
   readonly at: number;
   /** True if it was not possible, as after a repair of the variant. */
   readonly isSkipped: boolean;
@@ -124,11 +140,6 @@ export interface BatchColumns {
   readonly baseOffset: readonly number[];
   readonly epoch: readonly number[];
   readonly count: readonly number[];
-  /**
-   * Each record's value as an index into `strings`, or -1 for null. Concatenated over all batches,
-   * and delta-encoded.
-   */
-  readonly values: readonly number[];
 }
 
 /** The values of `LogColumns.change`. */
@@ -151,25 +162,16 @@ export interface SendColumns {
   readonly at: readonly number[];
   readonly node: readonly number[];
   readonly partition: readonly number[];
-  readonly value: readonly number[];
   /** Time from the first attempt to the result, or 0 if there is no result yet. */
   readonly took: readonly number[];
   readonly outcome: readonly number[];
   readonly offset: readonly number[];
-  readonly attempts: readonly number[];
-  /** Index into `strings`, or -1 if there was no error. */
-  readonly error: readonly number[];
 }
 
-/** One row per run of consecutive offsets that a poll returned. */
+/** One row per partition in each poll. */
 export interface PollColumns {
   readonly at: readonly number[];
   readonly node: readonly number[];
-  readonly partition: readonly number[];
-  readonly first: readonly number[];
-  readonly count: readonly number[];
-  /** Encoded like `BatchColumns.values`. */
-  readonly values: readonly number[];
 }
 
 /** One row per partition in each offset commit. */
@@ -215,6 +217,13 @@ export interface RecordedLag {
   readonly peak: number;
   /** By series, the lag at the time in each interval when the reader's total was highest. */
   readonly records: readonly (readonly number[])[];
+  /** By partition, the most records that waited in each interval. It lists only the intervals with a change. */
+  readonly partitions: { readonly [name: string]: RecordedSteps };
+}
+
+export interface RecordedSteps {
+  readonly intervals: readonly number[];
+  readonly values: readonly number[];
 }
 
 export interface RecordedZooKeeper {

@@ -4,12 +4,11 @@ import type {
   RecordAcknowledged,
   RecordFailed,
   RecordSent,
-  RecordsPolled,
 } from "../../../model/clients/observations.ts";
 import type { LogAppended } from "../../../model/kafka/observations.ts";
 import { onEmptyRestart } from "../../../observe/wipes.ts";
 import { existingEnd } from "../../../protocol/existing-data.ts";
-import { type RecordBatch, recordAt } from "../../../protocol/records.ts";
+import type { RecordBatch } from "../../../protocol/records.ts";
 import type { Observers } from "../../../sim/index.ts";
 import { SECOND } from "../../../sim/index.ts";
 import type { LostPlace } from "../../../trial/judge/judge.ts";
@@ -45,7 +44,6 @@ export class LogRecorder {
     baseOffset: new DeltaColumn(),
     epoch: [] as number[],
     count: [] as number[],
-    values: new DeltaColumn(),
   };
   readonly #log = {
     at: new DeltaColumn(),
@@ -61,17 +59,8 @@ export class LogRecorder {
     took: [] as number[],
     outcome: [] as number[],
     offset: [] as number[],
-    attempts: [] as number[],
-    error: [] as number[],
   };
-  readonly #polls = {
-    at: new DeltaColumn(),
-    node: [] as number[],
-    partition: [] as number[],
-    first: new DeltaColumn(),
-    count: [] as number[],
-    values: new DeltaColumn(),
-  };
+  readonly #polls = { at: new DeltaColumn(), node: [] as number[] };
   /** The row and start time of each send that has no result yet, keyed by `keyOf`. */
   readonly #open = new Map<string, { readonly row: number; readonly at: number }>();
 
@@ -108,13 +97,16 @@ export class LogRecorder {
     onEmptyRestart(observers, (node, at) => this.#emptied(node, at));
     observers.on("RecordSent", (fact, node, at) => this.#sent(fact, node, at));
     observers.on("RecordAcknowledged", (fact, _node, at) =>
-      this.#ended(fact, at, SendOutcome.Ok, fact.offset, null),
+      this.#ended(fact, at, SendOutcome.Ok, fact.offset),
     );
     observers.on("RecordFailed", (fact, _node, at) => {
       const outcome = fact.definite ? SendOutcome.Fail : SendOutcome.Indeterminate;
-      this.#ended(fact, at, outcome, -1, fact.code);
+      this.#ended(fact, at, outcome, -1);
     });
-    observers.on("RecordsPolled", (fact, node, at) => this.#polled(fact, node, at));
+    observers.on("RecordsPolled", (_fact, node, at) => {
+      this.#polls.at.push(at);
+      this.#polls.node.push(node);
+    });
   }
 
   /** Returns the partition's index, or -1 if the scenario does not define it. */
@@ -166,21 +158,13 @@ export class LogRecorder {
       this.#batches.baseOffset.push(batch.baseOffset);
       this.#batches.epoch.push(batch.partitionLeaderEpoch);
       this.#batches.count.push(batch.lastOffsetDelta + 1);
-      for (let i = 0; i < batch.records.length; i++) {
-        this.#batches.values.push(this.strings.position(recordAt(batch, i)?.value ?? null));
-      }
     }
     return number;
   }
 
   #sent(fact: RecordSent, node: number, at: number): void {
     const key = keyOf(fact);
-    const open = this.#open.get(key);
-    const { attempts } = this.#sends;
-    if (open !== undefined && fact.attempt > 1) {
-      attempts[open.row] = fact.attempt;
-      return;
-    }
+    if (this.#open.has(key) && fact.attempt > 1) return;
     this.#open.set(key, { row: this.#sends.node.length, at });
     this.#sends.at.push(at);
     this.#sends.node.push(node);
@@ -189,8 +173,6 @@ export class LogRecorder {
     this.#sends.took.push(0);
     this.#sends.outcome.push(SendOutcome.Open);
     this.#sends.offset.push(-1);
-    attempts.push(fact.attempt);
-    this.#sends.error.push(-1);
   }
 
   #ended(
@@ -198,7 +180,6 @@ export class LogRecorder {
     at: number,
     outcome: number,
     offset: number,
-    error: string | null,
   ): void {
     const open = this.#open.get(keyOf(fact));
     // A record that failed before its first attempt has no row.
@@ -208,26 +189,6 @@ export class LogRecorder {
     this.#sends.took[row] = at - open.at;
     this.#sends.outcome[row] = outcome;
     this.#sends.offset[row] = offset;
-    this.#sends.error[row] = this.strings.position(error);
-  }
-
-  /** Adds one row per run of consecutive offsets, because compaction leaves gaps. */
-  #polled(fact: RecordsPolled, node: number, at: number): void {
-    const { offsets, records } = fact;
-    const { count } = this.#polls;
-    for (let i = 0; i < records.length; i++) {
-      const offset = offsets[i] as number;
-      if (i > 0 && offset === (offsets[i - 1] as number) + 1) {
-        count[count.length - 1] = (count[count.length - 1] as number) + 1;
-      } else {
-        this.#polls.at.push(at);
-        this.#polls.node.push(node);
-        this.#polls.partition.push(this.partition(fact));
-        this.#polls.first.push(offset);
-        count.push(1);
-      }
-      this.#polls.values.push(this.strings.position(records[i]?.value ?? null));
-    }
   }
 
   /** Finds the send of each lost record. Tombstones have no value, so they are found by offset. */
@@ -263,22 +224,13 @@ export class LogRecorder {
   columns(): { batches: BatchColumns; log: LogColumns; sends: SendColumns; polls: PollColumns } {
     const batches = this.#batches;
     const log = this.#log;
-    const sends = this.#sends;
+    const { value: _, ...sends } = this.#sends;
     const polls = this.#polls;
     return {
-      batches: {
-        ...batches,
-        baseOffset: batches.baseOffset.values,
-        values: batches.values.values,
-      },
+      batches: { ...batches, baseOffset: batches.baseOffset.values },
       log: { ...log, at: log.at.values, value: log.value.values },
-      sends: { ...sends, at: sends.at.values, value: sends.value.values },
-      polls: {
-        ...polls,
-        at: polls.at.values,
-        first: polls.first.values,
-        values: polls.values.values,
-      },
+      sends: { ...sends, at: sends.at.values },
+      polls: { ...polls, at: polls.at.values },
     };
   }
 }

@@ -1,19 +1,11 @@
-/** Finds the moment that a report opens on, and the turning points around it. */
+/** Finds the moment that a report opens on. */
 
 import { isCustomCheck } from "../../../checks/catalogue.ts";
 import type { TrialFinding } from "../../../trial/failure/findings.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { describeFault } from "../../../trial/story/format-fault.ts";
 import type { Trial, TrialOptions } from "../../../trial/trial.ts";
-import type { Moment, Recording } from "./format.ts";
-
-/** How many turning points to offer before and after the finding. */
-const MOMENTS_MAX = 4;
-const MOMENTS_AFTER = 3;
-/** Events up to this long after the finding still count as related to it. */
-const AFTERMATH = 30_000_000;
-
-export type Landmarks = Pick<Recording, "focus" | "moments">;
+import type { Moment } from "./format.ts";
 
 interface TurningPoint extends Moment {
   readonly partition: string;
@@ -60,15 +52,13 @@ export class Scout {
     });
   }
 
-  choose(result: TrialResult, main: TrialFinding | undefined): Landmarks {
+  choose(result: TrialResult, main: TrialFinding | undefined): Moment {
     if (main === undefined) {
       const fault = result.plan.faults[0];
       const chaos = result.phases.find(({ name }) => name === "chaos");
-      const focus =
-        fault === undefined
-          ? { at: chaos?.from ?? 0, description: "load starts" }
-          : { at: fault.at, description: `first fault: ${describeFault(fault)}` };
-      return { focus, moments: [focus] };
+      return fault === undefined
+        ? { at: chaos?.from ?? 0, description: "load starts" }
+        : { at: fault.at, description: `first fault: ${describeFault(fault)}` };
     }
     // A record is lost after its acknowledgment, in the events that lead to the check's finding.
     const finding =
@@ -88,22 +78,13 @@ export class Scout {
             partition === null || (point.partition === partition && point.offset <= offset),
         );
     const points = about.filter(({ at }) => at <= finding.at);
-    const later = about.filter(({ at }) => at > finding.at && at <= finding.at + AFTERMATH);
-    const words = ({ at, description }: Moment): Moment => ({ at, description });
-    const moments = [
-      ...points.slice(-MOMENTS_MAX).map(words),
-      seen,
-      ...later.slice(0, MOMENTS_AFTER).map(words),
-    ];
     // A checker only sees a loss at the end of the trial, so focus on the cause instead.
     const hasOwnTime = finding === main || main.kind === "invariant";
     const heal = hasOwnTime ? undefined : result.phases.find(({ name }) => name === "heal");
     const late = heal?.from ?? result.virtualMicros;
     const cause = points[points.length - 1];
-    const focus =
-      finding.at >= late && cause !== undefined
-        ? { at: cause.at, description: cause.description }
-        : seen;
-    return { focus, moments };
+    return finding.at >= late && cause !== undefined
+      ? { at: cause.at, description: cause.description }
+      : seen;
   }
 }

@@ -31,7 +31,8 @@ export class StepRecorder {
     if (steps !== undefined) this.#table = watchPartition(trial, steps);
     if (quorumSteps !== undefined) this.#table = watchQuorum(trial, quorumSteps);
     trial.world.observers.onStep("StepTaken", ({ index }) => {
-      if (index >= 0) this.#times.push(trial.world.now);
+      // The next step starts at this very time.
+      if (index >= 0) this.#times.push(trial.world.now - 1);
     });
   }
 

@@ -8,157 +8,52 @@ import type {
 } from "../../../analysis/explain/record-trace.ts";
 import type { Moment, PartitionMoment } from "../../../analysis/explain/snapshot.ts";
 import { groupedOutages, groupLines } from "../../../analysis/summary/format-outages.ts";
-import { formatWindow } from "../../../analysis/summary/format-streams.ts";
 import { formatTransfer } from "../../../analysis/summary/format-transfers.ts";
-import type { RecordEffect } from "../../../checks/stream-account.ts";
 import { isInternal } from "../../../model/protocol/internal-topics.ts";
 import { formatTime } from "../../../sim/index.ts";
 import { describeFault } from "../../../trial/story/format-fault.ts";
+import {
+  formatEffect,
+  formatFate,
+  formatRecord,
+  formatRecordEvent,
+  formatTraceHeadline,
+  ordinalOf,
+  recordFields,
+} from "../record-text.ts";
 import { field, INDENT, timedItem } from "./fields.ts";
 import { type Paint, plural, screenWidth, wrap } from "./text.ts";
 
 const IN_FLIGHT_LISTED = 40;
-const ORDINALS = ["FIRST", "SECOND", "THIRD", "FOURTH", "FIFTH", "SIXTH", "SEVENTH"];
 
 // --- a record --------------------------------------------------------------------------------------
 
 export function biographyLines(biography: RecordTrace, colors: Paint): string[] {
-  const { record, lives: versions } = biography;
-  const name = `${record.topic}-${record.partition}@${record.offset}`;
-  const lines = wrap(`${name}: ${formatRecords(versions)}`, screenWidth(), 2)
+  const { lives: versions, effect, transfer } = biography;
+  const lines = wrap(formatTraceHeadline(biography), screenWidth(), 2)
     .split("\n")
     .map((line) => colors.bold(line));
   versions.forEach((version, i) => {
-    lines.push(
-      "",
-      ...versionLines(version, versions.length === 1 ? "" : (ORDINALS[i] ?? `${i + 1}.`), colors),
-    );
+    const ordinal = versions.length === 1 ? "the" : ordinalOf(i);
+    lines.push("", ...versionLines(version, `${ordinal.toUpperCase()} RECORD`, colors));
   });
-  const { effect, transfer } = biography;
-  if (effect !== undefined) lines.push(...effectLines(effect, colors));
+  if (effect !== undefined) lines.push("", field("result", formatEffect(effect, colors.yellow)));
   if (transfer !== undefined) lines.push("", field("result", formatTransfer(transfer)));
   return lines;
 }
 
-/** Summarizes what happened to each record that occupied the offset. */
-function formatRecords(versions: readonly RecordVersion[]): string {
-  const ends = versions.map(({ fate, heldBy, committed, acknowledged }) => {
-    if (fate === "lost") return "lost";
-    if (fate === "dropped" && (committed || acknowledged))
-      return "removed, but no acknowledged record was lost with it";
-    return heldBy.length === 0 ? "removed without breaking a guarantee" : `on ${heldBy.join(", ")}`;
-  });
-  if (ends.length === 1) return ends[0] as string;
-  const reported = ends.map((end, i) => `the ${(ORDINALS[i] ?? `${i + 1}.`).toLowerCase()} ${end}`);
-  return `${ends.length} records had this offset: ${reported.join(", ")}`;
-}
-
-function effectLines(effect: RecordEffect, colors: Paint): string[] {
-  const { times, processed, window, description } = effect;
-  const where = window === null ? "results" : `the count of ${formatWindow(window)}`;
-  const often = times === 0 ? "not at all" : timesWord(times);
-  const tries = processed > times ? `, and was processed ${timesWord(processed)}` : "";
-  const words = `it is in ${where} ${often}${tries}`;
-  if (description === null) return ["", field("result", words)];
-  const reported = times === 1 ? words : colors.yellow(words);
-  return ["", field("result", `${reported}: ${description}`)];
-}
-
-function timesWord(times: number): string {
-  return ["never", "once", "twice"][times] ?? `${times} times`;
-}
-
-function versionLines(version: RecordVersion, ordinal: string, colors: Paint): string[] {
-  const { batch } = version;
-  const title = ordinal === "" ? "THE RECORD" : `${ordinal} RECORD`;
-  const what = version.isControl ? "a control record" : (version.value ?? "no value");
-  const lines = [`${colors.bold(title)}  ${what}`];
-  if (!version.isControl) {
-    const key = version.key === null ? "no key" : `key ${version.key}`;
-    lines.push(field("sent by", `${version.producer ?? "an unknown producer"}, ${key}`));
-  }
-  const place =
-    batch.baseOffset === batch.lastOffset
-      ? `offset ${batch.baseOffset}`
-      : `offsets ${batch.baseOffset} to ${batch.lastOffset}`;
-  const sequence =
-    batch.producerId < 0
-      ? "no producer id"
-      : `producer id ${batch.producerId}, epoch ${batch.producerEpoch}, sequence ${batch.baseSequence}`;
-  lines.push(field("batch", `${place}; leader epoch ${version.leaderEpoch}; ${sequence}`));
-  for (const event of version.events) lines.push(eventLine(event));
-  lines.push(field("fate", formatRecordOutcome(version, colors)));
-  return lines;
+function versionLines(version: RecordVersion, title: string, colors: Paint): string[] {
+  return [
+    `${colors.bold(title)}  ${formatRecord(version)}`,
+    ...recordFields(version).map(([label, text]) => field(label, text)),
+    ...version.events.map(eventLine),
+    field("fate", formatFate(version, colors.red)),
+  ];
 }
 
 function eventLine(event: RecordEvent): string {
   const time = formatTime(event.at, 6).padStart(14);
-  return `${time}  ${`${event.node} `.padEnd(6)}${wrap(formatEvent(event), screenWidth(), 22)}`;
-}
-
-function formatEvent({ kind, leaderEpoch, detail }: RecordEvent): string {
-  const more = detail === "" ? "" : `: ${detail}`;
-  switch (kind) {
-    case "sent":
-      return "sends it";
-    case "resent":
-      return `retries it${more}`;
-    case "appended":
-      return `appends it, as leader in epoch ${leaderEpoch}`;
-    case "copied":
-      return `replicates it${leaderEpoch < 0 ? "" : `, as follower in epoch ${leaderEpoch}`}`;
-    case "committed":
-      return `commits it: the high watermark passes it, in leader epoch ${leaderEpoch}`;
-    case "acknowledged":
-      return `receives the acknowledgment${more}`;
-    case "failed":
-      return `gives up on it${more}`;
-    case "exposed":
-      return `serves it to a consumer${more}`;
-    case "polled":
-      return "polls it";
-    case "processed":
-      return `processes it${more}`;
-    case "counted":
-      return detail === "" ? "produces a result from it" : `counts it: ${detail}`;
-    case "too-late":
-      return `drops it as too late: ${detail}`;
-    case "offset-committed":
-      return `commits an offset past it${more}`;
-    case "truncated":
-      return `truncates it, in leader epoch ${leaderEpoch}${more}`;
-    case "not-recovered":
-      return `restarts without it${more}`;
-    case "deleted":
-      return `deletes it${more}`;
-    default:
-      return `appends another copy ${detail}, in leader epoch ${leaderEpoch}`;
-  }
-}
-
-function formatRecordOutcome(version: RecordVersion, colors: Paint): string {
-  const { fate, heldBy, committed, acknowledged } = version;
-  const promises = [
-    ...(committed ? ["committed"] : []),
-    ...(acknowledged ? ["acknowledged"] : []),
-  ].join(" and ");
-  const where = heldBy.length === 0 ? "on no replica" : `on ${heldBy.join(", ")}`;
-  const state = promises === "" ? "never committed, never acknowledged" : promises;
-  switch (fate) {
-    case "kept":
-      return `${state}; finally ${where}`;
-    case "deleted":
-      return `${state}; deleted from the log; finally ${where}`;
-    case "lost":
-      return `${colors.red("LOST")}: ${state}, but finally ${where}; the last leader does not have it`;
-    default: {
-      if (promises === "") return `${state}; finally ${where}, which breaks no guarantee`;
-      const reason = version.events.some(({ kind }) => kind === "acknowledged")
-        ? "another copy outlived it"
-        : "its producer got no acknowledgment";
-      return `${state}, but finally ${where}; it does not count as lost, because ${reason}`;
-    }
-  }
+  return `${time}  ${`${event.node} `.padEnd(6)}${wrap(formatRecordEvent(event), screenWidth(), 22)}`;
 }
 
 // --- a moment --------------------------------------------------------------------------------------

@@ -1,0 +1,60 @@
+/** Stores flat objects of one shape by column, which keeps their JSON short and easy to compress. */
+import { DeltaColumn, fromDeltas, type StringTable } from "./columns.ts";
+
+/** Integers as deltas, strings as the deltas of their indexes, and anything else as it is. */
+type Column =
+  | { readonly integers: readonly number[] }
+  | { readonly strings: readonly number[] }
+  | { readonly values: readonly unknown[] };
+
+export interface PackedTable {
+  readonly [field: string]: Column;
+}
+
+export interface TableRow {
+  [field: string]: unknown;
+}
+
+export class Table {
+  readonly #columns: (readonly [field: string, values: unknown[]])[];
+
+  constructor(fields: readonly string[]) {
+    this.#columns = fields.map((field) => [field, []]);
+  }
+
+  /** A field that the row lacks is stored as null. */
+  push(row: object): void {
+    for (const [field, values] of this.#columns) values.push((row as TableRow)[field] ?? null);
+  }
+
+  packed(strings: StringTable): PackedTable {
+    return Object.fromEntries(
+      this.#columns.map(([field, values]) => [field, packedColumn(values, strings)]),
+    );
+  }
+}
+
+function packedColumn(values: readonly unknown[], strings: StringTable): Column {
+  const deltas = new DeltaColumn();
+  if (values.every(Number.isSafeInteger)) {
+    for (const value of values) deltas.push(value as number);
+    return { integers: deltas.values };
+  }
+  if (!values.every((value) => value === null || typeof value === "string")) return { values };
+  for (const value of values) deltas.push(strings.position(value));
+  return { strings: deltas.values };
+}
+
+export function rowsOf(table: PackedTable, strings: readonly string[]): TableRow[] {
+  const rows: TableRow[] = [];
+  for (const [field, column] of Object.entries(table)) {
+    const values =
+      "values" in column
+        ? column.values
+        : "integers" in column
+          ? fromDeltas(column.integers)
+          : Array.from(fromDeltas(column.strings), (index) => strings[index] ?? null);
+    for (let i = 0; i < values.length; i++) (rows[i] ??= {})[field] = values[i];
+  }
+  return rows;
+}
