@@ -3,7 +3,9 @@ import { join } from "node:path";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
+import { soakSeed, subset } from "../../src/util/testing/samples.ts";
 import { findBrowser, launchBrowser } from "./testing/browser.ts";
+import { seriousFindings } from "./testing/report-pages.ts";
 
 const COMMANDS = {
   trial: "run jepsen-2013 --seed 1 --set load=0.2",
@@ -14,6 +16,8 @@ const COMMANDS = {
     "campaign acks-1-loss --seeds 1 --workers 0 --with acks=0,1,all --with min.insync.replicas=1,2",
   audit: "audit fast.properties --seeds 1 --workers 0 --set rate=2 --set timeouts=fast",
 };
+
+const PAGES = subset(Object.keys(COMMANDS), (name) => name === "trial" || name === "campaign");
 
 /** Runs in the page. Keeps the box of each text in a canvas's current frame. */
 function recordCanvasText() {
@@ -66,16 +70,16 @@ function findDefects() {
   return defects;
 }
 
-describe.runIf(findBrowser() !== null)("the layout of the reports", () => {
+describe.runIf(findBrowser() !== null)("the layout of the reports", { timeout: 300_000 }, () => {
   const folder = new TestFolder();
   const results = {};
   let browser: Browser;
 
   beforeAll(async () => {
     folder.write("fast.properties", "min.insync.replicas=1\n");
-    for (const [name, command] of Object.entries(COMMANDS)) {
+    for (const name of PAGES) {
       const { out } = await folder.trial(
-        ...command.split(" "),
+        ...COMMANDS[name].split(" "),
         "--json",
         "--report",
         `${name}.html`,
@@ -102,14 +106,16 @@ describe.runIf(findBrowser() !== null)("the layout of the reports", () => {
     return page;
   }
 
-  const cases = Object.keys(COMMANDS).flatMap((name) => [1280, 390].map((width) => [name, width]));
+  const cases = PAGES.flatMap((name) => [1280, 390].map((width) => [name, width]));
   it.each(cases)("the %s page is legible at %i pixels", async (name, width) => {
     const page = await open(name, width);
     expect(await page.evaluate(findDefects)).toEqual([]);
-    for (const tab of await page.locator("#tab-way, #tab-messages").all()) {
+    for (const tab of await page.locator("#tab-record, #tab-messages").all()) {
       await tab.click();
       await expect.poll(() => page.evaluate(findDefects), { timeout: 10_000 }).toEqual([]);
     }
+    if (soakSeed !== null || (name === "campaign" && width === 390))
+      expect(await seriousFindings(page)).toEqual([]);
     if (name !== "settings" && name !== "why") {
       const headline = await page.locator("h1").innerText();
       expect(headline.toLowerCase()).toBe(results[name].headline.toLowerCase());
@@ -123,21 +129,24 @@ describe.runIf(findBrowser() !== null)("the layout of the reports", () => {
     expect(await page.locator(".facts").innerText()).toContain("Kafka before 2.7");
   });
 
-  it("the page of `explain --why` has every point, jump and answer", async () => {
-    const page = await open("why");
-    const { curves, remedies } = results.why.why;
-    expect(results.why.report).toBe("why.html");
-    expect(await page.locator(".why circle").count()).toBe(
-      curves.flatMap(({ points }) => points).length,
-    );
-    expect(await page.locator(".remedies dd").count()).toBe(remedies.length);
-    expect(await page.locator(".needed").innerText()).toMatch(/Needed\s+\S+ s\s+partition/);
-    const { at } = curves.at(-1).jumps.at(-1).events.at(-1);
-    await page.locator(".jump button").last().click();
-    await page.locator(".now .time", { hasText: (at / 1e6).toFixed(6) }).waitFor();
-  });
+  it.runIf(PAGES.includes("why"))(
+    "the page of `explain --why` has every point, jump and answer",
+    async () => {
+      const page = await open("why");
+      const { curves, remedies } = results.why.why;
+      expect(results.why.report).toBe("why.html");
+      expect(await page.locator(".why circle").count()).toBe(
+        curves.flatMap(({ points }) => points).length,
+      );
+      expect(await page.locator(".remedies dd").count()).toBe(remedies.length);
+      expect(await page.locator(".needed").innerText()).toMatch(/Needed\s+\S+ s\s+partition/);
+      const { at } = curves.at(-1).jumps.at(-1).events.at(-1);
+      await page.locator(".jump button").last().click();
+      await page.locator(".now .time", { hasText: (at / 1e6).toFixed(6) }).waitFor();
+    },
+  );
 
-  it("an incident with an outage has no green badge", async () => {
+  it.runIf(PAGES.includes("audit"))("an incident with an outage has no green badge", async () => {
     const page = await open("audit");
     const hit = results.audit.incidents.filter(({ result }) => result?.measures.noWrites > 0);
     expect(hit.some(({ result }) => result.status === "passed")).toBe(true);

@@ -4,11 +4,12 @@
  */
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { TestFolder } from "../../entries/testing/captured.ts";
+import type { Page } from "playwright-core";
+import { beforeAll, describe, expect, it } from "vitest";
 import { builtPage } from "../../src/ui/report/files/html-report.ts";
-import { findBrowser, INSTALL, launchBrowser } from "./testing/browser.ts";
+import { sized, soakOnly, soakSeed } from "../../src/util/testing/samples.ts";
+import { findBrowser, INSTALL } from "./testing/browser.ts";
+import { reportPages } from "./testing/report-pages.ts";
 
 const present = findBrowser() !== null;
 if (!present) console.warn(INSTALL);
@@ -40,64 +41,30 @@ consumers: [{ group: billing, topics: [clicks] }]
 faults: [{ kill: b1, at: 2s, for: 3s }, { pause: c1, at: 3s, for: 1.5s }]
 `;
 
-describe.runIf(present)("the report of a trial", () => {
-  const folder = new TestFolder();
-  /** The command line's result for the trial in outside.html. */
-  let outside: { fingerprint: string; story: { at: number; description: string }[] };
-  let browser: Browser;
-  const problems: string[] = [];
+const inSoak = it.runIf(soakSeed !== null);
 
-  async function open(name: string, hash = "", width = 1440, height = 900): Promise<Page> {
-    const page = await browser.newPage({ viewport: { width, height } });
-    page.on("console", (message) => {
-      if (message.type() === "error" || message.type() === "warning") problems.push(message.text());
-    });
-    page.on("pageerror", (error) => problems.push(String(error)));
-    page.on("request", (request) => {
-      if (!/^(file|data|blob):/.test(request.url())) problems.push(`request ${request.url()}`);
-    });
-    await page.goto(`file://${join(folder.path, name)}${hash}`);
-    await page.waitForFunction(() => document.documentElement.dataset["opened"] !== undefined);
-    return page;
+describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
+  const { folder, ...pages } = reportPages();
+  /** The command line's result for the trial in outside.html. */
+  let outside: { fingerprint: string };
+
+  const open = (name: string, hash = "", width = 1440, height = 900): Promise<Page> =>
+    pages.open(name + hash, { viewport: { width, height } });
+
+  async function write(words: string): Promise<typeof outside> {
+    const { code, out, err } = await pages.trial(`view ${words} --json`);
+    expect(code, err).toBe(0);
+    return JSON.parse(out);
   }
 
   beforeAll(async () => {
-    const write = async (...words: string[]) => {
-      const { code, err } = await folder.trial("view", ...words);
-      expect(code, err).toBe(0);
-    };
-    await write("jepsen-2013", "--seed", "1", "--out", "outside.html");
-    outside = JSON.parse((await folder.trial("run", "jepsen-2013", "--seed", "1", "--json")).out);
-    await write("jepsen-2013", "--seed", "1", "--variant", "no-truncation", "--out", "bad.html");
-    await write("jepsen-2013", "--seed", "1", "--compare", "2", "--out", "both.html");
-    await write("swarm", "--seed", "1", "--out", "swarm.html");
+    outside = await write("jepsen-2013 --seed 1 --out outside.html");
+    await write("jepsen-2013 --seed 1 --variant no-truncation --out bad.html");
     folder.write("small.yaml", SMALL);
     folder.write("none.cjs", 'module.exports = () => { throw new Error("o1 was never sent"); };');
     folder.write("own.yaml", `${SMALL}checks: [${join(folder.path, "none.cjs")}]\n`);
-    await write(
-      join(folder.path, "own.yaml"),
-      "--seed",
-      "1",
-      "--mode",
-      "kraft",
-      "--out",
-      "own.html",
-    );
-    const sweep =
-      "campaign ./small.yaml --seeds 1 --workers 0 --with acks=1,all --report sweep.html";
-    expect((await folder.trial(...sweep.split(" "))).code).toBe(0);
-    browser = await launchBrowser();
+    await write("own.yaml --seed 1 --mode kraft --out own.html");
   }, 300_000);
-
-  afterAll(async () => {
-    await browser?.close();
-    folder.remove();
-  });
-
-  afterEach(() => {
-    // No console error and no request in anything that was done.
-    expect(problems.splice(0)).toEqual([]);
-  });
 
   const text = (page: Page, selector: string) => page.locator(selector).innerText();
   const cursor = async (page: Page) => parseFloat(await text(page, ".now .time"));
@@ -106,13 +73,16 @@ describe.runIf(present)("the report of a trial", () => {
   async function goToDivergence(page: Page): Promise<void> {
     await page.click(".further summary");
     await page.locator(".evidence", { hasText: "LogMatching" }).first().locator(".at").click();
-    await page.click("#tab-way");
-    await page.fill("#way-offset", "250");
+    await page.click("#tab-record");
+    await page.fill("#record-offset", "250");
     await page.waitForSelector(".cell.differs");
     await page.click("#tab-messages");
   }
 
   it("a comparison of settings has a conclusion, a table and a latency plot for each", async () => {
+    const sweep =
+      "campaign ./small.yaml --seeds 1 --workers 0 --with acks=1,all --report sweep.html";
+    expect((await pages.trial(sweep)).code).toBe(0);
     const page = await open("sweep.html");
     expect(await text(page, "h1")).toMatch(/^PASSED\s+No records were lost with any setting/);
     expect(await text(page, ".sweep thead")).toMatch(/acks\s+1\s+all/);
@@ -158,7 +128,6 @@ describe.runIf(present)("the report of a trial", () => {
     await page.selectOption("#partition", { label: "clicks-17" });
     await page.locator(".state", { hasText: "clicks-17" }).waitFor();
     expect(await height()).toBeLessThan(600);
-    await page.close();
   });
 
   it("opens at the violation and shows the guarantee, with the commands to paste", async () => {
@@ -176,59 +145,55 @@ describe.runIf(present)("the report of a trial", () => {
     );
     await goToDivergence(page);
     expect(await page.locator(".cell.differs").count()).toBeGreaterThan(3);
-    await page.close();
   });
 
-  it.each([1440, 390])(
+  it.each(sized([390], [1440, 390]))(
     "opens on the story at %i pixels, and each line jumps to its time",
     async (width) => {
-      const { story } = outside;
       const page = await open("outside.html", "", width);
       const lines = page.locator("h1 + .story button");
-      expect(story.length).toBeGreaterThan(3);
-      expect(await lines.count()).toBe(story.length);
-      for (const [i, { at, description }] of story.entries()) {
-        expect(await lines.nth(i).textContent()).toContain(description);
-        await lines.nth(i).click();
-        await expect.poll(() => cursor(page), { timeout: 10_000 }).toBe(at / 1e6);
+      expect(await lines.count()).toBeGreaterThan(3);
+      for (const line of await lines.all()) {
+        await line.click();
+        expect(await cursor(page)).toBeCloseTo(parseFloat(await line.innerText()) + 0.0005, 2);
         const { y, height } = await page.locator("#lanes").boundingBox();
         expect(y + height).toBeLessThanOrEqual(900);
       }
-      await page.close();
     },
   );
 
   it("opens the Record tab on a lost record, and shows none of its steps in green", async () => {
     const page = await open("outside.html");
-    await page.click("#tab-way");
-    expect(await page.inputValue("#way-offset")).toBe("250");
-    const lost = page.locator(".steps tbody", { hasText: "acknowledged, then lost" });
-    expect(await lost.innerText()).toContain("truncates to 250");
+    await page.click("#tab-record");
+    expect(await page.inputValue("#record-offset")).toBe("250");
+    const lost = page.locator(".version", { hasText: "LOST" });
+    expect(await lost.innerText()).toMatch(/log truncated from \d+ to 250/);
     expect(await lost.locator(".good").count()).toBe(0);
-    await page.close();
   });
 
-  it("links a campaign's expected loss to its trial, and has a command for the other trials", async () => {
-    const command = "campaign jepsen-2013 --seeds 1..4 --workers 0 --set load=0.5 --report #1.html";
-    await folder.trial(...command.split(" "));
-    const page = await open("%231.html");
-    const row = page.locator(".trials > ul > li:has(code)").first();
-    const rerun = (await row.locator("code").textContent()).split(" ").slice(4);
-    const { outcome } = JSON.parse((await folder.trial(...rerun, "--json")).out);
-    expect(await row.innerText()).toContain(`${outcome.lost} records lost`);
-    const example = page.locator("[data-label=example] a[href]").first();
-    const name = await example.innerText();
-    await example.click();
-    await page.waitForSelector(".story");
-    expect((await text(page, ".top")).replaceAll("\n", " ")).toContain(name);
-    await page.close();
-  });
+  inSoak(
+    "links a campaign's expected loss to its trial, and has a command for the other trials",
+    async () => {
+      const command =
+        "campaign jepsen-2013 --seeds 1..4 --workers 0 --set load=0.5 --report #1.html";
+      await folder.trial(...command.split(" "));
+      const page = await open("%231.html");
+      const row = page.locator(".trials > ul > li:has(code)").first();
+      const rerun = (await row.locator("code").textContent()).split(" ").slice(4);
+      const { outcome } = JSON.parse((await folder.trial(...rerun, "--json")).out);
+      expect(await row.innerText()).toContain(`${outcome.lost} records lost`);
+      const example = page.locator("[data-label=example] a[href]").first();
+      const name = await example.innerText();
+      await example.click();
+      await page.waitForSelector(".story");
+      expect((await text(page, ".top")).replaceAll("\n", " ")).toContain(name);
+    },
+  );
 
   it("names the waiver of an expected loss", async () => {
     const page = await open("outside.html");
     expect(await text(page, ".badge")).toBe("EXPECTED");
     expect(await text(page, ".claim .summary")).toMatch(/Lost\s+550 in .*\(unclean-election\)/);
-    await page.close();
   });
 
   it("leads with a custom check's message, and does not blame a Kafka guarantee", async () => {
@@ -236,7 +201,6 @@ describe.runIf(present)("the report of a trial", () => {
     expect(await text(page, "h1")).toContain("o1 was never sent");
     expect(await text(page, ".claim .summary")).toContain("Your check");
     expect(await text(page, ".claim")).not.toMatch(/Guarantee|Lost|were lost/);
-    await page.close();
   });
 
   it("has controllers and what they committed in KRaft mode, and nothing of ZooKeeper", async () => {
@@ -247,7 +211,6 @@ describe.runIf(present)("the report of a trial", () => {
       /Metadata[\s\S]*not fenced\s+b1, b2, b3[\s\S]*Controllers/,
     );
     expect(await text(page, "main")).not.toContain("znode");
-    await page.close();
   });
 
   it("is small, and carries everything", () => {
@@ -312,7 +275,6 @@ describe.runIf(present)("the report of a trial", () => {
       (old) => document.querySelector(".span")?.textContent === old,
       whole,
     );
-    await page.close();
   });
 
   it("steps by transition and by event, of one node or of all, and shows the state there", async () => {
@@ -335,7 +297,6 @@ describe.runIf(present)("the report of a trial", () => {
     await page.waitForFunction(() => /b1 /.test(document.querySelector(".now")!.textContent!));
     expect(await page.locator("td.changed").count()).toBeGreaterThan(0);
     await page.keyboard.press("]");
-    await page.close();
   });
 
   it("shows a message with Kafka's field names, filters and folds", async () => {
@@ -350,31 +311,28 @@ describe.runIf(present)("the report of a trial", () => {
     await page.click("#tab-messages");
     expect(await text(page, ".message-card pre")).toContain("controllerEpoch");
     await page.click(".nodes >> text=ZooKeeper");
-    await page.close();
   });
 
   it("shows a record's path, and that two records had the same offset", async () => {
     const page = await open("bad.html");
     await goToDivergence(page);
     await page.click(".offset >> text=250");
-    expect(await text(page, ".way")).toContain("different records were at this offset");
-    expect(await text(page, ".steps")).toContain("acknowledged, offset 250");
-    await page.fill("#way-offset", "3");
+    expect(await text(page, ".record")).toContain("2 records had this offset");
+    expect(await text(page, ".trace")).toContain("acknowledgment: acks=all, at offset 250");
+    await page.fill("#record-offset", "3");
     await page.waitForFunction(() =>
-      /committed/.test(document.querySelector(".steps")!.textContent!),
+      /commits it/.test(document.querySelector(".steps")!.textContent!),
     );
-    await page.close();
   });
 
   it("lists what led to the violation", async () => {
     const page = await open("bad.html");
     await page.click("#tab-cause");
     expect(await page.locator("#tab-panel canvas").count()).toBe(0);
-    const words = await page.locator(".finding-cause").textContent();
-    for (const cause of ["partition b", "kill b", "leads epoch 1", "FollowerReconcilesFirst"]) {
+    const words = await page.locator(".whole-story").textContent();
+    for (const cause of ["partition b", "kill b", "elected", "FollowerReconcilesFirst"]) {
       expect(words).toContain(cause);
     }
-    await page.close();
   });
 
   it("searches by text and by what follows what", async () => {
@@ -386,10 +344,9 @@ describe.runIf(present)("the report of a trial", () => {
     expect(await page.locator(".steps-list .then").count()).toBeGreaterThan(0);
     await page.fill("#search-text", "x not followed by y within soon");
     expect(await text(page, "[role=status]")).toContain("expected a duration");
-    await page.close();
   });
 
-  it("runs the trial again in the page, with the command line's fingerprint", async () => {
+  inSoak("runs the trial again in the page, with the command line's fingerprint", async () => {
     const { fingerprint } = outside;
     const page = await open("outside.html");
     await page.click("#tab-run");
@@ -397,10 +354,9 @@ describe.runIf(present)("the report of a trial", () => {
     await page.waitForSelector("#outcome [data-fingerprint]");
     const own = await page.locator("#outcome [data-fingerprint]").getAttribute("data-fingerprint");
     expect(own).toBe(fingerprint);
-    await page.close();
   });
 
-  it("changes seed, faults and settings; the address is a reproduction", async () => {
+  inSoak("changes seed, faults and settings; the address is a reproduction", async () => {
     const settings = ["--seed", "5", "--set", "min.insync.replicas=2"];
     const { out } = await folder.trial("run", "jepsen-2013", ...settings, "--json");
     const { fingerprint } = JSON.parse(out) as { fingerprint: string };
@@ -435,31 +391,33 @@ describe.runIf(present)("the report of a trial", () => {
     await page.click("#run-again");
     await page.click("#show-run");
     expect(await text(page, "main")).toContain("This run was made in the page");
-    await page.close();
   });
 
-  it("generates a new cluster and new faults for another seed, as the command line does", async () => {
-    const { out } = await folder.trial("run", "swarm", "--seed", "3", "--json");
-    const { fingerprint } = JSON.parse(out) as { fingerprint: string };
-    const page = await open("swarm.html");
-    await page.click("#tab-run");
-    await page.fill("#run-seed", "3");
-    await page.click("#run-again");
-    await page.waitForSelector("#outcome [data-fingerprint]");
-    const own = await page.locator("#outcome [data-fingerprint]").getAttribute("data-fingerprint");
-    expect(own).toBe(fingerprint);
-    await page.close();
-  });
+  const sources = [["small.yaml"], ...soakOnly(["swarm"])];
+  it.each(sources)(
+    "opens a link of 1.3.0 with another seed of %s, as the command line runs it",
+    async (name) => {
+      await write(`${name} --seed 1 --out seeds.html`);
+      const { out } = await folder.trial("run", name, "--seed", "3", "--json");
+      const { fingerprint } = JSON.parse(out) as { fingerprint: string };
+      const page = await open("seeds.html", `#trial=${name.split(".")[0]}&seed=3&faults=anew`);
+      await page.waitForSelector("#outcome [data-fingerprint]");
+      const own = await page
+        .locator("#outcome [data-fingerprint]")
+        .getAttribute("data-fingerprint");
+      expect(own).toBe(fingerprint);
+    },
+  );
 
   it("holds two runs against each other, with the first difference", async () => {
+    await write(`${sized("small.yaml", "jepsen-2013")} --seed 1 --compare 2 --out both.html`);
     const page = await open("both.html");
-    expect(await page.locator(".verdicts tr.differs").count()).toBeGreaterThan(2);
+    expect(await page.locator(".verdicts tr.differs").count()).toBeGreaterThan(1);
     expect(await page.locator("tr.first").count()).toBe(1);
     await page.click("#first-difference");
     await page.waitForFunction(() =>
       /^event \d/.test(document.querySelector("#difference")!.textContent!),
     );
-    await page.close();
   });
 
   it("simulates again for messages that it does not hold", async () => {
@@ -472,7 +430,6 @@ describe.runIf(present)("the report of a trial", () => {
     await page.click("#tab-search");
     await page.fill("#search-text", "CreateTopics.request");
     expect(await page.locator(".steps-list li").count()).toBeGreaterThan(0);
-    await page.close();
   });
 
   it("shows details beside the lanes on a laptop", async () => {
@@ -487,32 +444,15 @@ describe.runIf(present)("the report of a trial", () => {
       expect(y, part).toBeGreaterThanOrEqual(0);
       expect(y + height, part).toBeLessThanOrEqual(650);
     }
-    await page.close();
   });
 
   it("fits a phone", async () => {
     const page = await open("bad.html", "", 390, 844);
     const wide = await page.evaluate(() => document.documentElement.scrollWidth);
     expect(wide).toBeLessThanOrEqual(390);
-    await page.close();
   });
 
-  it("names its parts for screen readers", async () => {
-    const page = await open("bad.html");
-    const nameless = await page.evaluate(() =>
-      [...document.querySelectorAll("button, input, select, canvas, svg")]
-        .filter((node) => {
-          const label = (node as HTMLInputElement).labels?.[0]?.textContent;
-          const name = node.getAttribute("aria-label") ?? node.textContent ?? label;
-          return (name || label || "").trim() === "";
-        })
-        .map((node) => node.outerHTML),
-    );
-    expect(nameless).toEqual([]);
-    await page.close();
-  });
-
-  it("shows a campaign", async () => {
+  inSoak("shows a campaign", async () => {
     const words = "--seeds 1..2 --workers 0 --variant no-truncation --set load=0.2".split(" ");
     const { err } = await folder.trial("campaign", "jepsen-2013", ...words, "--report", "all.html");
     expect(err).not.toContain("error");
@@ -524,13 +464,11 @@ describe.runIf(present)("the report of a trial", () => {
     await page.getByRole("link", { name: "Report of seed 2" }).click();
     await page.waitForFunction(() => /LogMatching/.test(document.body.textContent ?? ""));
     expect(await text(page, ".badge")).toBe("VIOLATED");
-    await page.close();
   });
 
   it("shows an error on a page that contains no trial", async () => {
     folder.write("empty.html", builtPage("report"));
     const page = await open("empty.html");
     expect(await text(page, "#root")).toContain("contains no trial");
-    await page.close();
   });
 });

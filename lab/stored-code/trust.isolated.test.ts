@@ -188,7 +188,7 @@ test("a campaign's page needs no trust for the campaign's own code", async () =>
   becomeUser("second");
   const { err } = await trial("campaign checked.yaml --seeds 5..5 --workers 0 --report all.html");
   expect(err).not.toContain("--run-code");
-  expect(fs.readdirSync("store/small/1")).toContain("report.html");
+  expect(fs.readdirSync("all-trials")).toContain("small-1.html");
 });
 
 test("a foreign file may name a variant that we ship", async () => {

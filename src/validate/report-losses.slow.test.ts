@@ -4,7 +4,6 @@ import { findScenario } from "../campaign/library.ts";
 import { prepare } from "../campaign/trial-request.ts";
 import { TOOL } from "../campaign/version.ts";
 import { runTrial } from "../trial/trial.ts";
-import { lostValues, recordWay } from "../ui/report/page/record-path.ts";
 import { mainPartition, mainRecord } from "../ui/report/page/subject.ts";
 import { Timeline } from "../ui/report/page/timeline.ts";
 import { recordTrial } from "../ui/report/recording/recorder.ts";
@@ -37,7 +36,6 @@ test.each([
 
   const partition = mainPartition(recording);
   const { offset } = mainRecord(timeline, partition);
-  const [{ value }] = recordWay(timeline, partition, offset);
-  expect(unread.has(value)).toBe(true);
-  expect(lostValues(timeline, partition, offset)).toContain(value);
+  const [{ value, fate }] = timeline.trail(partition).trace(offset).lives;
+  expect([unread.has(value), fate]).toEqual([true, "lost"]);
 });

@@ -134,33 +134,13 @@ function TimeField({ view }: { readonly view: ViewModel }) {
   );
 }
 
-/** Limits label updates while panning, because each one causes a layout. In milliseconds. */
-const SPAN_EVERY = 150;
-
 /** Shows the visible time range. */
 function SpanLabel({ view }: { readonly view: ViewModel }) {
-  const [, redraw] = useState(0);
-  useEffect(() => {
-    let waiting: ReturnType<typeof setTimeout> | null = null;
-    let shown = "";
-    const release = view.subscribe(() => {
-      const key = `${view.from} ${view.to}`;
-      if (waiting !== null || key === shown) return;
-      waiting = setTimeout(() => {
-        waiting = null;
-        shown = `${view.from} ${view.to}`;
-        redraw((count) => count + 1);
-      }, SPAN_EVERY);
-    });
-    return () => {
-      release();
-      if (waiting !== null) clearTimeout(waiting);
-    };
-  }, [view]);
+  useView(view, () => `${view.from} ${view.to}`);
   const digits = digitsFor(view.to - view.from);
   const whole = view.from <= 0 && view.to >= view.end;
   return (
-    <output class="span">
+    <output class="span" aria-live="off">
       {seconds(view.from, digits)} – {seconds(view.to, digits)}
       {whole ? "" : ` of ${seconds(view.end, 1)}`}
     </output>

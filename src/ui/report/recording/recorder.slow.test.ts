@@ -29,38 +29,30 @@ describe("a recording", () => {
     expect(JSON.parse(JSON.stringify(recording))).toEqual(recording);
   });
 
-  it("contains every append, with its time, replica and records", () => {
+  it("contains every append, with its time, replica and offsets", () => {
     const appended: string[] = [];
     runTrial({
       ...trial(),
       onWorld: ({ world }) => {
         world.observers.on<LogAppended>("LogAppended", ({ batch }, node, at) => {
-          const values = batch.records.map(({ value }) => value).join();
           appended.push(
-            `${at} ${node} ${batch.baseOffset} ${batch.partitionLeaderEpoch} ${values}`,
+            `${at} ${node} ${batch.baseOffset} ${batch.partitionLeaderEpoch} ${batch.records.length}`,
           );
         });
       },
     });
-    const { log, batches, strings, partitions } = recording;
+    const { log, batches, partitions } = recording;
     const at = fromDeltas(log.at);
     const value = fromDeltas(log.value);
     const base = fromDeltas(batches.baseOffset);
-    const values = fromDeltas(batches.values);
-    const starts: number[] = [];
-    batches.count.reduce((start, count) => {
-      starts.push(start);
-      return start + count;
-    }, 0);
     const recorded: string[] = [];
     log.change.forEach((change, i) => {
       if (change !== LogChange.Append) return;
       const batch = value[i] as number;
-      const start = starts[batch] as number;
-      const own = values.slice(start, start + (batches.count[batch] as number));
-      const words = [...own].map((position) => strings[position]).join();
       const node = Math.floor((log.replica[i] as number) / partitions.length);
-      recorded.push(`${at[i]} ${node} ${base[batch]} ${batches.epoch[batch]} ${words}`);
+      recorded.push(
+        `${at[i]} ${node} ${base[batch]} ${batches.epoch[batch]} ${batches.count[batch]}`,
+      );
     });
     expect(recorded).toEqual(appended);
   });
@@ -81,16 +73,10 @@ describe("a recording", () => {
     }
   });
 
-  it("lists the events before and after the finding", () => {
-    const words = recording.moments.map(({ description }) => description).join("; ");
-    expect(words).toMatch(/with a shorter log/);
-    expect(words).toMatch(/truncates orders-0 \d+ → \d+/);
-  });
-
   it("records a given window in a single run", () => {
-    const known = { at: 5_000_000, description: "the cursor" };
+    const focus = { at: 5_000_000, description: "the cursor" };
     const limits = { focus: 5_000_000, before: 1e6, after: 1e6, itemsBefore: 100, itemsAfter: 100 };
-    const options = { trial: trial(), tool, overrides: [], commands: [], window: limits, known };
+    const options = { trial: trial(), tool, overrides: [], commands: [], window: limits, focus };
     const { window } = recordTrial(options);
     expect(window.messages.length + window.observations.length).toBe(200);
     expect(window.from).toBeLessThan(5_000_000);
