@@ -3,7 +3,8 @@ import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial, type Trial, type TrialOptions } from "../../trial/trial.ts";
-import { type RecordEventKind, traceRecord } from "./record-trace.ts";
+import { traceRecord } from "./record-trace.ts";
+import type { RecordEventKind } from "./record-tracer.ts";
 import { momentOf } from "./snapshot.ts";
 
 /**

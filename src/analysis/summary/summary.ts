@@ -23,7 +23,7 @@ import type { NarratedEvent } from "../../trial/result.ts";
 import { type LabeledStatus, statusLabel } from "../../trial/status.ts";
 import { eventLines, omissionLines } from "../../trial/story/budget.ts";
 import { retold } from "../../trial/story/narrator.ts";
-import { inBrief, shortStory } from "../../trial/story/short-story.ts";
+import { inBrief, STORY_EVENTS, shortStory } from "../../trial/story/short-story.ts";
 import { variantLines } from "../../trial/variant/report.ts";
 import { plural } from "../../util/numbers.ts";
 import { namesIn, summedAlike } from "./alike.ts";
@@ -66,9 +66,6 @@ export interface Summary extends LabeledStatus {
   /** True if an unmet demand states the same figure as the headline. */
   readonly isAboutDemand?: true;
 }
-
-/** The most events that a story has without `--verbose`. */
-export const STORY_EVENTS = 8;
 
 /** The events of a story that is printed below its scenario. */
 export const BRIEF_STORY_EVENTS = 6;

@@ -1,11 +1,8 @@
 /** `trial explain`: defines a name, or describes a record, a group or a point in time in a trial. */
 
 import { type GroupTimeline, groupTimelineOf } from "../../analysis/explain/group-timeline.ts";
-import {
-  type RecordName,
-  type RecordTrace,
-  traceRecord,
-} from "../../analysis/explain/record-trace.ts";
+import { traceRecord } from "../../analysis/explain/record-trace.ts";
+import type { RecordName, RecordTrace } from "../../analysis/explain/record-tracer.ts";
 import { type Moment, momentOf } from "../../analysis/explain/snapshot.ts";
 import { withoutPredicate } from "../../campaign/code/named-code.ts";
 import { TOOL } from "../../campaign/version.ts";

@@ -13,12 +13,8 @@ import { expectedOfEach } from "../../trial/failure/requirements.ts";
 import type { Question } from "../../trial/gate/question.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
-import {
-  type CampaignTrial,
-  findTrial,
-  unmetKinds,
-  worstFirst,
-} from "../../ui/report/files/campaign-trial.ts";
+import { type CampaignTrial, unmetKinds } from "../../ui/report/files/campaign-trial.ts";
+import { findTrial, worstFirst } from "../../ui/report/files/listed-trial.ts";
 import { trialCommands } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";

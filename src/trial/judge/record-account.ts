@@ -6,6 +6,7 @@ import type { PublicFinding } from "../../checks/finding.ts";
 import type { DamagedRecord, Outside, Waivers } from "../../checks/waivers/waivers.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
+import { shortValue } from "../../util/long-values.ts";
 import { type RecordOutcomes, State } from "../outcome/records/records.ts";
 import {
   partitionOfKey,
@@ -56,6 +57,8 @@ export class RecordAccount {
   readonly #violations: readonly PublicFinding[];
   /** Filled in on demand, because most trials of a campaign never show them. */
   readonly #rows: { [Harm in Damage["harm"]]?: readonly Damage[] } = {};
+  /** By partition and text, the first value that has them. */
+  #values: Map<string, number> | undefined;
 
   constructor(
     trial: AccountSources,
@@ -75,11 +78,17 @@ export class RecordAccount {
   /** Returns what became of a record, or undefined if the history does not have it. */
   stateOf(topic: string, partition: number, text: string): number | undefined {
     const { ops, tally } = this.#trial;
-    const [value] = tally.records.where((one) => {
+    const idOf = (one: number): string => {
       const key = keyOf(one, this.#trial);
-      const isHere = topicOfKey(key) === topic && partitionOfKey(key) === partition;
-      return isHere && ops.values.textOf(one) === text;
-    });
+      return `${topicOfKey(key)} ${partitionOfKey(key)} ${shortValue(ops.values.textOf(one) ?? "")}`;
+    };
+    this.#values ??= new Map(
+      tally.records
+        .where(() => true)
+        .map((one) => [idOf(one), one] as const)
+        .reverse(),
+    );
+    const value = this.#values.get(`${topic} ${partition} ${shortValue(text)}`);
     return value === undefined ? undefined : tally.records.state[value];
   }
 

@@ -2,6 +2,9 @@
 import type { NarratedEvent } from "../events.ts";
 import { mostImportant } from "./budget.ts";
 
+/** The most events that a story has without `--verbose`. */
+export const STORY_EVENTS = 8;
+
 /** A trial with more faults than this has many. */
 const FEW_FAULTS = 3;
 

@@ -4,7 +4,7 @@ import type {
   RecordEvent,
   RecordTrace,
   RecordVersion,
-} from "../../analysis/explain/record-trace.ts";
+} from "../../analysis/explain/record-tracer.ts";
 import { formatWindow } from "../../analysis/summary/format-streams.ts";
 import type { RecordEffect } from "../../checks/stream-account.ts";
 import { shortValue } from "../../util/long-values.ts";

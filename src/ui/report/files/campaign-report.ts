@@ -11,7 +11,8 @@ import type { Decision } from "../../../trial/gate/decide.ts";
 import { type StatusCounts, worstStatus } from "../../../trial/status.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { type CampaignOutcome, campaignOutcome, decided } from "../campaign-outcome.ts";
-import { type CampaignTrial, type ListedTrial, unmetKinds } from "./campaign-trial.ts";
+import { type CampaignTrial, unmetKinds } from "./campaign-trial.ts";
+import type { ListedTrial } from "./listed-trial.ts";
 
 export interface CampaignReport {
   readonly tool: ToolVersion;

@@ -5,7 +5,7 @@
  * the recorded window are flows. Times are in microseconds.
  */
 import { fromDeltas } from "../recording/columns.ts";
-import type { Recording } from "../recording/format.ts";
+import { LogChange, type Recording } from "../recording/format.ts";
 
 export interface TraceEvent {
   readonly ph: "X" | "i" | "M" | "s" | "f" | "C";
@@ -172,6 +172,7 @@ function logCounters({ log, partitions, batches }: Recording): TraceEvent[] {
     const partition = replica % partitions.length;
     const node = (replica - partition) / partitions.length;
     const change = log.change[i] as number;
+    if (change === LogChange.Start) continue;
     const number = value[i] as number;
     const what = change === 1 ? "HW" : "LEO";
     const name = `${partitions[partition]} ${what}`;

@@ -6,7 +6,6 @@
  * identified by their index in the recorded plan.
  */
 import type { Fault } from "../../../faults/plan.ts";
-import { notesOfRequirements } from "../../../scenario/settings/setting-requirements.ts";
 import { formatDuration, parseDuration } from "../../../sim/time.ts";
 import { recordedStartDate } from "../../../trial/assemble/recorded-date.ts";
 import type { Recording } from "../recording/format.ts";
@@ -80,10 +79,7 @@ export function inputOf(changes: Changes, recording: Recording): SimulationInput
   const missed = trial.requirements.flatMap((one) =>
     one.state === "untested" && one.kind !== "setting" && !changes.anew ? one : [],
   );
-  const notes = [
-    ...recording.notes.filter(({ name }) => !changes.set.some(({ key }) => key === name)),
-    ...notesOfRequirements(missed),
-  ];
+  const notes = recording.notes.filter(({ name }) => !changes.set.some(({ key }) => key === name));
   return {
     scenario: {
       scenario: trial.scenario,
@@ -91,6 +87,7 @@ export function inputOf(changes: Changes, recording: Recording): SimulationInput
       isShipped: recording.isShipped,
       notes,
     },
+    missed,
     question: recording.question,
     seed: changes.seed,
     variant: trial.variant,

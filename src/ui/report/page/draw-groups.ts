@@ -2,7 +2,7 @@
 import type { ScaleLinear } from "d3-scale";
 import type { Canvas, Viewport } from "./canvas.ts";
 import { type Box, drawRows, drawRule, drawSegment } from "./draw-lanes.ts";
-import { type GroupLane, type GroupPartition, lagAt } from "./group-timeline.ts";
+import { formatLag, type GroupLane, type GroupPartition, lagAt } from "./group-timeline.ts";
 import { AXIS_HEIGHT } from "./lane-rows.ts";
 import { drawOutages } from "./outage-bars.ts";
 import { epochColor } from "./palette.ts";
@@ -69,7 +69,7 @@ export function drawGroups(
     const middle = row.y + (row.kind === "partition" ? 10 : row.height / 2);
     context.fillText(fittedName(context, row.label, left - 12), left - 8, middle);
     if (row.kind !== "partition") continue;
-    const lag = lagAt(row.partition, viewport.cursor);
+    const lag = formatLag(timeline, row.partition, viewport.cursor);
     context.fillText(`lag ${lag}`, left - 8, row.y + 24);
   }
   context.textAlign = "left";

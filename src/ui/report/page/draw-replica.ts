@@ -28,7 +28,7 @@ export function drawReplica(
   const y = (offset: number) =>
     Math.round((bottom - Math.max(0, Math.min(ceiling, offset) - floor) * perOffset) * 2) / 2;
   let position = replica.position(viewport.from);
-  const { at, logEndOffset, highWatermark } = replica;
+  const { at, logStartOffset, logEndOffset, highWatermark } = replica;
   const high: [number, number][] = [];
   const steps = Math.max(1, width - left);
   const span = (viewport.to - viewport.from) / steps;
@@ -63,11 +63,13 @@ export function drawReplica(
     const pixel = left + step - 1;
     const before = runPosition < 0 ? -1 : y(logEndOffset[runPosition] as number);
     const after = y(logEndOffset[next] as number);
-    const sameHigh =
+    const isLevel =
       runPosition >= 0 &&
-      y(highWatermark[runPosition] as number) === y(highWatermark[next] as number);
+      [highWatermark, logStartOffset].every(
+        (of) => y(of[runPosition] as number) === y(of[next] as number),
+      );
     position = next;
-    if (before === after && sameHigh) continue;
+    if (before === after && isLevel) continue;
     flush(pixel);
     if (runPosition >= 0) high.push([pixel, y(highWatermark[runPosition] as number)]);
     runStart = pixel;

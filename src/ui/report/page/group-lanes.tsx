@@ -3,7 +3,7 @@ import { useMemo } from "preact/hooks";
 import { drawGroups, type GroupRow, groupRows } from "./draw-groups.ts";
 import { drawCursor, timeScale } from "./draw-lanes.ts";
 import { digitsFor, grouped, seconds } from "./format.ts";
-import { committedAt, groupLanes, lagAt } from "./group-timeline.ts";
+import { committedAt, formatLag, groupLanes } from "./group-timeline.ts";
 import { rowAt } from "./lane-rows.ts";
 import { TimeCanvas } from "./time-canvas.tsx";
 import type { Segment, Timeline } from "./timeline.ts";
@@ -39,7 +39,7 @@ export function GroupLanes({ timeline, view, partition }: GroupLanesProps) {
         onPoint={({ y, at }) => {
           const row = rowAt(rows, y);
           if (row === undefined || at === null) return row?.label ?? null;
-          return `${seconds(at, digitsFor(view.to - view.from) + 1)}  ${formatRow(row, at)}`;
+          return `${seconds(at, digitsFor(view.to - view.from) + 1)}  ${formatRow(timeline, row, at)}`;
         }}
       />
       <p class="note">
@@ -54,7 +54,7 @@ function labelAt(segments: readonly Segment[], at: number): string {
   return segments.findLast(({ from, to }) => at >= from && at < to)?.label ?? "";
 }
 
-function formatRow(row: GroupRow, at: number): string {
+function formatRow(timeline: Timeline, row: GroupRow, at: number): string {
   switch (row.kind) {
     case "group":
       return `${row.label}: ${labelAt(row.group.generations, at) || "not created yet"}`;
@@ -65,7 +65,7 @@ function formatRow(row: GroupRow, at: number): string {
       const reader = labelAt(partition.readers, at);
       const committed = committedAt(partition, at);
       const offset = committed === null ? "nothing committed" : `committed ${grouped(committed)}`;
-      const lag = `lag up to ${grouped(lagAt(partition, at))}`;
+      const lag = `lag up to ${formatLag(timeline, partition, at)}`;
       return `${row.label}: ${reader === "" ? "no member reads it" : `${reader} reads it`}, ${offset}, ${lag}`;
     }
   }

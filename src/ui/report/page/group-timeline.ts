@@ -1,9 +1,11 @@
 /** Derives the generations, assignments and lag of consumer groups from a recording. */
 import { MemberBeliefs } from "../../../observe/state/member-beliefs.ts";
 import { Observers } from "../../../sim/index.ts";
+import { formatSize } from "../../../util/format-size.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import { formatPartitions } from "../log/group-events.ts";
 import { fromDeltas } from "../recording/columns.ts";
+import { grouped } from "./format.ts";
 import { lastAtOrBefore } from "./replica-log.ts";
 import type { PartitionLane, Segment, Timeline } from "./timeline.ts";
 
@@ -15,7 +17,7 @@ export interface GroupPartition {
   readonly at: number[];
   readonly offset: number[];
   /** The times at which the lag of the charts changes, and its values. */
-  readonly lag: { readonly at: readonly number[]; readonly records: readonly number[] };
+  readonly lag: { readonly at: readonly number[]; readonly values: readonly number[] };
 }
 
 export interface GroupLane {
@@ -97,8 +99,7 @@ export function groupLanes(timeline: Timeline): GroupLane[] {
 function finish(lane: GroupLane): void {
   lane.members.sort((a, b) => (a.name < b.name ? -1 : 1));
   lane.partitions.sort((a, b) => a.lane.index - b.lane.index);
-  for (const { lag } of lane.partitions)
-    lane.mostBehind = Math.max(lane.mostBehind, ...lag.records);
+  for (const { lag } of lane.partitions) lane.mostBehind = Math.max(lane.mostBehind, ...lag.values);
 }
 
 /** Ends the last segment where the next one starts, and drops it if it is empty. */
@@ -119,7 +120,7 @@ function partitionOf(timeline: Timeline, group: GroupLane, name: string): GroupP
     const { step = 0, lags = [] } = timeline.recording.charts ?? {};
     const steps = lags.find(({ client }) => client === group.group)?.partitions[name];
     const { intervals = [], values = [] } = steps ?? {};
-    const lag = { at: intervals.map((interval) => interval * step), records: values };
+    const lag = { at: intervals.map((interval) => interval * step), values };
     const partition = { lane, readers: [], at: [], offset: [], lag };
     group.partitions.push(partition);
     return partition;
@@ -145,7 +146,15 @@ export function committedAt({ at, offset }: GroupPartition, time: number): numbe
   return offset[lastAtOrBefore(at, time)] ?? null;
 }
 
-/** Returns the most records that waited for the group in the chart's interval around this time. */
+export function formatLag(
+  { recording }: Timeline,
+  partition: GroupPartition,
+  time: number,
+): string {
+  return (recording.charts?.isInBytes ? formatSize : grouped)(lagAt(partition, time));
+}
+
+/** Returns the group's highest lag in the chart's interval around this time. */
 export function lagAt({ lag }: GroupPartition, time: number): number {
-  return lag.records[lastAtOrBefore(lag.at, time)] ?? 0;
+  return lag.values[lastAtOrBefore(lag.at, time)] ?? 0;
 }

@@ -184,7 +184,10 @@ export function formatRow(timeline: Timeline, row: Row, at: number): string {
       if (position < 0) return `${row.label}: no log`;
       const leads = labelAt(row.partition.leading.get(replica.node) ?? [], at);
       const numbers = `LEO ${replica.logEndOffset[position]}, HW ${replica.highWatermark[position]}`;
-      return `${row.label} ${row.partition.name}: ${numbers}${leads === null ? "" : `, ${leads}`}`;
+      const start = replica.logStartOffset[position]
+        ? `starts at ${replica.logStartOffset[position]}, `
+        : "";
+      return `${row.label} ${row.partition.name}: ${start}${numbers}${leads === null ? "" : `, ${leads}`}`;
     }
     case "client":
       return `${row.label}: ${formatClient(timeline, row.client, at)}${outageLabelAt(timeline, { client: row.label }, at)}`;

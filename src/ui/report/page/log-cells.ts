@@ -3,7 +3,7 @@ import type {
   RecordEventKind,
   RecordTrace,
   RecordVersion,
-} from "../../../analysis/explain/record-trace.ts";
+} from "../../../analysis/explain/record-tracer.ts";
 import { formatRecord, recordName } from "../record-text.ts";
 import type { PartitionLane, Timeline } from "./timeline.ts";
 
@@ -64,7 +64,7 @@ export function logRows(
         version.events.some((event) => event.kind === "transaction-aborted" && event.at <= at);
       const place = `${isBelow ? "below" : "at or above"} the high watermark`;
       return {
-        text: version.isControl ? recordName(version).replace(" marker", "") : recordName(version),
+        text: cellText(version),
         description: `${formatRecord(version)}, epoch ${version.leaderEpoch}, ${place}${isAborted ? ", aborted" : ""}`,
         epoch: version.leaderEpoch,
         differs: changes.some((other) => isHeld(other?.kind) && other?.version !== version),
@@ -73,6 +73,12 @@ export function logRows(
       };
     }),
   }));
+}
+
+/** A cell has room for one word. */
+function cellText(version: RecordVersion): string {
+  if (version.isExisting) return "data";
+  return version.isControl ? recordName(version).replace(" marker", "") : recordName(version);
 }
 
 function isHeld(kind: RecordEventKind | undefined): boolean {

@@ -1,7 +1,7 @@
 /** The panel that shows the trace of one offset, as `trial explain --record` prints it. */
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import type { RecordEvent, RecordVersion } from "../../../analysis/explain/record-trace.ts";
+import type { RecordEvent, RecordVersion } from "../../../analysis/explain/record-tracer.ts";
 import { formatTransfer } from "../../../analysis/summary/format-transfers.ts";
 import {
   formatEffect,

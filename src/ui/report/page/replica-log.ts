@@ -35,6 +35,7 @@ export class ReplicaLog {
   readonly node: number;
   readonly partition: number;
   readonly at: number[] = [];
+  readonly logStartOffset: number[] = [];
   readonly logEndOffset: number[] = [];
   readonly highWatermark: number[] = [];
   readonly last: (LogEntry | null)[] = [];
@@ -51,6 +52,7 @@ export class ReplicaLog {
   /** Appends the next change. */
   push(at: number, change: number, value: number): void {
     const n = this.at.length;
+    let start = this.logStartOffset[n - 1] ?? 0;
     let end = n === 0 ? 0 : (this.logEndOffset[n - 1] as number);
     let high = n === 0 ? 0 : (this.highWatermark[n - 1] as number);
     let last = n === 0 ? null : (this.last[n - 1] as LogEntry | null);
@@ -70,12 +72,17 @@ export class ReplicaLog {
       end = base + (count[value] as number);
     } else if (change === LogChange.HighWatermark) {
       high = value;
+    } else if (change === LogChange.Start) {
+      start = value;
+    } else if (change === LogChange.Delete) {
+      [start, end, high, last] = [0, 0, 0, null];
     } else {
       if (value < end) this.cuts.push(n);
       while (last !== null && (baseOffset[last.batch] as number) >= value) last = last.before;
       end = value;
     }
     this.at.push(at);
+    this.logStartOffset.push(start);
     this.logEndOffset.push(end);
     this.highWatermark.push(high);
     this.last.push(last);
@@ -90,7 +97,11 @@ export class ReplicaLog {
   epochsAt(position: number): { readonly epoch: number; readonly startOffset: number }[] {
     const epochs: { epoch: number; startOffset: number }[] = [];
     const last = this.last[position] ?? null;
-    for (let at = last?.epochs ?? null; at !== null; at = at.before) epochs.push(at);
+    const start = this.logStartOffset[position] ?? 0;
+    for (let at = last?.epochs ?? null; at !== null; at = at.before) {
+      epochs.push({ epoch: at.epoch, startOffset: Math.max(start, at.startOffset) });
+      if (at.startOffset <= start) break;
+    }
     return epochs.reverse();
   }
 }

@@ -7,7 +7,9 @@ import type { ToolVersion } from "../../../analysis/replay/failure-file.ts";
 import { type Difference, verifyRuns } from "../../../analysis/replay/verify.ts";
 import type { FaultPlan } from "../../../faults/plan.ts";
 import type { Override } from "../../../scenario/overrides.ts";
+import type { UntestedRequirement } from "../../../scenario/requirement.ts";
 import { type ResolvedScenario, resolveScenario } from "../../../scenario/scenario.ts";
+import { notesOfRequirements } from "../../../scenario/settings/setting-requirements.ts";
 import type { TrialOptions } from "../../../trial/trial.ts";
 import { runTrial } from "../../../trial/trial.ts";
 import type { Moment, RecordedQuestion, Recording, ScenarioSource } from "../recording/format.ts";
@@ -16,6 +18,8 @@ import type { WindowLimits } from "../recording/window-limits.ts";
 
 export interface SimulationInput {
   readonly scenario: ResolvedScenario;
+  /** What the recorded faults have left untested. */
+  readonly missed: readonly UntestedRequirement[];
   readonly question: RecordedQuestion;
   readonly seed: string;
   readonly variant: string | null;
@@ -49,7 +53,9 @@ export type SimulationResponse = { readonly id: number } & (
 );
 
 function optionsOf(input: SimulationInput): TrialOptions {
-  const { scenario, set, seed, variant, plan, startDate, source, overrides } = input;
+  const { set, seed, variant, plan, startDate, source, overrides } = input;
+  const notes = [...(input.scenario.notes ?? []), ...notesOfRequirements(input.missed)];
+  const scenario = { ...input.scenario, notes };
   const fileOf = (value: object) => ({
     file: scenario.scenario.name,
     value: value as { readonly [key: string]: unknown },

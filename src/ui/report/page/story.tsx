@@ -1,9 +1,8 @@
 /** The story with which a trial's report opens. It is the one that the terminal tells. */
 import type { JSX } from "preact";
-import { STORY_EVENTS } from "../../../analysis/summary/summary.ts";
 import type { NarratedEvent } from "../../../trial/events.ts";
 import { omissionLines } from "../../../trial/story/budget.ts";
-import { inBrief, shortStory } from "../../../trial/story/short-story.ts";
+import { inBrief, STORY_EVENTS, shortStory } from "../../../trial/story/short-story.ts";
 import type { Recording } from "../recording/format.ts";
 import { EventList, type JumpProps, type ListedEvent } from "./event-list.tsx";
 import { seconds } from "./format.ts";
@@ -18,8 +17,7 @@ export function narrativeOf({ summary, trial }: Recording): readonly NarratedEve
 }
 
 export function listed({ at, description, kind, lost }: NarratedEvent): ListedEvent {
-  if (lost !== undefined || kind === "harm" || kind === "finding")
-    return { at, description, tone: "harm" };
+  if (lost !== undefined || kind === "finding") return { at, description, tone: "harm" };
   return { at, description, tone: kind === "fault" ? "fault" : undefined };
 }
 

@@ -6,7 +6,7 @@ import { shellWord } from "../../../campaign/shell-word.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
-import { findTrial, type ListedTrial, statusWord, worstFirst } from "../files/campaign-trial.ts";
+import { findTrial, type ListedTrial, statusWord, worstFirst } from "../files/listed-trial.ts";
 import { grouped, plural } from "./format.ts";
 import { LinkedState, type LinkFormat } from "./link.ts";
 import { useView } from "./use-view.ts";

@@ -2,8 +2,8 @@
 
 import { scaleLinear } from "d3-scale";
 import { STATUSES } from "../../../trial/status.ts";
-import type { ListedTrial } from "../files/campaign-trial.ts";
-import { statusWord } from "../files/campaign-trial.ts";
+import type { ListedTrial } from "../files/listed-trial.ts";
+import { statusWord } from "../files/listed-trial.ts";
 import { grouped } from "./format.ts";
 import { useWidth } from "./use-width.ts";
 

@@ -178,17 +178,20 @@ function lagOver(changes: readonly LagChange[], grid: Grid): Omit<RecordedLag, "
     peak = Math.max(peak, highest);
   }
   const byPartition = [...groupBy(changes, ({ partition }) => partition)];
-  const partitions = byPartition.map(([name, own]) => [name, peaksOver(own, grid.step)]);
+  const partitions = byPartition.map(([name, own]) => [name, peaksOver(own, grid)]);
   return { peak, records, partitions: Object.fromEntries(partitions) };
 }
 
 /** `changes` are those of one reader in one partition. */
-function peaksOver(changes: readonly LagChange[], step: Micros): RecordedSteps {
+function peaksOver(changes: readonly LagChange[], { step, isInBytes }: Grid): RecordedSteps {
   const peaks = new Map<number, number>();
   let lag = 0;
   for (const [interval, own] of groupBy(changes, ({ at }) => Math.floor(at / step))) {
     let highest = lag;
-    for (const { by } of own) highest = Math.max(highest, (lag += by));
+    for (const { by, byBytes } of own) {
+      lag += isInBytes ? byBytes : by;
+      highest = Math.max(highest, lag);
+    }
     peaks.set(interval, highest).set(interval + 1, lag);
   }
   const steps = [...peaks].filter(([, peak], i, all) => peak !== all[i - 1]?.[1]);

@@ -23,7 +23,7 @@ import type { Question } from "../../../trial/gate/question.ts";
 import type { Load } from "../../../trial/outcome/health/load.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import type { StepRow, StepTable } from "../../../trial/steps/step-table.ts";
-import type { RecordedTrail } from "./trails.ts";
+import type { RecordedTrail } from "./trail-format.ts";
 
 export interface Recording {
   readonly tool: ToolVersion;
@@ -143,7 +143,14 @@ export interface BatchColumns {
 }
 
 /** The values of `LogColumns.change`. */
-export const LogChange = { Append: 0, HighWatermark: 1, Truncate: 2, Load: 3 } as const;
+export const LogChange = {
+  Append: 0,
+  HighWatermark: 1,
+  Truncate: 2,
+  Load: 3,
+  Start: 4,
+  Delete: 5,
+} as const;
 
 /** Changes to the replicas' logs, in time order. */
 export interface LogColumns {
@@ -151,7 +158,7 @@ export interface LogColumns {
   /** node * number of partitions + partition. */
   readonly replica: readonly number[];
   readonly change: readonly number[];
-  /** Batch number, high watermark, or log end offset. */
+  /** Batch number, high watermark, log start offset, or log end offset. */
   readonly value: readonly number[];
 }
 
@@ -217,7 +224,7 @@ export interface RecordedLag {
   readonly peak: number;
   /** By series, the lag at the time in each interval when the reader's total was highest. */
   readonly records: readonly (readonly number[])[];
-  /** By partition, the most records that waited in each interval. It lists only the intervals with a change. */
+  /** By partition, the highest lag in each interval. It lists only the intervals with a change. */
   readonly partitions: { readonly [name: string]: RecordedSteps };
 }
 

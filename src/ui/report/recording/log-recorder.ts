@@ -76,7 +76,7 @@ export class LogRecorder {
     });
     observers.on("LogAppended", (fact, node, at) => {
       if (fact.batch.existing !== undefined) this.#copied(fact, node, at);
-      else this.#change(at, node, fact, LogChange.Append, this.#batch(fact));
+      else this.#change(at, node, fact, LogChange.Append, this.#batch(fact, fact.batch));
     });
     observers.on("HighWatermarkMoved", (fact, node, at) => {
       const { fact: copy, at: copiedAt } = this.#skipped ?? {};
@@ -91,8 +91,19 @@ export class LogRecorder {
       this.#change(at, node, fact, LogChange.HighWatermark, fact.highWatermark);
     });
     observers.on("LogLoaded", (fact, node, at) => {
+      for (const batch of fact.unseen ?? []) {
+        if (batch.existing)
+          this.#change(at, node, fact, LogChange.Append, this.#batch(fact, batch));
+      }
       this.#change(at, node, fact, LogChange.Load, fact.logEndOffset);
+      this.#change(at, node, fact, LogChange.Start, fact.logStartOffset);
       this.#change(at, node, fact, LogChange.HighWatermark, fact.highWatermark);
+    });
+    observers.on("LogStartMoved", (fact, node, at) =>
+      this.#change(at, node, fact, LogChange.Start, fact.logStartOffset),
+    );
+    observers.on("ReplicaStopped", (fact, node, at) => {
+      if (fact.deleted) this.#change(at, node, fact, LogChange.Delete, 0);
     });
     onEmptyRestart(observers, (node, at) => this.#emptied(node, at));
     observers.on("RecordSent", (fact, node, at) => this.#sent(fact, node, at));
@@ -120,7 +131,7 @@ export class LogRecorder {
       this.#addChange(at, node * this.#partitions.length + partition, change, value);
   }
 
-  /** Existing data has no values to show, so a copy only moves the log end, once a second. */
+  /** A copy of existing data is recorded once a second. */
   #copied(fact: LogAppended, node: number, at: number): void {
     const { existing, baseOffset, lastOffsetDelta } = fact.batch;
     const [replica, end] = [`${node} ${this.partition(fact)}`, baseOffset + lastOffsetDelta + 1];
@@ -129,7 +140,7 @@ export class LogRecorder {
     this.#skipped = isDue ? null : { fact, at };
     if (!isDue) return;
     this.#copiedAt.set(replica, at);
-    this.#change(at, node, fact, LogChange.Load, end);
+    this.#change(at, node, fact, LogChange.Append, this.#batch(fact, fact.batch));
   }
 
   /** Empties every log that the node has had. */
@@ -137,6 +148,7 @@ export class LogRecorder {
     for (const replica of new Set(this.#log.replica)) {
       if (Math.floor(replica / this.#partitions.length) !== node) continue;
       this.#addChange(at, replica, LogChange.Load, 0);
+      this.#addChange(at, replica, LogChange.Start, 0);
       this.#addChange(at, replica, LogChange.HighWatermark, 0);
     }
   }
@@ -148,8 +160,7 @@ export class LogRecorder {
     this.#log.value.push(value);
   }
 
-  #batch(fact: LogAppended): number {
-    const { batch } = fact;
+  #batch(fact: OfPartition, batch: RecordBatch): number {
     let number = this.#batchNumbers.get(batch);
     if (number === undefined) {
       number = this.#batches.partition.length;

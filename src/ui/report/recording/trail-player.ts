@@ -3,7 +3,7 @@ import {
   type Ending,
   type RecordTrace,
   RecordTracer,
-} from "../../../analysis/explain/record-trace.ts";
+} from "../../../analysis/explain/record-tracer.ts";
 import type { RecordEffect } from "../../../checks/stream-account.ts";
 import type { TransferEffect } from "../../../checks/transfer-account.ts";
 import { lastOffset, type RecordBatch } from "../../../protocol/records.ts";
@@ -11,7 +11,7 @@ import { type Micros, type Observation, Observers } from "../../../sim/index.ts"
 import { partitionOfKey, topicOfKey } from "../../../trial/outcome/records/topic-incarnations.ts";
 import type { Recording } from "./format.ts";
 import { rowsOf, type TableRow } from "./table.ts";
-import { LOG_FIELDS, type RecordedTrail } from "./trails.ts";
+import { LOG_FIELDS, type RecordedTrail } from "./trail-format.ts";
 
 interface Seen {
   readonly fact: Observation & { readonly batch?: RecordBatch };

@@ -1,6 +1,7 @@
 /** A recording's trails give the traces of the live trial, and those agree with the logs and the readers. */
 import { expect, test } from "vitest";
-import { endingOf, RecordTracer } from "../../../analysis/explain/record-trace.ts";
+import { endingOf } from "../../../analysis/explain/record-trace.ts";
+import { RecordTracer } from "../../../analysis/explain/record-tracer.ts";
 import { findScenario, parseSource } from "../../../campaign/library.ts";
 import { ClusterHistory } from "../../../cluster/driver/cluster-history.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";

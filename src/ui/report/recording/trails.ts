@@ -3,6 +3,7 @@
  * replays them, so that it tells the same about any record as `trial explain --record`.
  */
 import { endingOf } from "../../../analysis/explain/record-trace.ts";
+import type { Ending } from "../../../analysis/explain/record-tracer.ts";
 import type { TopicPartition } from "../../../model/clients/api.ts";
 import { onEmptyRestart } from "../../../observe/wipes.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
@@ -11,35 +12,8 @@ import { partitionOfKey, topicOfKey } from "../../../trial/outcome/records/topic
 import type { Trial } from "../../../trial/trial.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import type { StringTable } from "./columns.ts";
-import { type PackedTable, Table } from "./table.ts";
-
-/** The fields that the tracer reads of each change to a log. */
-export const LOG_FIELDS = {
-  LogAppended: ["batch", "kept", "asLeader", "leaderEpoch"],
-  LogTruncated: ["from", "to", "reason", "leaderEpoch"],
-  LogLoaded: ["logEndOffset", "holes", "unseen"],
-  LogStartMoved: ["logStartOffset"],
-  LogCleaned: ["removed"],
-  ReplicaStopped: ["deleted"],
-  EmptyRestart: ["kind"],
-} as const;
-
-const FIELDS: { readonly [kind: string]: readonly string[] } = {
-  ...LOG_FIELDS,
-  HighWatermarkMoved: ["isLeader", "to", "leaderEpoch"],
-  BecameLeader: ["highWatermark", "leaderEpoch"],
-  FetchServed: ["fetchOffset", "lastOffset", "leaderEpoch", "highWatermark"],
-  RecordSent: ["value", "attempt"],
-  ApplicationSent: ["value", "attempt"],
-  RecordAcknowledged: ["value", "acks", "offset"],
-  ApplicationAcknowledged: ["value", "acks", "offset"],
-  RecordFailed: ["value", "definite", "code"],
-  RecordsPolled: ["offset", "value"],
-  RecordsProcessed: ["firstOffset", "lastOffset", "group", "generation", "consumer"],
-  ResultMade: ["offset", "member", "count"],
-  RecordTooLate: ["offset", "member", "key", "window", "streamTime"],
-  OffsetCommitAnswered: ["errorCode", "group", "offset", "client"],
-};
+import { Table } from "./table.ts";
+import { FIELDS, type RecordedTrail } from "./trail-format.ts";
 
 const BATCH_FIELDS = [
   "baseOffset",
@@ -52,17 +26,6 @@ const BATCH_FIELDS = [
   "isControl",
   "existing",
 ];
-
-export interface RecordedTrail {
-  /** The `kind`, `node` and `at` of each observation, in the order in which they were made. */
-  readonly order: PackedTable;
-  /** By kind, the other fields. A batch is its row in `batches`, and a poll has a row for each record. */
-  readonly kinds: { readonly [kind: string]: PackedTable };
-  readonly batches: PackedTable;
-  /** The records of all batches, each with what the end of the trial showed about it. */
-  readonly records: PackedTable;
-  readonly leader: string | null;
-}
 
 export class TrailRecorder {
   readonly #trial: Trial;
@@ -148,7 +111,7 @@ class Trail {
     return getOrCreate(this.#batchNumbers, id, () => this.#batches.push(batch) - 1);
   }
 
-  packed(ending: ReturnType<typeof endingOf>, strings: StringTable): RecordedTrail {
+  packed(ending: Ending, strings: StringTable): RecordedTrail {
     const batches = new Table(BATCH_FIELDS);
     const records = new Table(["batch", "key", "value", "state", "effect", "transfer"]);
     this.#batches.forEach((batch, number) => {

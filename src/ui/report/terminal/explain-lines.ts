@@ -5,7 +5,7 @@ import type {
   RecordEvent,
   RecordTrace,
   RecordVersion,
-} from "../../../analysis/explain/record-trace.ts";
+} from "../../../analysis/explain/record-tracer.ts";
 import type { Moment, PartitionMoment } from "../../../analysis/explain/snapshot.ts";
 import { groupedOutages, groupLines } from "../../../analysis/summary/format-outages.ts";
 import { formatTransfer } from "../../../analysis/summary/format-transfers.ts";

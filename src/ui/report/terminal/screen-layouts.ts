@@ -1,5 +1,5 @@
 /** The ways to shorten a result screen. None of them drops a harm, a cause, a figure or a warning. */
-import { STORY_EVENTS } from "../../../analysis/summary/summary.ts";
+import { STORY_EVENTS } from "../../../trial/story/short-story.ts";
 
 /** The height that a screen aims for. */
 export const SCREEN_LINES = 25;
