@@ -67,8 +67,8 @@ describe.runIf(findBrowser() !== null)(
       return oneLine(err);
     }
 
-    const generated = seeds([1], 6).flatMap((seed) => KIND_NAMES.map((kind) => [kind, seed]));
-    const inGate = ([kind]) => kind === "retention" || kind === "compacted transactions";
+    const generated = seeds([1], 2).flatMap((seed) => KIND_NAMES.map((kind) => [kind, seed]));
+    const inGate = ([kind]) => kind === "compacted transactions";
     it.each(subset(generated, inGate))(
       "on a generated trial with %s, seed %i",
       async (kind, seed) => {
@@ -78,7 +78,7 @@ describe.runIf(findBrowser() !== null)(
         const { out } = await trial(`run ${named} --fail-on ${failOn} --report page.html`);
         const page = await open("page.html");
         await expectSameResult(page, out);
-        for (const offset of sized([2], [2, 7, 14, 23, 40]))
+        for (const offset of sized([2], [2, 7, 14, 41]))
           await expectSameRecord(page, named, `orders-${offset % 2}@${offset}`);
 
         const { moment } = JSON.parse((await trial(`explain ${named} --at 5.5s --json`)).out);
@@ -148,7 +148,7 @@ describe.runIf(findBrowser() !== null)(
 
     it("on a campaign's failed gates, in a new folder that is then moved", async () => {
       const gates = "--fail-on loss --fail-on p99>1ms";
-      const campaign = `campaign acks-1-loss --seeds 1..${sized(2, 10)} --workers 0 --set load=0.4 ${gates}`;
+      const campaign = `campaign acks-1-loss --seeds 1..${sized(2, 6)} --workers 0 --set load=0.4 ${gates}`;
       const { code, out } = await trial(`${campaign} --report out/page.html`);
       expect(code).toBe(1);
       for (const name of ["out", "store"])

@@ -64,6 +64,7 @@ describe.runIf(findBrowser() !== null)("using a report", { timeout: 600_000 }, (
       await page.locator(".nodes .node").first().click();
       await page.getByLabel("heartbeats").click();
       await page.press("#messages", "ArrowDown");
+      await page.keyboard.press("Escape");
     }),
     inTab("run", async (page) => {
       await page.fill("#run-set", "topics[0].partitions=1");

@@ -58,7 +58,7 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
   }
 
   beforeAll(async () => {
-    outside = await write("jepsen-2013 --seed 1 --out outside.html");
+    if (soakSeed !== null) outside = await write("jepsen-2013 --seed 1 --out outside.html");
     await write("jepsen-2013 --seed 1 --variant no-truncation --out bad.html");
     folder.write("small.yaml", SMALL);
     folder.write("none.cjs", 'module.exports = () => { throw new Error("o1 was never sent"); };');
@@ -90,45 +90,50 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
     expect(await text(page, ".latency .legend")).toMatch(/acks=1\s+acks=all/);
   });
 
-  it("draws throughput, latency and lag on the faults' axis, with partitions folded into topics", async () => {
-    folder.write("wide.yaml", WIDE);
-    await folder.trial("view", "./wide.yaml", "--seed", "1", "--out", "wide.html");
-    const { out } = await folder.trial("run", "./wide.yaml", "--seed", "1", "--json");
-    const { outcome, virtualMs, plan } = JSON.parse(out);
-    const page = await open("wide.html");
-    await page.locator("#charts").press("0");
-    /** Returns the tooltip of a canvas at a time and a height. */
-    const tipAt = async (id: string, at: number, y: number): Promise<string> => {
-      const { width } = await page.locator(id).boundingBox();
-      await page.hover(id, { position: { x: 104 + ((width - 104) * at) / (virtualMs * 1000), y } });
-      return text(page, `${id} + .tip`);
-    };
-    const [faults, throughput, latency, lag] = [42, 130, 230, 330];
-    const killedAt = plan.faults[0].at;
-    expect(await tipAt("#charts", killedAt - 100_000, faults)).toContain("no fault");
-    expect(await tipAt("#charts", killedAt + 100_000, faults)).toContain("kill b1");
-    expect(await tipAt("#charts", killedAt + 1_500_000, throughput)).toMatch(
-      /150 records\/s offered, 100 acknowledged.*\nclicks: 100\norders: 0$/,
-    );
-    expect(await tipAt("#charts", killedAt + 500_000, latency)).toMatch(
-      /never \(p99\)\nclicks: acknowledged after .*ms \(p99\)\norders: fewer than half acknowledged$/,
-    );
-    const [backlog] = outcome.backlogs;
-    const tips = [];
-    for (const early of [0, 20_000]) tips.push(await tipAt("#charts", backlog.at - early, lag));
-    expect(tips.join()).toContain(`billing is up to ${backlog.records} records behind`);
-    const hasFailedSends = await page.locator("#charts").evaluate((canvas: HTMLCanvasElement) => {
-      const { data } = canvas.getContext("2d").getImageData(0, 80, canvas.width, 80);
-      return new Uint32Array(data.buffer).includes(0xff1e26b3);
-    });
-    expect(hasFailedSends).toBe(true);
+  inSoak(
+    "draws throughput, latency and lag on the faults' axis, with partitions folded into topics",
+    async () => {
+      folder.write("wide.yaml", WIDE);
+      await folder.trial("view", "./wide.yaml", "--seed", "1", "--out", "wide.html");
+      const { out } = await folder.trial("run", "./wide.yaml", "--seed", "1", "--json");
+      const { outcome, virtualMs, plan } = JSON.parse(out);
+      const page = await open("wide.html");
+      await page.locator("#charts").press("0");
+      /** Returns the tooltip of a canvas at a time and a height. */
+      const tipAt = async (id: string, at: number, y: number): Promise<string> => {
+        const { width } = await page.locator(id).boundingBox();
+        await page.hover(id, {
+          position: { x: 104 + ((width - 104) * at) / (virtualMs * 1000), y },
+        });
+        return text(page, `${id} + .tip`);
+      };
+      const [faults, throughput, latency, lag] = [42, 130, 230, 330];
+      const killedAt = plan.faults[0].at;
+      expect(await tipAt("#charts", killedAt - 100_000, faults)).toContain("no fault");
+      expect(await tipAt("#charts", killedAt + 100_000, faults)).toContain("kill b1");
+      expect(await tipAt("#charts", killedAt + 1_500_000, throughput)).toMatch(
+        /150 records\/s offered, 100 acknowledged.*\nclicks: 100\norders: 0$/,
+      );
+      expect(await tipAt("#charts", killedAt + 500_000, latency)).toMatch(
+        /never \(p99\)\nclicks: acknowledged after .*ms \(p99\)\norders: fewer than half acknowledged$/,
+      );
+      const [backlog] = outcome.backlogs;
+      const tips = [];
+      for (const early of [0, 20_000]) tips.push(await tipAt("#charts", backlog.at - early, lag));
+      expect(tips.join()).toContain(`billing is up to ${backlog.records} records behind`);
+      const hasFailedSends = await page.locator("#charts").evaluate((canvas: HTMLCanvasElement) => {
+        const { data } = canvas.getContext("2d").getImageData(0, 80, canvas.width, 80);
+        return new Uint32Array(data.buffer).includes(0xff1e26b3);
+      });
+      expect(hasFailedSends).toBe(true);
 
-    const height = async () => (await page.locator("#lanes").boundingBox()).height;
-    expect(await height()).toBeLessThan(600);
-    await page.selectOption("#partition", { label: "clicks-17" });
-    await page.locator(".state", { hasText: "clicks-17" }).waitFor();
-    expect(await height()).toBeLessThan(600);
-  });
+      const height = async () => (await page.locator("#lanes").boundingBox()).height;
+      expect(await height()).toBeLessThan(600);
+      await page.selectOption("#partition", { label: "clicks-17" });
+      await page.locator(".state", { hasText: "clicks-17" }).waitFor();
+      expect(await height()).toBeLessThan(600);
+    },
+  );
 
   it("opens at the violation and shows the guarantee, with the commands to paste", async () => {
     const page = await open("bad.html");
@@ -150,7 +155,7 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
   it.each(sized([390], [1440, 390]))(
     "opens on the story at %i pixels, and each line jumps to its time",
     async (width) => {
-      const page = await open("outside.html", "", width);
+      const page = await open("bad.html", "", width);
       const lines = page.locator("h1 + .story button");
       expect(await lines.count()).toBeGreaterThan(3);
       for (const line of await lines.all()) {
@@ -162,14 +167,17 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
     },
   );
 
-  it("opens the Record tab on a lost record, and shows none of its steps in green", async () => {
-    const page = await open("outside.html");
-    await page.click("#tab-record");
-    expect(await page.inputValue("#record-offset")).toBe("250");
-    const lost = page.locator(".version", { hasText: "LOST" });
-    expect(await lost.innerText()).toMatch(/log truncated from \d+ to 250/);
-    expect(await lost.locator(".good").count()).toBe(0);
-  });
+  inSoak(
+    "opens the Record tab on a lost record, and shows none of its steps in green",
+    async () => {
+      const page = await open("outside.html");
+      await page.click("#tab-record");
+      expect(await page.inputValue("#record-offset")).toBe("250");
+      const lost = page.locator(".version", { hasText: "LOST" });
+      expect(await lost.innerText()).toMatch(/log truncated from \d+ to 250/);
+      expect(await lost.locator(".good").count()).toBe(0);
+    },
+  );
 
   inSoak(
     "links a campaign's expected loss to its trial, and has a command for the other trials",
@@ -190,7 +198,7 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
     },
   );
 
-  it("names the waiver of an expected loss", async () => {
+  inSoak("names the waiver of an expected loss", async () => {
     const page = await open("outside.html");
     expect(await text(page, ".badge")).toBe("EXPECTED");
     expect(await text(page, ".claim .summary")).toMatch(/Lost\s+550 in .*\(unclean-election\)/);
@@ -313,7 +321,7 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
     await page.click(".nodes >> text=ZooKeeper");
   });
 
-  it("shows a record's path, and that two records had the same offset", async () => {
+  inSoak("shows a record's path, and that two records had the same offset", async () => {
     const page = await open("bad.html");
     await goToDivergence(page);
     await page.click(".offset >> text=250");
@@ -335,7 +343,7 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
     }
   });
 
-  it("searches by text and by what follows what", async () => {
+  inSoak("searches by text and by what follows what", async () => {
     const page = await open("outside.html");
     await page.click("#tab-search");
     await page.fill("#search-text", "(divergence)");
@@ -410,7 +418,8 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
   );
 
   it("holds two runs against each other, with the first difference", async () => {
-    await write(`${sized("small.yaml", "jepsen-2013")} --seed 1 --compare 2 --out both.html`);
+    folder.write("killed.yaml", `${SMALL}faults: [{ kill: b1, at: 1s, for: 500ms }]\n`);
+    await write("small.yaml --seed 1 --compare killed.yaml --out both.html");
     const page = await open("both.html");
     expect(await page.locator(".verdicts tr.differs").count()).toBeGreaterThan(1);
     expect(await page.locator("tr.first").count()).toBe(1);
@@ -421,7 +430,7 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
   });
 
   it("simulates again for messages that it does not hold", async () => {
-    const page = await open("outside.html");
+    const page = await open("bad.html");
     await page.click("#tab-messages");
     await page.locator("#lanes").focus();
     await page.keyboard.press("Home");
@@ -433,7 +442,7 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
   });
 
   it("shows details beside the lanes on a laptop", async () => {
-    const page = await open("outside.html", "", 1366, 650);
+    const page = await open("bad.html", "", 1366, 650);
     await page.click("#tab-messages");
     await page
       .locator(".timeline")
@@ -446,7 +455,7 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
     }
   });
 
-  it("fits a phone", async () => {
+  inSoak("fits a phone", async () => {
     const page = await open("bad.html", "", 390, 844);
     const wide = await page.evaluate(() => document.documentElement.scrollWidth);
     expect(wide).toBeLessThanOrEqual(390);

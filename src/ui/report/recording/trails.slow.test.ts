@@ -6,7 +6,7 @@ import { findScenario, parseSource } from "../../../campaign/library.ts";
 import { ClusterHistory } from "../../../cluster/driver/cluster-history.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { Trial } from "../../../trial/trial.ts";
-import { seeds, soakOnly } from "../../../util/testing/samples.ts";
+import { seeds, soakOnly, subset } from "../../../util/testing/samples.ts";
 import { generatedTrial, KIND_NAMES } from "../testing/generated-trials.ts";
 import { recordTrial } from "./recorder.ts";
 import { TrailPlayer } from "./trail-player.ts";
@@ -67,7 +67,8 @@ const REACHED = {
 };
 
 const cases = seeds([1], 12).flatMap((seed) => KIND_NAMES.map((kind) => [kind, seed]));
-test.each(cases)("%s, seed %i", (kind, seed) => {
+const isInGate = ([kind]) => kind !== "compaction" && kind !== "transactions";
+test.each(subset(cases, isInGate))("%s, seed %i", (kind, seed) => {
   const file = { file: "g", value: generatedTrial(kind, seed).scenario, lineOf: () => null };
   const { versions, polled, logOf } = traced(file, String(seed), 60);
   if (seed === 1) expect(versions).toContainEqual(expect.objectContaining(REACHED[kind]));
