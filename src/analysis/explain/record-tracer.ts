@@ -201,16 +201,7 @@ export class RecordTracer {
       const detail = `the log now starts at ${fact.logStartOffset}`;
       this.#gone(name, { kind: "deleted", at, leaderEpoch: -1, detail });
     });
-    on("LogCleaned", (fact, name, at) => {
-      const gone = fact.removed.find(({ batch, positions }) =>
-        positions.includes(record.offset - batch.baseOffset),
-      );
-      if (gone === undefined) return;
-      const version = this.#held.get(name);
-      if (version !== undefined) version.deleted = true;
-      const detail = `compaction: ${whyCleaned(version, gone.aborted === true)}`;
-      this.#gone(name, { kind: "deleted", at, leaderEpoch: -1, detail });
-    });
+    on("LogCleaned", (fact, name, at) => this.#cleaned(fact, name, at));
     on("ReplicaStopped", (fact, name, at) => {
       if (!fact.deleted) return;
       const detail = "the replica was deleted";
@@ -319,6 +310,17 @@ export class RecordTracer {
     }
     if (batch.isControl && from > offset) this.#marked(fact, name, at);
     this.#hold(batch, fact.asLeader ? "appended" : "copied", name, at, leaderEpoch);
+  }
+
+  #cleaned(fact: ObservationOf<"LogCleaned">, name: string, at: Micros): void {
+    const gone = fact.removed.find(({ batch, positions }) =>
+      positions.includes(this.#record.offset - batch.baseOffset),
+    );
+    if (gone === undefined) return;
+    const version = this.#held.get(name);
+    if (version !== undefined) version.deleted = true;
+    const detail = `compaction: ${whyCleaned(version, gone.aborted === true)}`;
+    this.#gone(name, { kind: "deleted", at, leaderEpoch: -1, detail });
   }
 
   /** A producer's first marker after the record ends the record's transaction. */

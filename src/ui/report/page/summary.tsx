@@ -31,7 +31,8 @@ export function SummaryRows({ rows }: { readonly rows: readonly SummaryRow[] }) 
 
 function SummaryTable({ table: { columns, cells } }: { readonly table: Table }) {
   return (
-    <table>
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
+    <table tabIndex={0}>
       <thead>
         <tr>
           {columns.map(([heading, side]) => (

@@ -60,7 +60,8 @@ function Sweep({
           <h2>Results</h2>
           <span class="muted">by {keys.join(" / ")}; lower is better</span>
         </header>
-        <div class="scroll">
+        {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
+        <div class="scroll" tabIndex={0}>
           <table class="stacked">
             <thead>
               {keys.map((key, k) => (
