@@ -74,6 +74,4 @@ export const TOO_LONG: readonly string[] = [
   "extensions/services/node/builtins/files.ts makeFiles",
   // src/scenario
   "src/scenario/validation/contradictions.ts contradictions",
-  // src/analysis
-  "src/analysis/explain/record-trace.ts constructor",
 ];
