@@ -4,7 +4,8 @@ import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial, type Trial, type TrialOptions } from "../../trial/trial.ts";
 import { soakOnly } from "../../util/testing/samples.ts";
-import { type RecordEventKind, traceRecord } from "./record-trace.ts";
+import { traceRecord } from "./record-trace.ts";
+import type { RecordEventKind } from "./record-tracer.ts";
 import { momentOf } from "./snapshot.ts";
 
 /**

@@ -1,31 +1,56 @@
 /** What a campaign's report knows about each trial. */
 import type { TrialSummary } from "../../../campaign/workers/task.ts";
-import type { Micros } from "../../../sim/index.ts";
+import { amountUnder } from "../../../trial/failure/amounts.ts";
+import { parseFailOn } from "../../../trial/failure/conditions.ts";
 import type { Decision } from "../../../trial/gate/decide.ts";
-import { STATUSES, type Status } from "../../../trial/status.ts";
-
-export interface ListedTrial {
-  readonly scenario: string;
-  readonly seed: string;
-  /** A trial that failed only a requirement is `violated` here, which gives its color and its rank. */
-  readonly status: Status;
-  readonly hasFailed?: true;
-  readonly checks: readonly string[];
-  readonly events: number;
-  readonly lost: number;
-  /** The longest outage. */
-  readonly outage: Micros;
-  /** Milliseconds since the campaign started. */
-  readonly at: number;
-  /** The failure file that repeats the trial, if there is one. */
-  readonly file: string | null;
-  /** The URL of the trial's report, relative to the campaign's page. */
-  readonly link?: string | undefined;
-}
+import { groupBy } from "../../../util/group-by.ts";
+import { type ListedTrial, worstFirst } from "./listed-trial.ts";
 
 export interface CampaignTrial extends ListedTrial {
   /** Null if the trial crashed. The page leaves it out, because it does not compress. */
   readonly fingerprint: string | null;
+  /** The user's requirements that it failed. The page has them among its failures. */
+  readonly unmet: readonly Unmet[];
+}
+
+interface Unmet {
+  /** For example `--fail-on loss`. */
+  readonly name: string;
+  readonly reason: string;
+  /** Orders the trials that failed the same requirement. */
+  readonly amount: number;
+}
+
+/** The trials of one scenario that failed one requirement. */
+export interface UnmetKind extends Pick<Unmet, "name"> {
+  /** The worst first. */
+  readonly trials: readonly [CampaignTrial, ...CampaignTrial[]];
+  /** How the worst one failed it. */
+  readonly reason: string;
+}
+
+export function unmetKinds(trials: readonly CampaignTrial[]): UnmetKind[] {
+  const failures = trials
+    .flatMap((trial) => trial.unmet.map((unmet) => ({ trial, ...unmet })))
+    .sort((a, b) => b.amount - a.amount || worstFirst(a.trial, b.trial));
+  return [...groupBy(failures, ({ trial, name }) => `${trial.scenario} ${name}`)]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, [{ name, reason, trial }, ...others]]) => ({
+      name,
+      reason,
+      trials: [trial, ...others.map((other) => other.trial)],
+    }));
+}
+
+function unmetOf({ outcome, ...trial }: TrialSummary, { failed }: Decision): Unmet[] {
+  return failed.map(({ name, reason }) => {
+    const failOn = parseFailOn(name.replace(/^--fail-on /, ""));
+    return {
+      name,
+      reason,
+      amount: failOn && outcome ? amountUnder(failOn, { ...trial, outcome }) : 0,
+    };
+  });
 }
 
 /** Summarizes a trial that finished `at` milliseconds after the campaign started. */
@@ -47,26 +72,6 @@ export function campaignTrial(
     at: Math.round(at),
     file: file ?? (rerun?.isExtra ? rerun.file : null),
     fingerprint: trial.error === null ? trial.fingerprint : null,
+    unmet: unmetOf(trial, decision),
   };
-}
-
-export function statusWord({ status, hasFailed }: ListedTrial): string {
-  return hasFailed ? "failed" : status;
-}
-
-export function worstFirst(a: ListedTrial, b: ListedTrial): number {
-  return (
-    STATUSES.indexOf(a.status) - STATUSES.indexOf(b.status) ||
-    b.lost - a.lost ||
-    b.outage - a.outage
-  );
-}
-
-/** Returns undefined if the seed is ambiguous, because a stored failure ran under it too. */
-export function findTrial<Trial extends ListedTrial>(
-  trials: readonly Trial[],
-  { scenario, seed }: Pick<ListedTrial, "scenario" | "seed">,
-): Trial | undefined {
-  const found = trials.filter((trial) => trial.seed === seed && trial.scenario === scenario);
-  return found.length === 1 ? found[0] : undefined;
 }

@@ -3,7 +3,7 @@ import { useMemo } from "preact/hooks";
 import { drawGroups, type GroupRow, groupRows } from "./draw-groups.ts";
 import { drawCursor, timeScale } from "./draw-lanes.ts";
 import { digitsFor, grouped, seconds } from "./format.ts";
-import { committedAt, groupLanes, lagAt } from "./group-timeline.ts";
+import { committedAt, formatLag, groupLanes } from "./group-timeline.ts";
 import { rowAt } from "./lane-rows.ts";
 import { TimeCanvas } from "./time-canvas.tsx";
 import type { Segment, Timeline } from "./timeline.ts";
@@ -28,7 +28,7 @@ export function GroupLanes({ timeline, view, partition }: GroupLanesProps) {
     <section class="timeline" aria-label="Consumer groups">
       <TimeCanvas
         id="groups"
-        key={timeline.recording.trial.fingerprint}
+        rows={rows}
         view={view}
         height={height}
         label="Consumer groups: generations, assignments and the lag of each partition."
@@ -36,16 +36,15 @@ export function GroupLanes({ timeline, view, partition }: GroupLanesProps) {
           drawGroups(canvas, timeline, rows, view);
           drawCursor(canvas, timeScale(canvas, view)(view.cursor));
         }}
-        onPoint={(x, y, canvas) => {
+        onPoint={({ y, at }) => {
           const row = rowAt(rows, y);
-          if (row === undefined || x < canvas.left) return null;
-          const at = timeScale(canvas, view).invert(x);
-          return `${seconds(at, digitsFor(view.to - view.from) + 1)}  ${formatRow(row, at)}`;
+          if (row === undefined || at === null) return row?.label ?? null;
+          return `${seconds(at, digitsFor(view.to - view.from) + 1)}  ${formatRow(timeline, row, at)}`;
         }}
       />
       <p class="note">
         Each group shows its generations and rebalances, and each member its assignment. A partition
-        shows its owner, or red if it has none, with the lag of its committed offset above it.
+        shows its owner, or red if it has none, with the group's lag above it.
       </p>
     </section>
   );
@@ -55,7 +54,7 @@ function labelAt(segments: readonly Segment[], at: number): string {
   return segments.findLast(({ from, to }) => at >= from && at < to)?.label ?? "";
 }
 
-function formatRow(row: GroupRow, at: number): string {
+function formatRow(timeline: Timeline, row: GroupRow, at: number): string {
   switch (row.kind) {
     case "group":
       return `${row.label}: ${labelAt(row.group.generations, at) || "not created yet"}`;
@@ -65,11 +64,9 @@ function formatRow(row: GroupRow, at: number): string {
       const { partition } = row;
       const reader = labelAt(partition.readers, at);
       const committed = committedAt(partition, at);
-      const behind =
-        committed === null
-          ? "nothing committed"
-          : `committed ${grouped(committed)}, lag ${grouped(lagAt(partition, at) ?? 0)}`;
-      return `${row.label}: ${reader === "" ? "no member reads it" : `${reader} reads it`}, ${behind}`;
+      const offset = committed === null ? "nothing committed" : `committed ${grouped(committed)}`;
+      const lag = `lag up to ${formatLag(timeline, partition, at)}`;
+      return `${row.label}: ${reader === "" ? "no member reads it" : `${reader} reads it`}, ${offset}, ${lag}`;
     }
   }
 }

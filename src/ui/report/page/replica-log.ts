@@ -15,10 +15,6 @@ export interface Batches {
   readonly baseOffset: Float64Array;
   readonly epoch: readonly number[];
   readonly count: readonly number[];
-  /** The index of each batch's first value in `values`. */
-  readonly valueStart: Int32Array;
-  /** Indexes into the string table, or -1 for null. */
-  readonly values: Float64Array;
 }
 
 /** The start of a leader epoch, linked to the previous one. */
@@ -39,6 +35,7 @@ export class ReplicaLog {
   readonly node: number;
   readonly partition: number;
   readonly at: number[] = [];
+  readonly logStartOffset: number[] = [];
   readonly logEndOffset: number[] = [];
   readonly highWatermark: number[] = [];
   readonly last: (LogEntry | null)[] = [];
@@ -55,6 +52,7 @@ export class ReplicaLog {
   /** Appends the next change. */
   push(at: number, change: number, value: number): void {
     const n = this.at.length;
+    let start = this.logStartOffset[n - 1] ?? 0;
     let end = n === 0 ? 0 : (this.logEndOffset[n - 1] as number);
     let high = n === 0 ? 0 : (this.highWatermark[n - 1] as number);
     let last = n === 0 ? null : (this.last[n - 1] as LogEntry | null);
@@ -74,12 +72,17 @@ export class ReplicaLog {
       end = base + (count[value] as number);
     } else if (change === LogChange.HighWatermark) {
       high = value;
+    } else if (change === LogChange.Start) {
+      start = value;
+    } else if (change === LogChange.Delete) {
+      [start, end, high, last] = [0, 0, 0, null];
     } else {
       if (value < end) this.cuts.push(n);
       while (last !== null && (baseOffset[last.batch] as number) >= value) last = last.before;
       end = value;
     }
     this.at.push(at);
+    this.logStartOffset.push(start);
     this.logEndOffset.push(end);
     this.highWatermark.push(high);
     this.last.push(last);
@@ -94,20 +97,12 @@ export class ReplicaLog {
   epochsAt(position: number): { readonly epoch: number; readonly startOffset: number }[] {
     const epochs: { epoch: number; startOffset: number }[] = [];
     const last = this.last[position] ?? null;
-    for (let at = last?.epochs ?? null; at !== null; at = at.before) epochs.push(at);
-    return epochs.reverse();
-  }
-
-  /** Returns up to `limit` batches from offset `from` on, oldest first. */
-  batchesFrom(position: number, from: number, limit: number): number[] {
-    const found: number[] = [];
-    const { baseOffset, count } = this.#batches;
-    for (let entry = this.last[position] ?? null; entry !== null; entry = entry.before) {
-      const base = baseOffset[entry.batch] as number;
-      if (base + (count[entry.batch] as number) <= from) break;
-      found.push(entry.batch);
+    const start = this.logStartOffset[position] ?? 0;
+    for (let at = last?.epochs ?? null; at !== null; at = at.before) {
+      epochs.push({ epoch: at.epoch, startOffset: Math.max(start, at.startOffset) });
+      if (at.startOffset <= start) break;
     }
-    return found.reverse().slice(0, limit);
+    return epochs.reverse();
   }
 }
 
