@@ -64,7 +64,7 @@ const ANSWERS: { [step: string]: (run: Replay) => string | false } = {
     [...run.assigned.values()].filter(({ length }) => length === 0).length === 1 && "idle",
   "lag 2": (run) =>
     ({ a: "beginning", d: "committed-offset" })[run.processed.get("c1")[3]] ?? "next-sent",
-  "read-twice 2": (run) => ({ a: "again", b: "with-b" })[run.processed.get("c2")[0]] ?? "waits",
+  "read-twice 2": (run) => ({ a: "again", b: "with-b" })[run.processed.get("c2")[0]] ?? "next-sent",
   "slow-member 1": (run) => ["skipped", "waits", "twice"][run.times("a")],
   "consumer-protocol 1": (run) =>
     run.assigned.get("c1").length > 0 && (run.assigned.get("c2").length > 0 ? "at-once" : "waits"),

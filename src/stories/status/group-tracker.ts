@@ -17,7 +17,7 @@ export interface GroupStatus {
   readonly committed: { readonly [partition: string]: number };
   /** The topics that its members have ever been assigned. */
   readonly topics: readonly string[];
-  /** The distance from the committed offsets to the high watermarks, as Kafka's tools report it. */
+  /** The distance from the committed offsets to the high watermarks, including markers and aborted records. */
   readonly lag: number;
 }
 
@@ -76,7 +76,11 @@ export class GroupTracker {
       const present = view.groups.coordinators.members(name);
       const lags = [...topics]
         .flatMap((topic) => view.topics.get(topic) ?? [])
-        .map((one) => (one.newestLeader?.highWatermark ?? 0) - (committed.get(one.name) ?? 0));
+        .map(({ name: partition, newestLeader: leader }) =>
+          leader === null
+            ? 0
+            : leader.highWatermark - (committed.get(partition) ?? leader.logStartOffset),
+        );
       return {
         name,
         rebalances: view.groups.coordinators.rebalances(name),

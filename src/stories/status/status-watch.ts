@@ -4,15 +4,16 @@
  */
 import { ModelMember } from "../../cluster/driver/model-clients.ts";
 import type { ModelDriver } from "../../cluster/driver/model-driver.ts";
-import { isInternal } from "../../model/protocol/internal-topics.ts";
+import { isInternal, javaHash, OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { PartitionView } from "../../observe/state/cluster-view.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import type { SimNode } from "../../sim/index.ts";
 import { ClusterWatch } from "../../trial/outcome/health/cluster-watch.ts";
 import { PastState } from "../../trial/outcome/outages/past-state.ts";
+import { CommandTracker } from "./command-tracker.ts";
 import { type GroupStatus, GroupTracker } from "./group-tracker.ts";
 import { naming, unreplicatedStatement, waitingStatement } from "./record-statements.ts";
-import { RecordTracker } from "./record-tracker.ts";
+import { RecordTracker, type TrackedRecord } from "./record-tracker.ts";
 import { RESTING, type Statement, type Status } from "./status.ts";
 import { hasLostQuorum, writeObstacle } from "./write-obstacle.ts";
 
@@ -29,6 +30,7 @@ function ofBrokers(kind: Statement["kind"], ids: readonly number[]): Statement |
 export class StatusWatch {
   readonly records: RecordTracker;
   readonly groups: GroupTracker;
+  readonly commands: CommandTracker;
   readonly #driver: ModelDriver;
   readonly #watch: ClusterWatch;
   /** The nodes that are shutting down gracefully. */
@@ -41,6 +43,7 @@ export class StatusWatch {
     this.#watch = new ClusterWatch(world, view);
     this.records = new RecordTracker(driver);
     this.groups = new GroupTracker(driver);
+    this.commands = new CommandTracker(driver);
     world.observers.on("NodeStopping", (_, node) => void this.#stopping.add(node));
     world.observers.on("NodeStarted", (_, node) => void this.#stopping.delete(node));
   }
@@ -83,13 +86,19 @@ export class StatusWatch {
     const hasQuorum = !hasLostQuorum(state);
     const { records } = this.records;
     const lost = records.filter((record) => record.state === "lost");
+    const waiting = records.filter(
+      ({ outcome, client }) => outcome === "waiting" && !state.isStopped(client),
+    );
+    const dropping = this.#ofRules("drop", "dropping");
     const statements = [
-      ...this.#ofSends(state),
+      waiting.length > 0 && obstacles.length === 0 ? dropping : null,
+      ...this.#ofSends(waiting[0], state),
       ...this.#ofFormerLeaders(state),
       ...obstacles.map((obstacle) => ({ ...obstacle, isPartial })),
+      dropping,
       hasQuorum ? null : { kind: "no-quorum" as const, count: partitions.length },
       // The producer has yet to choose its partition, so any of those obstacles may be the reason.
-      naming("buffered", records.filter(({ outcome }) => outcome === "waiting").slice(0, 1)),
+      naming("buffered", waiting.slice(0, 1)),
       ...partitions.map((partition) => unreplicatedStatement(partition, this.records)),
       ...this.groups.groups.map((group) => this.#ofGroup(group, state)),
       naming("lost", lost),
@@ -98,6 +107,9 @@ export class StatusWatch {
         records.filter(({ isDuplicated }) => isDuplicated),
       ),
       ...this.#ofReplicas(state),
+      ...partitions.map((partition) => this.#ofUninformed(partition, state)),
+      this.#ofRules("delay", "delaying"),
+      ...facts.facts.producers.map(({ name }) => this.#ofClient("producer-stopped", name, state)),
       this.#atRest(state),
     ].filter((statement) => statement !== null);
     const isResting = statements.every(({ kind }) => RESTING.some((one) => one === kind));
@@ -105,21 +117,50 @@ export class StatusWatch {
       statement: statements[0] as Statement,
       blocked: obstacles.map(({ partition }) => partition),
       hasQuorum,
-      isWaiting: records.some(({ outcome }) => outcome === "waiting"),
+      isWaiting: waiting.length > 0,
       isSettled: isResting && !this.#isReacting(state),
     };
   }
 
-  #ofSends(state: PastState): Statements {
+  #ofSends(waiting: TrackedRecord | undefined, state: PastState): Statements {
     const { records } = this.records;
     const unconfirmed = records.filter(
       (one) => one.acks === 0 && one.outcome === "acknowledged" && one.state === "unseen",
     );
-    const waiting = records.find(({ outcome }) => outcome === "waiting");
     if (waiting === undefined) return [naming("unconfirmed", unconfirmed)];
     const partition = this.partitions.find(({ name }) => name === waiting.partition);
     if (partition === undefined) return [];
     return [waitingStatement(waiting, partition, state, this.records)];
+  }
+
+  /** Names the types of message to which a rule with this action still applies. */
+  #ofRules(action: "drop" | "delay", kind: Statement["kind"]): Statement | null {
+    const types = this.#driver.world.network.rules
+      .filter(
+        ({ rule, applied }) => rule.action.kind === action && applied < (rule.times ?? Infinity),
+      )
+      .map(({ rule }) => rule.type);
+    return types.length === 0 ? null : { kind, name: [...new Set(types)].join(", ") };
+  }
+
+  /** Returns null if the client is running. */
+  #ofClient(kind: Statement["kind"], name: string, state: PastState): Statement | null {
+    const isPaused = this.#driver.world.nodeNamed(name)?.paused === true;
+    return state.isStopped(name) ? { kind, name, isPaused } : null;
+  }
+
+  /** Names the running replicas that have yet to learn a partition's committed epoch or ISR. */
+  #ofUninformed(view: PartitionView, state: PastState): Statement | null {
+    const { state: committed, assignment, name } = view;
+    if (committed === null) return null;
+    const brokers = (assignment?.replicas ?? []).filter((broker) => {
+      if (state.isStopped(brokerName(broker))) return false;
+      const { leaderEpoch, isr } = this.#driver.replica(view, broker);
+      if (leaderEpoch < committed.leaderEpoch) return true;
+      return broker === committed.leader && sorted(isr).join() !== sorted(committed.isr).join();
+    });
+    const statement = ofBrokers("uninformed", brokers);
+    return statement && { ...statement, partition: name };
   }
 
   /** A broker that has been deposed goes on serving its clients until it hears of that. */
@@ -141,7 +182,17 @@ export class StatusWatch {
     const { name, members, committed, topics } = group;
     if (group.rebalances) return { kind: "rebalancing", name };
     const gone = members.find((one) => one.partitions.length > 0 && state.isStopped(one.name));
-    if (gone !== undefined) return { kind: "member-stopped", name: gone.name };
+    if (gone !== undefined) return this.#ofClient("member-stopped", gone.name, state);
+    const { topics: all } = this.#driver.cluster.view;
+    const offsets = all.get(OFFSETS_TOPIC) ?? [];
+    const home = offsets[javaHash(name) % offsets.length];
+    const obstacle = home && members.length > 0 ? writeObstacle(state, home, null, -1) : null;
+    const assigned = members.flatMap(({ partitions }) => partitions);
+    const unassigned = topics
+      .map((topic) => (all.get(topic) ?? []).map((partition) => partition.name))
+      .filter((names) => names.some((partition) => assigned.includes(partition)))
+      .flat()
+      .find((partition) => !assigned.includes(partition));
     // An aborted record is never read, so the records of transactions do not count.
     const { length: count } = this.partitions.flatMap((partition) => {
       const { newestLeader: leader } = partition;
@@ -151,6 +202,11 @@ export class StatusWatch {
         return offset >= from && offset < leader.highWatermark && kind !== "transactional";
       });
     });
+    if (home !== undefined && obstacle !== null && (count > 0 || unassigned !== undefined)) {
+      const brokers = sorted(home.assignment?.replicas ?? []);
+      return { kind: "no-coordinator", name, partition: home.name, brokers };
+    }
+    if (unassigned !== undefined) return { kind: "unassigned", name, partition: unassigned };
     return count === 0
       ? null
       : { kind: members.length > 0 ? "lagging" : "nobody-reads", name, count };
@@ -211,6 +267,7 @@ export class StatusWatch {
       !state.isStopped(name) !==
         (view.groups.coordinators.members(client.group)?.includes(name) ?? false);
     return (
+      this.commands.outcomes.some((outcome) => outcome.state === "pending") ||
       networkFaults.some(({ label }) => label !== null) ||
       world.nodes.some(
         ({ id, name, running }) =>

@@ -6,6 +6,7 @@ export const RESTING = [
   "lost",
   "duplicated",
   "nobody-reads",
+  "producer-stopped",
   "no-brokers",
   "no-topics",
   "in-sync",
@@ -30,7 +31,10 @@ export type StatementKind =
   | "leader-alone"
   // The cluster.
   | "no-quorum"
+  | "dropping"
+  | "delaying"
   | "former-leader"
+  | "uninformed"
   | "only-weak-acks"
   | "uncommitted"
   | "unaware"
@@ -38,6 +42,8 @@ export type StatementKind =
   // Consumer groups.
   | "rebalancing"
   | "member-stopped"
+  | "unassigned"
+  | "no-coordinator"
   | "lagging";
 
 export interface Statement {
@@ -50,7 +56,7 @@ export interface Statement {
   readonly brokers?: readonly number[];
   readonly others?: readonly number[];
   readonly isPaused?: boolean;
-  /** A group, or one of its members. */
+  /** A group, a client or a type of message. */
   readonly name?: string;
   readonly count?: number;
 }
@@ -61,7 +67,7 @@ export interface Status {
   /** The partitions to which the producer cannot write. Without a producer, that means with acks=all. */
   readonly blocked: readonly string[];
   readonly hasQuorum: boolean;
-  /** True while a send has no outcome. */
+  /** True while a running producer waits for the outcome of a send. */
   readonly isWaiting: boolean;
   /** True if the cluster has finished reacting to everything that was done to it. */
   readonly isSettled: boolean;

@@ -85,7 +85,7 @@ export class Live {
       if (at > until) break;
       this.#run(at, false);
       this.executing = this.done.push(action) - 1;
-      const lines = execute(this.#session, command);
+      const lines = this.#status.commands.track(command, () => execute(this.#session, command));
       this.executing = -1;
       this.#ends.push(this.now);
       if (lines.length > 0) this.#news.push({ t: this.now, kind: "printed", command, lines });
@@ -141,20 +141,20 @@ export class Live {
   }
 
   #watchReaders(): void {
-    this.#driver.world.observers.on("RecordsProcessed", (fact) => {
-      const { consumer: member, firstOffset: offset } = fact;
-      const partition = `${fact.topic}-${fact.partition}`;
-      const { word = "", id = -1 } = this.#status.records.polledBy(member, partition, offset) ?? {};
-      this.#news.push({
-        t: this.now,
-        kind: "processed",
-        member,
-        partition,
-        offset,
-        word,
-        record: id,
-      });
+    const { world, clients } = this.#driver;
+    const read = (member: string, partition: string, offset: number): void => {
+      const { word = "", id: record = -1 } =
+        this.#status.records.polledBy(member, partition, offset) ?? {};
+      this.#news.push({ t: this.now, kind: "processed", member, partition, offset, word, record });
       this.#changed = true;
+    };
+    world.observers.on("RecordsProcessed", ({ consumer, topic, partition, firstOffset }) =>
+      read(consumer, `${topic}-${partition}`, firstOffset),
+    );
+    // A consumer without a group only polls.
+    world.observers.on("RecordsPolled", ({ consumer, topic, partition, offsets }) => {
+      if (clients.get(consumer)?.type !== "consumer") return;
+      for (const offset of offsets) read(consumer, `${topic}-${partition}`, offset);
     });
   }
 
@@ -195,6 +195,7 @@ export class Live {
         this.#inFlight.set(message, [...(this.#inFlight.get(message) ?? []), flight]);
       },
       arrived: (_from, to, _service, message) => {
+        this.#status.commands.noteArrival(to, message);
         const { name } = world.node(to);
         const waiting = this.#inFlight.get(message);
         const flight = waiting?.find((one) => one.to === name);

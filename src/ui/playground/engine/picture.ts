@@ -9,6 +9,7 @@ import type { PartitionView, ReplicaView } from "../../../observe/state/cluster-
 import type { SimNode } from "../../../sim/index.ts";
 import { formatBytes } from "../../../stories/status/record-tracker.ts";
 import type { StatusWatch } from "../../../stories/status/status-watch.ts";
+import { GROUP, TOPIC } from "../state/settings.ts";
 import type { Frame, InForce, NodeStatus, Partition, Replica } from "./tape.ts";
 
 /** How many records of each log are shown. */
@@ -56,6 +57,7 @@ export class Pictures {
       groups: this.#same("groups", watch.groups.groups),
       records: this.#same("records", records),
       totals: this.#same("totals", watch.records.totals),
+      commands: this.#same("commands", watch.commands.outcomes),
       status: this.#same("status", status),
       settings: this.#same("settings", this.#settings(started)),
     };
@@ -64,10 +66,11 @@ export class Pictures {
   #settings(brokers: readonly number[]): InForce {
     const { cluster, clients, facts, world } = this.#driver;
     const { view, config } = cluster;
-    const { partitions } = this.#watch;
+    const partitions = view.topics.get(TOPIC) ?? [];
     const listed = (values: readonly unknown[]): string => [...new Set(values)].join(", ");
     const members = [...clients].filter(
-      ([name, { type }]) => type === "member" && world.nodeNamed(name)?.running,
+      ([name, client]) =>
+        client instanceof ModelMember && client.group === GROUP && world.nodeNamed(name)?.running,
     );
     const timeout = view.isKRaft ? "broker.session.timeout.ms" : "zookeeper.session.timeout.ms";
     return {
@@ -75,8 +78,14 @@ export class Pictures {
       brokers: String(brokers.length),
       partitions: String(partitions.length),
       replicas: listed(partitions.map(({ assignment }) => assignment?.replicas.length)),
-      min: listed(partitions.map(({ topic }) => view.settings.minIsrOn(1, topic))),
-      acks: listed(facts.facts.producers.map(({ acks }) => (acks === -1 ? "all" : acks))),
+      min: listed(
+        partitions.map(({ newestLeader }) =>
+          view.settings.minIsrOn(newestLeader?.broker ?? 1, TOPIC),
+        ),
+      ),
+      acks: listed(
+        facts.facts.producers.slice(0, 1).map(({ acks }) => (acks === -1 ? "all" : acks)),
+      ),
       members: String(members.length),
       sessionTimeout: config[timeout] / 1000,
     };

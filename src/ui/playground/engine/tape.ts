@@ -1,4 +1,5 @@
 /** The data that the engine sends to the page about one cluster, in time order. */
+import type { CommandOutcome } from "../../../stories/status/command-tracker.ts";
 import type { GroupStatus } from "../../../stories/status/group-tracker.ts";
 import type { RecordTotals, TrackedRecord } from "../../../stories/status/record-tracker.ts";
 import type { Status } from "../../../stories/status/status.ts";
@@ -73,11 +74,16 @@ export interface Frame {
   /** Every record that has been sent. Those of the scene have a negative `sentAt`. */
   readonly records: readonly Readonly<TrackedRecord>[];
   readonly totals: RecordTotals;
+  /** The outcome of each action so far. */
+  readonly commands: readonly CommandOutcome[];
   readonly status: Status;
   readonly settings: InForce;
 }
 
-/** The settings that the cluster runs with. Where partitions differ, a setting lists their values. */
+/**
+ * The settings of the cluster and of the scene's topic, producer and group. Where partitions differ, a
+ * setting lists their values.
+ */
 export interface InForce {
   readonly mode: "kraft" | "zookeeper";
   readonly brokers: string;

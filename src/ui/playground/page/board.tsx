@@ -5,9 +5,9 @@
  */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Frame } from "../engine/tape.ts";
-import { problemWords, statusWords } from "../texts/wording.ts";
+import { commandWords, problemWords, statusWords } from "../texts/wording.ts";
 import { BrokerRow } from "./broker-row.tsx";
-import { GroupRow, ProducerRow } from "./client-rows.tsx";
+import { ConsumerRow, GroupRow, ProducerRow } from "./client-rows.tsx";
 import { formatSpan, type Painter, type Sight, useShared } from "./context.ts";
 import { DashboardRow, DecidersRow } from "./decider-rows.tsx";
 import { Flights } from "./flights.tsx";
@@ -75,6 +75,7 @@ function Cluster({ side, onFrame }: Props) {
         {session.runs.live.length > 1 ? sideName(session, side, texts) : texts.ui.board}
       </h2>
       <Sentence frame={frame} />
+      <OpenCommands outcomes={frame?.commands.slice(side.blocks.at(-1) ?? 0) ?? []} />
       <Legend />
       <div class="board" ref={board}>
         {frame === null ? (
@@ -97,9 +98,30 @@ function Rows({ sight }: { readonly sight: Sight }) {
         <BrokerRow key={id} sight={sight} id={id} />
       ))}
       {groups.length > 0 ? <GroupRow sight={sight} /> : null}
+      <ConsumerRow sight={sight} />
       <DecidersRow sight={sight} />
       {brokers.length > 0 ? <DashboardRow sight={sight} /> : null}
     </>
+  );
+}
+
+/** The learner's commands that are pending or have failed. */
+function OpenCommands({ outcomes }: { readonly outcomes: Frame["commands"] }) {
+  const { texts } = useShared();
+  return (
+    <div class="commands" aria-live="polite">
+      {outcomes.map((outcome, i) =>
+        outcome.state === "done" ? null : (
+          <p
+            key={i}
+            class={outcome.state === "pending" ? "lag" : "problem"}
+            data-state={outcome.state}
+          >
+            {commandWords(texts, outcome)[1]}
+          </p>
+        ),
+      )}
+    </div>
   );
 }
 

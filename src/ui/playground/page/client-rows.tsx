@@ -1,6 +1,7 @@
 /** The producer and consumer rows: each record's outcome and the group's progress. */
 import type { GroupMember, GroupStatus } from "../../../stories/status/group-tracker.ts";
 import type { TrackedRecord } from "../../../stories/status/record-tracker.ts";
+import type { Frame } from "../engine/tape.ts";
 import { KEYS } from "../state/settings.ts";
 import type { Texts } from "../texts/texts.ts";
 import { Wire } from "./broker-row.tsx";
@@ -13,6 +14,29 @@ function isHarmed({ state, isDuplicated }: TrackedRecord): boolean {
   return state === "lost" || isDuplicated;
 }
 
+function clientsOf({ clients }: Frame, type: string): string[] {
+  return Object.keys(clients).filter((name) => clients[name]?.type === type);
+}
+
+function ClientButton({
+  name,
+  verb,
+}: {
+  readonly name: string;
+  readonly verb: "start" | "resume" | "kill" | "stop";
+}) {
+  const { session, texts } = useShared();
+  return (
+    <button
+      type="button"
+      aria-label={`${name}: ${texts.ui[verb]}`}
+      onClick={() => void session.act(`${verb} ${name}`)}
+    >
+      {texts.ui[verb]}
+    </button>
+  );
+}
+
 export function ProducerRow({ sight: { frame, t } }: { readonly sight: Sight }) {
   const { session, texts } = useShared();
   const { ui } = texts;
@@ -23,10 +47,17 @@ export function ProducerRow({ sight: { frame, t } }: { readonly sight: Sight }) 
   const shown = records.filter(
     (record) => recent.includes(record) || isHarmed(record) || record.outcome === "waiting",
   );
+  const stopped = clientsOf(frame, "producer").filter((name) => frame.lives[name] !== "up");
   return (
     <section class="row producer" aria-label={ui.producer}>
       <div class="who">
         <h3>{ui.producer}</h3>
+        {stopped.map((name) => (
+          <p key={name} class="belief wrong tools" data-producer={name}>
+            {name} {frame.lives[name] === "paused" ? ui.paused : ui.down}
+            <ClientButton name={name} verb={frame.lives[name] === "paused" ? "resume" : "start"} />
+          </p>
+        ))}
         <p class="tools">
           {story === null ? (
             <button type="button" class="send" onClick={() => void session.send()}>
@@ -127,6 +158,25 @@ export function GroupRow({ sight }: { readonly sight: Sight }) {
   );
 }
 
+/** The consumers that are in no group. They read only during a `poll` command. */
+export function ConsumerRow({ sight }: { readonly sight: Sight }) {
+  const { ui } = useShared().texts;
+  const names = clientsOf(sight.frame, "consumer");
+  return names.length === 0 ? null : (
+    <section class="row group" aria-label={ui.consumers}>
+      <div class="who">
+        <h3>{ui.consumers}</h3>
+      </div>
+      <Wire at="group" />
+      <ul class="what members">
+        {names.map((name) => (
+          <MemberLine key={name} member={{ name, partitions: [] }} sight={sight} />
+        ))}
+      </ul>
+    </section>
+  );
+}
+
 /** Includes members with no assignment, which have left, are dead or have not joined yet. */
 function membersOf(group: GroupStatus, { frame }: Sight): GroupMember[] {
   const members = Object.entries(frame.clients).filter(([, client]) => client.group === group.name);
@@ -149,37 +199,27 @@ function Progress({ group, sight }: { readonly group: GroupStatus; readonly sigh
   );
 }
 
+const VERBS = { up: ["kill", "stop"], paused: ["resume", "kill"], down: ["start"] } as const;
+
 function MemberLine({ member, sight }: { readonly member: GroupMember; readonly sight: Sight }) {
-  const { session, texts, say } = useShared();
+  const { texts, say } = useShared();
   const { ui } = texts;
   const { name, partitions } = member;
-  const life = sight.frame.lives[name];
+  const life = sight.frame.lives[name] ?? "down";
   const { clients } = sight.frame;
+  const group = clients[name]?.group ?? null;
   const all = sight.side.course
     .of("processed", sight.t)
-    .filter((one) => clients[one.member]?.group === clients[name]?.group);
+    .filter((one) => (group === null ? one.member === name : clients[one.member]?.group === group));
   const own = all.filter((one) => one.member === name).slice(-LAST_PROCESSED);
   const times = (record: number) => all.filter((one) => one.record === record).length;
   const reads = partitions.map((one) => one.split("-").at(-1)).join(", ");
-  const act = (label: string, command: string) => (
-    <button
-      type="button"
-      aria-label={`${name}: ${label}`}
-      onClick={() => void session.act(command)}
-    >
-      {label}
-    </button>
-  );
+  const share = reads === "" ? ui.readsNothing : say(ui.reads, { value: reads });
+  const verbs = group === null ? [] : VERBS[life];
   return (
-    <li class={life === "up" ? "" : "gone"} data-member={name}>
+    <li class={life === "down" ? "gone" : ""} data-member={name}>
       <b>{name}</b>{" "}
-      <span class="soft">
-        {life === "down"
-          ? ui.down
-          : reads === ""
-            ? ui.readsNothing
-            : say(ui.reads, { value: reads })}
-      </span>
+      <span class="soft">{life !== "up" ? ui[life] : group === null ? ui.polls : share}</span>
       <span class="done">
         {own.map(({ record, word }, i) => (
           <i key={`${record}/${i}`} class={times(record) > 1 ? "twice" : ""}>
@@ -189,8 +229,9 @@ function MemberLine({ member, sight }: { readonly member: GroupMember; readonly 
         ))}
       </span>
       <span class="tools">
-        {life === "down" ? act(ui.start, `start ${name}`) : act(ui.kill, `kill ${name}`)}
-        {life === "up" ? act(ui.stop, `stop ${name}`) : null}
+        {verbs.map((verb, i) => (
+          <ClientButton key={i} name={name} verb={verb} />
+        ))}
       </span>
     </li>
   );

@@ -83,7 +83,7 @@ export function DashboardRow({ sight: { frame } }: { readonly sight: Sight }) {
       </div>
       <div class="wire" />
       <dl class="what gauges">
-        {gaugesOf(frame).map(({ name, value, alarm }) => (
+        {gaugesOf(frame, ui.groupLag).map(({ name, value, alarm }) => (
           <div key={name} class={alarm ? "alarm" : ""}>
             <dt>{name}</dt>
             <dd>{value}</dd>

@@ -8,6 +8,8 @@ import { Engine } from "./engine.ts";
 
 /** How long to simulate without activity. A producer can wait silently for two minutes. */
 const PATIENCE = 130_000_000;
+/** The same for a consumer, which notices a new partition within five minutes. */
+const METADATA_PATIENCE = 310_000_000;
 /** How long an action may take to show its first effect. */
 const FIRST_EFFECT = 1_000_000;
 
@@ -64,7 +66,8 @@ export class Runs {
     const statuses = live.flatMap(({ course }) => course.frameAt(now)?.status ?? []);
     if (statuses.every(({ isSettled }) => isSettled)) return Math.max(0, ...acted);
     if (statuses.some(({ isWaiting }) => isWaiting)) return now + PATIENCE;
-    return (this.sights.moments.at(-1) ?? 0) + PATIENCE;
+    const awaitsRefresh = statuses.some(({ statement }) => statement.kind === "unassigned");
+    return (this.sights.moments.at(-1) ?? 0) + (awaitsRefresh ? METADATA_PATIENCE : PATIENCE);
   }
 
   /**

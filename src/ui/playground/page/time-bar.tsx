@@ -4,6 +4,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { News } from "../engine/tape.ts";
 import { actWords } from "../state/acts.ts";
 import { SLOWER_BY, SPEEDS } from "../state/player.ts";
+import { commandWords } from "../texts/wording.ts";
 import { type Painter, useShared } from "./context.ts";
 import { Totals } from "./totals.tsx";
 
@@ -116,12 +117,19 @@ function useMarks(): Mark[] {
     if (news.kind === "controller") return say(template, { value: news.node });
     return say(template, { value: "word" in news ? news.word : "" });
   };
-  const acts = session.place.actions.map(([t, command]) => ({
-    t,
-    description: actWords(texts, command, true),
-    acted: true,
-  }));
-  const news = session.main.course.news.flatMap((one) => {
+  const { course, blocks } = session.main;
+  // A story's own commands come first.
+  const outcomes = course.frames.at(-1)?.commands.slice(blocks.at(-1) ?? 0) ?? [];
+  const acts = session.place.actions.map(([t, command], i) => {
+    const label = actWords(texts, command, true);
+    const outcome = outcomes[i];
+    return {
+      t,
+      description: outcome ? commandWords(texts, outcome, label)[0] : label,
+      acted: true,
+    };
+  });
+  const news = course.news.flatMap((one) => {
     const description = reported(one);
     return description === null ? [] : [{ t: one.t, description, acted: false }];
   });

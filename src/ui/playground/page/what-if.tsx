@@ -95,7 +95,9 @@ function Choices({ frame: { settings: inForce, partitions } }: { readonly frame:
       {label}
     </button>
   );
-  const capped = partitions.find(({ minIsr }) => minIsr < Number(inForce.min));
+  const capped = partitions.find(
+    ({ topic, minIsr }) => topic === TOPIC && minIsr < Number(inForce.min),
+  );
   const canChange = changed.length > 0 && !now.includes(null);
   return (
     <>
@@ -157,7 +159,8 @@ function addBroker({ brokers }: Frame): string | null {
   return spare === undefined ? null : `start b${spare}`;
 }
 
-function addPartition({ partitions: { length } }: Frame): string | null {
+function addPartition({ settings }: Frame): string | null {
+  const length = Number(settings.partitions);
   return length >= MOST_PARTITIONS ? null : `partitions ${TOPIC} ${length + 1} within=0s`;
 }
 
@@ -169,7 +172,9 @@ function addMember({ clients }: Frame, stage: Stage = {}): string | null {
 function Grow({ frame }: { readonly frame: Frame }) {
   const { session, texts, say } = useShared();
   const { ui } = texts;
-  const has = frame.partitions[0]?.replicas.map(({ broker }) => broker) ?? [];
+  const has =
+    frame.partitions.find(({ topic }) => topic === TOPIC)?.replicas.map(({ broker }) => broker) ??
+    [];
   const next = frame.registered.find((id) => !has.includes(id) && frame.lives[`b${id}`] === "up");
   const grow = (label: string, command: (current: Frame) => string | null) => (
     <button

@@ -1,6 +1,6 @@
 /** Formats commands for buttons and the timeline. */
 import type { Action, Frame, Scene } from "../engine/tape.ts";
-import { fill, type Texts } from "../texts/texts.ts";
+import { type Facts, fill, type Texts } from "../texts/texts.ts";
 import { InputError } from "./problem.ts";
 import { PRODUCER, TOPIC } from "./settings.ts";
 
@@ -13,21 +13,45 @@ function named(texts: Texts, who: string, short: boolean): string {
   return fill(texts, "{ids}", { ids });
 }
 
+/** Returns the command itself if no text says all that it does. */
 export function actWords(texts: Texts, command: string, short = false): string {
   const [verb = "", ...rest] = command
-    .split(" ")
-    .filter((word) => !/^(within|for|times|partition)=/.test(word));
-  const template = texts.acts[verb];
-  if (template === undefined) return command;
-  const [first = "", second = ""] = rest;
-  if (verb === "send") return fill(texts, template, { value: rest.slice(2).join(", ") });
-  if (verb === "partitions") return fill(texts, template, { count: Number(second) });
-  if (verb === "cut" || verb === "clog")
-    return fill(texts, template, { value: named(texts, first, short) });
-  if (verb === "member") return fill(texts, template, { value: first });
-  if (verb === "transaction") return fill(texts, template, { value: second });
-  if (verb === "alter") return fill(texts, template, { value: second });
-  return fill(texts, template, { value: named(texts, rest.join(" "), short) });
+    .split(/ +/)
+    .filter((word) => !/^(within|for|partition)=/.test(word));
+  const [first = "", second = "", third = ""] = rest;
+  const say = (key: string, facts: Facts = {}): string => {
+    const template = texts.acts[key];
+    return template === undefined ? command : fill(texts, template, facts);
+  };
+  const value = named(texts, first, short);
+  switch (verb) {
+    case "send":
+      return say(verb, { value: rest.slice(2).join(", ") });
+    case "partitions":
+      return first === TOPIC ? say(verb, { count: Number(second) }) : command;
+    case "cut":
+      if (rest.length === 1) return say(verb, { value });
+      return rest.length === 3
+        ? say("cutFrom", { value, others: named(texts, third, short) })
+        : command;
+    case "heal":
+      return say(first === "" ? verb : "reconnect", { value });
+    case "drop": {
+      const count = /\btimes=(\d+)/.exec(command)?.[1];
+      const which = rest.filter((word) => !word.startsWith("times=")).join(" ");
+      return say(count === undefined ? "dropAll" : verb, { value: which, count });
+    }
+    case "member":
+      return say(verb, { value: first });
+    case "transaction":
+      return say(second);
+    case "alter":
+      return say(verb, { value: rest.slice(1).join(" ") });
+    case "reassign":
+      return second === "cancel" ? command : say(verb, { value: first, others: second });
+    default:
+      return say(verb, { value: named(texts, rest.join(" "), short) });
+  }
 }
 
 /** Returns the next letter not yet used as a record value. */

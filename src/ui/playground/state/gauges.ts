@@ -11,7 +11,8 @@ export interface Gauge {
   readonly alarm: boolean;
 }
 
-export function gaugesOf(frame: Frame): Gauge[] {
+/** `lagName` names the only figure that is not a metric: `records-lag` would be from the position. */
+export function gaugesOf(frame: Frame, lagName: string): Gauge[] {
   const { partitions, lives, groups, registered, controller } = frame;
   const led = partitions.flatMap((partition) =>
     partition.replicas
@@ -37,6 +38,6 @@ export function gaugesOf(frame: Frame): Gauge[] {
     ...(frame.settings.mode === "zookeeper"
       ? []
       : [{ name: "FencedBrokerCount", value: fenced, alarm: fenced > 0 }]),
-    ...(groups.length > 0 ? [{ name: "records-lag", value: lag, alarm: lag > 2 }] : []),
+    ...(groups.length > 0 ? [{ name: lagName, value: lag, alarm: lag > 2 }] : []),
   ];
 }

@@ -7,6 +7,7 @@ export interface Problem {
     | "link"
     | "line"
     | "command"
+    | "invalidValue"
     | "unknownWord"
     | "misspelled"
     | "stopped"
@@ -22,6 +23,9 @@ export interface Problem {
   readonly value?: string;
   readonly near?: string;
   readonly count?: number;
+  /** A setting, and the values that it allows. */
+  readonly name?: string;
+  readonly allowed?: string;
   /** The core's own message, which only the English page shows. */
   readonly message?: string;
 }
@@ -41,9 +45,15 @@ export function problemIn(error: unknown): Problem {
   throw error;
 }
 
+/** How a client rejects the value of a setting that has a few choices. */
+const INVALID_VALUE = /([\w.]+) must be ([\w, -]+) or (\S+), not "(.*)"/;
+
 /** `command` is the action that failed, if it was one. */
 export function problemOf({ message, unknown }: Failure, command: string | undefined): Problem {
   if (command === undefined) return { kind: "stopped", message };
+  const [, name, choices = "", last, given = ""] = INVALID_VALUE.exec(message) ?? [];
+  if (name !== undefined)
+    return { kind: "invalidValue", command, name, allowed: `${choices}, ${last}`, value: given };
   if (unknown === null) return { kind: "command", command, message };
   const { word: value, near } = unknown;
   if (near === null) return { kind: "unknownWord", command, message, value };

@@ -1,4 +1,5 @@
 /** The types of the per-language text files, and template substitution. */
+import type { CommandOutcome } from "../../../stories/status/command-tracker.ts";
 import type { StatementKind } from "../../../stories/status/status.ts";
 import type { Problem } from "../state/problem.ts";
 import en from "./en.json" with { type: "json" };
@@ -36,6 +37,10 @@ export interface Texts {
   readonly settings: Named;
   readonly acts: Named;
   readonly marks: Named;
+  /** For a command that is not done: its mark on the timeline, and a sentence. */
+  readonly commands: {
+    readonly [State in Exclude<CommandOutcome["state"], "done">]: readonly string[];
+  };
   readonly flies: Named;
   /** A headline and an explanation. An obstacle to writes has another headline for a record that waits. */
   readonly description: { readonly [Kind in StatementKind]: readonly string[] };

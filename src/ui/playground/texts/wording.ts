@@ -1,4 +1,5 @@
 /** Words the core's statements and the page's problems. It chooses a text, and decides nothing else. */
+import type { CommandOutcome } from "../../../stories/status/command-tracker.ts";
 import type { Frame } from "../engine/tape.ts";
 import type { Problem } from "../state/problem.ts";
 import { fill, type Texts } from "./texts.ts";
@@ -28,6 +29,13 @@ export function statusWords(texts: Texts, { status, settings }: Frame): [string,
   else if (kind === "no-quorum" && rest.count === 0) explanation = "";
   const title = isObstacle && records.length > 0 ? ofRecord : headline;
   return [fill(texts, title, facts), fill(texts, explanation, facts)];
+}
+
+/** Returns a command's mark on the timeline, given its label, and a sentence unless it is done. */
+export function commandWords(texts: Texts, outcome: CommandOutcome, label = ""): [string, string] {
+  if (outcome.state === "done") return [label, ""];
+  const [mark = "", sentence = ""] = texts.commands[outcome.state];
+  return [fill(texts, mark, { value: label }), fill(texts, sentence, { ...outcome })];
 }
 
 export function problemWords(texts: Texts, problem: Problem): string {
