@@ -96,7 +96,8 @@ describe("lessons", () => {
             paths(part).map((rest) => `${key}.${rest}`),
           )
         : [""];
-    expect(paths(texts).sort()).toEqual(paths(LANGUAGES["en"]).sort());
+    const { prose: _prose, ...messages } = texts;
+    expect(paths(messages).sort()).toEqual(paths(LANGUAGES["en"]).sort());
     for (const { id, steps } of LESSONS) {
       const words = texts.lessons[id];
       expect(words?.steps.length, id).toBe(steps.length);

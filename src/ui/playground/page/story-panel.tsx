@@ -2,6 +2,7 @@
 import { DIVIDER, type StoryBlock, type StoryPart } from "../../../stories/format.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { STORIES } from "../lessons/stories.ts";
+import { proseOf } from "../state/story.ts";
 import { useShared } from "./context.ts";
 import { Guesses, OffPath, Result, StepButton, useGuess } from "./step-parts.tsx";
 import { useNextFocus } from "./use-focus.ts";
@@ -20,9 +21,11 @@ export function StoryPanel() {
   const asks = question?.block === step && guess === undefined;
   const reached = story.parts.slice(0, endOf(story.parts, asks ? step - 1 : step));
   const old = endOf(story.parts, step - 2);
+  const prose = story.parts.filter(({ kind }) => kind === "prose");
+  const paragraphs = texts.prose?.[story.id]?.paragraphs ?? proseOf(story);
   const show = (part: StoryPart, i: number) =>
     part.kind === "prose" ? (
-      <Prose key={i} lines={part.lines} />
+      <Prose key={i} text={paragraphs[prose.indexOf(part)] ?? ""} />
     ) : (
       <Block key={i} block={part} done={story.blocks.indexOf(part) < step && !isOffPath} />
     );
@@ -71,20 +74,16 @@ function endOf(parts: readonly StoryPart[], block: number): number {
   return at < 0 ? (block < 0 ? 0 : parts.length) : at + 1;
 }
 
-/** Strips the rule codes, which matter only to people checking the model. */
-function Prose({ lines }: { readonly lines: readonly string[] }) {
-  const text = lines.join(" ").replace(/ \[[A-Z]+-\d[^\]]*\]/g, "");
+function Prose({ text }: { readonly text: string }) {
   return (
-    <p lang="en">
-      {text.split("`").map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>))}
-    </p>
+    <p>{text.split("`").map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>))}</p>
   );
 }
 
 function Block({ block, done }: { readonly block: StoryBlock; readonly done: boolean }) {
   const commands = block.commands.map(({ text }) => text).join("\n");
   return (
-    <pre class={done ? "done" : ""}>
+    <pre lang="en" class={done ? "done" : ""}>
       {commands}
       {done && block.expected.length > 0 ? `\n${DIVIDER}\n${block.expected.join("\n")}` : ""}
     </pre>

@@ -33,6 +33,13 @@ export function readStory(id: string, text: string): Story {
   return { id, parts, blocks, clusters };
 }
 
+/** Returns a story's paragraphs without the rule codes, which matter only to people checking the model. */
+export function proseOf({ parts }: Story): string[] {
+  return parts.flatMap(({ kind, lines }) =>
+    kind === "prose" ? lines.join(" ").replace(/ \[[A-Z]+-\d[^\]]*\]/g, "") : [],
+  );
+}
+
 /** Returns a block's actions for all clusters. */
 export function actsOf(block: StoryBlock): Action[] {
   return block.commands

@@ -1,9 +1,10 @@
-/** The page's languages. To add one, create a JSON file in this folder and list it here. */
+/** The page's languages. To add one, create its two JSON files in this folder and list them here. */
 import en from "./en.json" with { type: "json" };
+import viProse from "./stories.vi.json" with { type: "json" };
 import type { Texts } from "./texts.ts";
 import vi from "./vi.json" with { type: "json" };
 
-export const LANGUAGES: { readonly [code: string]: Texts } = { en, vi };
+export const LANGUAGES: { readonly [code: string]: Texts } = { en, vi: { ...vi, prose: viProse } };
 
 /** Returns the requested language, or else the first available one that the browser prefers. */
 export function languageOf(asked: string | null, preferred: readonly string[]): string {

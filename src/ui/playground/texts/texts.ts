@@ -28,6 +28,12 @@ export interface StoryTexts {
   readonly answers: Answers;
 }
 
+export interface StoryTranslation {
+  /** A hash of the English paragraphs that were translated. stories.test.ts computes it. */
+  readonly source: string;
+  readonly paragraphs: readonly string[];
+}
+
 export interface Texts {
   /** The language's name in that language. */
   readonly language: string;
@@ -54,6 +60,8 @@ export interface Texts {
   readonly lessons: { readonly [id: string]: LessonTexts };
   /** One question for each story. */
   readonly stories: { readonly [id: string]: StoryTexts };
+  /** The prose of each story. English has none, because it is in the story files. */
+  readonly prose?: { readonly [id: string]: StoryTranslation };
 }
 
 /** Template values by name. A list holds broker IDs. */
