@@ -170,6 +170,29 @@ describe.runIf(findBrowser() !== null)("the playground agrees with the logs", ()
     }
   });
 
+  it("about failed commands, stopped clients and consumers without a group", async () => {
+    const actions = [
+      "reassign orders 1,9",
+      "consumer r1 orders",
+      "poll r1",
+      "pause c1",
+      "kill p1",
+      "send p1 orders d",
+    ];
+    const link = new URLSearchParams(actions.map((command, i) => ["a", `${2 * i + 1} ${command}`]));
+    const page = await open(`#q=free&${link}&t=12`);
+    expect(await textOf(page, ".commands")).toMatch(/INVALID_REPLICA_ASSIGNMENT.*p1 was down/s);
+    expect(await textOf(page, ".track")).toContain("(failed)");
+    expect(await textOf(page, "[data-producer=p1]")).toContain("down");
+    expect(await textOf(page, "[data-member=c1]")).toContain("paused");
+    expect(await page.locator("[data-member=r1] .done i").allInnerTexts()).toEqual(["a", "b", "c"]);
+  });
+
+  it("in a story, whose prose is in the page's language", async () => {
+    const page = await open("#q=story-flush&lang=vi");
+    expect(await textOf(page, ".story")).toContain("Một tác vụ định kỳ");
+  });
+
   const lessons = subset(LESSONS, ({ id }) => id === "lag" || id === "duplicates");
   it.each(lessons)("in the lesson $id, in each language", async ({ id }) => {
     const page = await open(`#q=${id}`);

@@ -86,7 +86,7 @@ describe.runIf(present)("the playground", () => {
     await page.goBack();
     await expect.poll(() => page.locator(".steps .done").count()).toBe(2);
     await visit(page, "#q=acks-1");
-    await press(page, "cut off broker 1 · send d");
+    await press(page, "cut broker 1 off from brokers 2 and 3 · send d");
     await page.locator(".track").press("ArrowUp");
     await doStep(page);
     expect((await readBoard(page)).logs[0].cells).toEqual(["0 a", "1 b", "2 c", "3 d?"]);

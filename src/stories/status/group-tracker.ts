@@ -17,7 +17,7 @@ export interface GroupStatus {
   readonly committed: { readonly [partition: string]: number };
   /** The topics that its members have ever been assigned. */
   readonly topics: readonly string[];
-  /** The distance from the committed offsets to the high watermarks, including markers and aborted records. */
+  /** From the committed offsets to the high watermarks, including markers and aborted records. */
   readonly lag: number;
 }
 
