@@ -64,7 +64,7 @@ const ANSWERS: { [step: string]: (run: Replay) => string | false } = {
     [...run.assigned.values()].filter(({ length }) => length === 0).length === 1 && "idle",
   "lag 2": (run) =>
     ({ a: "beginning", d: "committed-offset" })[run.processed.get("c1")[3]] ?? "next-sent",
-  "read-twice 2": (run) => ({ a: "again", b: "with-b" })[run.processed.get("c2")[0]] ?? "waits",
+  "read-twice 2": (run) => ({ a: "again", b: "with-b" })[run.processed.get("c2")[0]] ?? "next-sent",
   "slow-member 1": (run) => ["skipped", "waits", "twice"][run.times("a")],
   "consumer-protocol 1": (run) =>
     run.assigned.get("c1").length > 0 && (run.assigned.get("c2").length > 0 ? "at-once" : "waits"),
@@ -168,6 +168,29 @@ describe.runIf(findBrowser() !== null)("the playground agrees with the logs", ()
         await expectTrueBoard(page);
       }
     }
+  });
+
+  it("about failed commands, stopped clients and consumers without a group", async () => {
+    const actions = [
+      "reassign orders 1,9",
+      "consumer r1 orders",
+      "poll r1",
+      "pause c1",
+      "kill p1",
+      "send p1 orders d",
+    ];
+    const link = new URLSearchParams(actions.map((command, i) => ["a", `${2 * i + 1} ${command}`]));
+    const page = await open(`#q=free&${link}&t=12`);
+    expect(await textOf(page, ".commands")).toMatch(/INVALID_REPLICA_ASSIGNMENT.*p1 was down/s);
+    expect(await textOf(page, ".track")).toContain("(failed)");
+    expect(await textOf(page, "[data-producer=p1]")).toContain("down");
+    expect(await textOf(page, "[data-member=c1]")).toContain("paused");
+    expect(await page.locator("[data-member=r1] .done i").allInnerTexts()).toEqual(["a", "b", "c"]);
+  });
+
+  it("in a story, whose prose is in the page's language", async () => {
+    const page = await open("#q=story-flush&lang=vi");
+    expect(await textOf(page, ".story")).toContain("Một tác vụ định kỳ");
   });
 
   const lessons = subset(LESSONS, ({ id }) => id === "lag" || id === "duplicates");

@@ -1,4 +1,5 @@
 /** The types of the per-language text files, and template substitution. */
+import type { CommandOutcome } from "../../../stories/status/command-tracker.ts";
 import type { StatementKind } from "../../../stories/status/status.ts";
 import type { Problem } from "../state/problem.ts";
 import en from "./en.json" with { type: "json" };
@@ -27,6 +28,12 @@ export interface StoryTexts {
   readonly answers: Answers;
 }
 
+export interface StoryTranslation {
+  /** A hash of the English paragraphs that were translated. stories.test.ts computes it. */
+  readonly source: string;
+  readonly paragraphs: readonly string[];
+}
+
 export interface Texts {
   /** The language's name in that language. */
   readonly language: string;
@@ -36,6 +43,10 @@ export interface Texts {
   readonly settings: Named;
   readonly acts: Named;
   readonly marks: Named;
+  /** For a command that is not done: its mark on the timeline, and a sentence. */
+  readonly commands: {
+    readonly [State in Exclude<CommandOutcome["state"], "done">]: readonly string[];
+  };
   readonly flies: Named;
   /** A headline and an explanation. An obstacle to writes has another headline for a record that waits. */
   readonly description: { readonly [Kind in StatementKind]: readonly string[] };
@@ -49,6 +60,8 @@ export interface Texts {
   readonly lessons: { readonly [id: string]: LessonTexts };
   /** One question for each story. */
   readonly stories: { readonly [id: string]: StoryTexts };
+  /** The prose of each story. English has none, because it is in the story files. */
+  readonly prose?: { readonly [id: string]: StoryTranslation };
 }
 
 /** Template values by name. A list holds broker IDs. */
