@@ -1,8 +1,11 @@
 /** What a browser shows of a report is what the terminal and `trial explain` print. */
-import { renameSync } from "node:fs";
+import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
+import { inflateRawSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
+import { noChanges } from "../../src/ui/report/page/changes.ts";
+import { recordRerun } from "../../src/ui/report/page/rerun.ts";
 import { generatedTrial, KIND_NAMES } from "../../src/ui/report/testing/generated-trials.ts";
 import { seeds, sized, soakOnly, subset } from "../../src/util/testing/samples.ts";
 import { findBrowser } from "./testing/browser.ts";
@@ -16,8 +19,8 @@ import {
   textOf,
 } from "./testing/report-pages.ts";
 
-/** A page and a screen differ in their spaces, and in the case of a headline. */
-const letters = (text: string) => text.replace(/\s+/g, "").toLowerCase();
+/** A page and a screen differ in their spaces. */
+const letters = (text: string) => text.replace(/\s+/g, "");
 
 describe.runIf(findBrowser() !== null)(
   "a report agrees with the terminal",
@@ -96,12 +99,125 @@ describe.runIf(findBrowser() !== null)(
         );
 
         await page.click("#tab-run");
+        await page.fill("#run-seed", "3");
+        await page.fill("#run-set", "cluster.brokers=4");
         await page.click("#run-again");
         await page.click("#show-run");
         await page.waitForSelector(".notice + .verdict");
-        await expectSameResult(page, out);
+        const again = await trial(
+          `run s.yaml --seed 3 --set cluster.brokers=4 --fail-on ${failOn}`,
+        );
+        await expectSameResult(page, again.out);
       },
     );
+
+    function embedded(file: string, slot = "recording") {
+      const html = readFileSync(join(folder.path, file), "utf8");
+      const [, packed] = new RegExp(`id="${slot}">([^<]*)`).exec(html);
+      return JSON.parse(inflateRawSync(Buffer.from(packed, "base64")).toString());
+    }
+
+    /** Runs what the page's worker runs, and compares it with a command. Both may reject the trial. */
+    async function expectSameRerun(original, changes, command: string): Promise<void> {
+      const rerun = () =>
+        recordRerun({ original, changes: { ...noChanges(original), ...changes } });
+      const { code, out, err } = await trial(`${command} --json`);
+      if (code === 64) {
+        const [reason] = /would never happen|a replay cannot \w+/.exec(oneLine(err));
+        return expect(rerun, command).toThrow(reason);
+      }
+      const { trial: own, summary } = rerun();
+      const { fingerprint, status } = JSON.parse(out);
+      expect([own.fingerprint, summary.hasFailed ? "failed" : own.status], command).toEqual([
+        fingerprint,
+        status,
+      ]);
+    }
+
+    it.each(subset(generated, ([kind]) => kind === "loss"))(
+      "on the reruns of a generated trial with %s, seed %i",
+      async (kind, seed) => {
+        const { scenario, failOn } = generatedTrial(kind, seed);
+        const gate = `--seed ${seed} --fail-on ${failOn}`;
+        folder.write("s.yaml", JSON.stringify(scenario));
+        await trial(`run s.yaml ${gate} --report page.html --out s.json`);
+        const original = embedded("page.html");
+        for (const setting of ["cluster.brokers=5", "mode=kraft", "duration=400ms"]) {
+          const [key, value] = setting.split("=");
+          await expectSameRerun(
+            original,
+            { set: [{ key, value }] },
+            `run s.yaml ${gate} --set ${setting}`,
+          );
+        }
+        const [first, ...others] = scenario.faults;
+        for (const [edit, faults] of [
+          [{ off: [0] }, others],
+          [{ moved: [[0, 700_000]] }, [{ ...first, at: "700ms" }, ...others]],
+          [{ moved: [[0, 60_000_000]] }, [{ ...first, at: "60s" }, ...others]],
+        ]) {
+          folder.write("edited.yaml", JSON.stringify({ ...scenario, faults }));
+          await expectSameRerun(
+            original,
+            { faults: "written", ...edit },
+            `run edited.yaml ${gate}`,
+          );
+        }
+        const late = { ...noChanges(original), moved: [[0, 60_000_000]] };
+        expect(recordRerun({ original, changes: late }).summary).toSatisfy(
+          ({ status, hasFailed }) => hasFailed || status === "inconclusive",
+        );
+      },
+    );
+
+    it("on the reruns of a failure file, which never claim a fix", async () => {
+      folder.write("s.yaml", JSON.stringify(generatedTrial("loss", 1).scenario));
+      await trial("run s.yaml --seed 1 --fail-on loss --out s.json");
+      await trial("view s.json --out stored.html");
+      const original = embedded("stored.html");
+      for (const [key, value] of [
+        ["linger.ms", "7"],
+        ["faults[0].at", "2s"],
+      ])
+        await expectSameRerun(
+          original,
+          { set: [{ key, value }] },
+          `replay s.json --set ${key}=${value}`,
+        );
+      const changes = { ...noChanges(original), set: [{ key: "acks", value: "all" }] };
+      const { trial: fixed } = recordRerun({ original, changes });
+      const { out } = await trial("replay s.json --set acks=all --variations 0 --json");
+      expect([fixed.fingerprint, fixed.status]).toEqual([
+        JSON.parse(out).fingerprint,
+        "inconclusive",
+      ]);
+    });
+
+    it("on the largest lag of a comparison, and on the exit code of its loss", async () => {
+      const scenario = {
+        timeouts: "fast",
+        duration: "5s",
+        topics: [{ name: "orders", partitions: 2, config: { "min.insync.replicas": 2 } }],
+        producers: [{ rate: 10 }],
+        consumers: [{}],
+        faults: [
+          { partition: "leader(orders-0)", peers: "brokers", at: "2s", for: "1s" },
+          { kill: "leader(orders-0)", at: "2900ms", for: "4s" },
+        ],
+      };
+      folder.write("s.yaml", JSON.stringify(scenario));
+      await trial(
+        "campaign s.yaml --seeds 1..2 --workers 0 --with acks=1,all --fail-on loss --report w.html",
+      );
+      const {
+        failure,
+        tables: [{ rows, columns }],
+      } = embedded("w.html", "sweep");
+      const { cells } = rows.find(({ name }) => name === "largest lag in a partition");
+      const [, lag] = /lag of up to (\d+)/.exec(JSON.stringify(failure));
+      for (const { amount } of cells) expect(Number(lag)).toBeGreaterThanOrEqual(amount);
+      expect((await trial(columns[0].command.replace(/^.*? trial /, ""))).code).toBe(1);
+    });
 
     it.each(
       soakOnly(

@@ -58,6 +58,13 @@ describe.runIf(findBrowser() !== null)("using a report", { timeout: 600_000 }, (
     (page: Page) => page.getByLabel("Zoom in").click(),
     (page: Page) => page.selectOption("#partition", "customer-orders-1"),
     (page: Page) => page.selectOption('[aria-label="Whose steps"]', "b2"),
+    inTab("cause", (page) =>
+      page
+        .locator(".cause summary")
+        .last()
+        .click()
+        .then(() => page.waitForURL(/toggled=/)),
+    ),
     inTab("record", (page) => page.fill("#record-offset", "12")),
     inTab("search", (page) => page.fill("#search-text", "at ctl3 & 100%")),
     inTab("messages", async (page) => {
@@ -82,11 +89,11 @@ describe.runIf(findBrowser() !== null)("using a report", { timeout: 600_000 }, (
     const page = await open("small.html");
     const views = [];
     // The soak starts elsewhere in the list. A rerun with one partition has no choice of partitions.
-    const first = (soakSeed ?? 0) % 7;
+    const first = (soakSeed ?? 0) % 8;
     for (const act of [
-      ...ACTIONS.slice(first, 7),
+      ...ACTIONS.slice(first, 8),
       ...ACTIONS.slice(0, first),
-      ...ACTIONS.slice(7),
+      ...ACTIONS.slice(8),
     ]) {
       await act(page);
       views.push({ view: await page.evaluate(shownView), url: page.url() });
@@ -101,7 +108,7 @@ describe.runIf(findBrowser() !== null)("using a report", { timeout: 600_000 }, (
     }
     const shared = await open(`small.html${new URL(rerun.url).hash}`);
     await expectView(shared, rerun.view);
-    for (const { view, url } of sized([views[6]], views)) {
+    for (const { view, url } of sized([views[7]], views)) {
       await shared.goto(url);
       await expectView(shared, view);
       await shared.reload();

@@ -84,7 +84,7 @@ describe.runIf(present)("the report of a trial", { timeout: 300_000 }, () => {
       "campaign ./small.yaml --seeds 1 --workers 0 --with acks=1,all --report sweep.html";
     expect((await pages.trial(sweep)).code).toBe(0);
     const page = await open("sweep.html");
-    expect(await text(page, "h1")).toMatch(/^PASSED\s+No records were lost with any setting/);
+    expect(await text(page, "h1")).toMatch(/^PASSED\s+no records were lost with any setting/);
     expect(await text(page, ".sweep thead")).toMatch(/acks\s+1\s+all/);
     expect(await page.locator(".latency > svg .line").count()).toBe(2);
     expect(await text(page, ".latency .legend")).toMatch(/acks=1\s+acks=all/);

@@ -31,7 +31,10 @@ export function readSettingsFiles(
 }
 
 /** Leaves out the notes about unknown values that these flags state, by their path or as a broker's setting. */
-function withoutSettled(notes: readonly SettingNote[], flags: readonly Override[]): SettingNote[] {
+export function withoutSettled(
+  notes: readonly SettingNote[],
+  flags: readonly Override[],
+): SettingNote[] {
   const isStated = (path: string): boolean =>
     flags.some(({ key }) => path === key || path === `cluster.config.${key}`);
   return notes.filter(({ unknown }) => !unknown?.keys.length || !unknown.keys.every(isStated));

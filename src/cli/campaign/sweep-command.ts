@@ -97,7 +97,8 @@ export async function sweepCommandLine(
   });
   const progress = new Progress({ io, summary, requirements, total: schedule.total, budgetMs });
   await conduct(campaign, summary, progress, runner, io);
-  const tables = sweepTables(alternatives, sums, variant, ({ source, overrides }) =>
+  const flags = { variant, failOn: options.failOn, allowKnownBugs: options.allowKnownBugs };
+  const tables = sweepTables(alternatives, sums, flags, ({ source, overrides }) =>
     scenarioOfSeed({ source, overrides, variant }, String(range.from), io),
   );
   const decision = requirements.decide(summary, [

@@ -53,7 +53,7 @@ test("shows which setting loses records, and how to reproduce that", async () =>
   expect(out).toMatch(/^ {2}acks +1 +all$/m);
   expect(out).toMatch(/^ {2}acknowledged records lost +\d+ +0$/m);
   expect(out).toMatch(
-    / {2}A loss +npx --no -- trial run \.\/crash\.yaml --seed \d --set acks=1 --fingerprint \w+$/m,
+    / {2}A loss +npx --no -- trial run \.\/crash\.yaml --seed \d --set acks=1 --fail-on loss --fingerprint \w+$/m,
   );
   expect(
     Math.max(

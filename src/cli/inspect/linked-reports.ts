@@ -11,14 +11,13 @@ import type { RealKafka } from "../../cluster/backend.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { expectedOfEach } from "../../trial/failure/requirements.ts";
 import type { Question } from "../../trial/gate/question.ts";
-import type { TrialOptions } from "../../trial/trial.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
 import { type CampaignTrial, unmetKinds } from "../../ui/report/files/campaign-trial.ts";
 import { findTrial, worstFirst } from "../../ui/report/files/listed-trial.ts";
 import { trialCommands } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
-import { failureReport, repeatedReport } from "./view-command.ts";
+import { failureReport, repeatedReport, sourceOf, type Viewed } from "./view-command.ts";
 
 /** Each report reruns a trial. The page has commands for the rest. */
 const REPORTS_MAX = 20;
@@ -92,21 +91,21 @@ function linkedReport(trial: CampaignTrial, campaign: LinkedCampaign, io: Io): s
   const { scenarios, variant, question } = campaign;
   const scenario = scenarios.find(({ name }) => name === trial.scenario);
   if (scenario === undefined || fingerprint === null) return null;
-  const options = ownTrial(scenario, seed, variant, io);
+  const viewed = ownTrial(scenario, seed, variant, io);
   if (file !== null) {
-    const own = options && { own: { scenario: options.scenario.scenario, variant } };
+    const own = viewed && { own: { scenario: viewed.options.scenario.scenario, variant } };
     return failureReport(
       { file, fingerprint, allowKnownBugs: question.allowKnownBugs, ...own },
       io,
     );
   }
-  if (options === null) return null;
+  if (viewed === null) return null;
   const { source, overrides = [] } = scenario;
   const commands = trialCommands(
     { scenario: source.argument, seed, variant, overrides, fingerprint, ...question },
     null,
   );
-  return repeatedReport({ options, overrides, commands, ...question }, fingerprint);
+  return repeatedReport({ ...viewed, overrides, commands, ...question }, fingerprint);
 }
 
 /** Returns the trial that the campaign's scenario gives with this seed, or null if it gives none. */
@@ -115,13 +114,19 @@ function ownTrial(
   seed: string,
   variant: string | null,
   { extensions }: Io,
-): TrialOptions | null {
+): Pick<Viewed, "options" | "source"> | null {
   // A campaign that is only summarized from its journal has no scenario text.
   if (!source.text) return null;
   try {
-    const { trialFor } = prepare({ source, overrides, variant, notes, extensions });
+    const { file, trialFor } = prepare({ source, overrides, variant, notes, extensions });
     const { scenario, ...others } = trialFor(seed);
-    return { ...others, scenario: { ...scenario, expected: expectedOfEach(scenario.expected) } };
+    return {
+      options: {
+        ...others,
+        scenario: { ...scenario, expected: expectedOfEach(scenario.expected) },
+      },
+      source: sourceOf(file, { overrides, notes }),
+    };
   } catch (error) {
     if (error instanceof UsageError || error instanceof ScenarioError) return null;
     throw error;

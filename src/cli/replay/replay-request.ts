@@ -3,6 +3,7 @@
 import { resolve } from "node:path";
 import { type Change, changeScenario } from "../../analysis/replay/changed-scenario.ts";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
+import { refuseRecordedDefaults } from "../../analysis/replay/recorded-defaults.ts";
 import { propertyCopy } from "../../campaign/code/named-code.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
 import { type OpenedFailure, readFailureFile } from "../../campaign/files/read-failure.ts";
@@ -27,7 +28,6 @@ import { readSettingsOptions } from "../request/settings-option.ts";
 import { gateOf } from "../stored-code.ts";
 import { onRelease, onZooKeeper } from "./other-release.ts";
 import { withPatch } from "./patched-file.ts";
-import { refuseRecordedDefaults } from "./recorded-defaults.ts";
 
 export interface ReplayRequest {
   /** The recording, with the scenario, the variant and the releases to run. */

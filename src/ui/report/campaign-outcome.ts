@@ -303,11 +303,12 @@ function outagePhrase({ outcomes, worstOutage }: CampaignSummary): string {
 
 /** Without an outage, a lag is only that of the records in flight. */
 function lagPhrase(sum: OutcomeSummary): string {
-  const { longestOutage, largestLag, largestBacklog } = sum;
+  const { longestOutage, largestLag, largestBacklog = 0 } = sum;
   if (longestOutage === 0 || largestLag === 0) return "";
-  const volume = largestBacklog === undefined ? sum.volumeOfLag : sum.volumeOfBacklog;
-  const lag = `lag of up to ${formatAmount({ records: largestBacklog ?? largestLag, volume })}`;
-  return largestBacklog === undefined ? `${lag} in one partition` : lag;
+  // A lag that builds up within a second is no backlog, so it can exceed all of them.
+  return largestBacklog >= largestLag
+    ? `lag of up to ${formatAmount({ records: largestBacklog, volume: sum.volumeOfBacklog })}`
+    : `lag of up to ${formatAmount({ records: largestLag, volume: sum.volumeOfLag })} in one partition`;
 }
 
 function availabilityPhrase(sum: OutcomeSummary): string {

@@ -18,7 +18,7 @@ import { STATUSES, type Status, type StatusCounts } from "../../trial/status.ts"
 import { amountIn, briefAmount, type Volumes } from "../../trial/volume.ts";
 import { formatSize } from "../../util/format-size.ts";
 import { grouped, plural } from "../../util/numbers.ts";
-import { runCommand } from "./terminal/commands.ts";
+import { runCommand, type TrialName } from "./terminal/commands.ts";
 import { formatCluster } from "./terminal/setup-lines.ts";
 
 /** The data for the comparison page. */
@@ -204,16 +204,18 @@ function share(amount: number): string {
   return amount < 0.001 ? "< 0.1 %" : `${(amount * 100).toFixed(1)} %`;
 }
 
+type SharedFlags = Pick<TrialName, "variant" | "failOn" | "allowKnownBugs">;
+
 export function sweepTables(
   alternatives: readonly Alternative[],
   sums: SweepSums,
-  variant: string | null,
+  flags: SharedFlags,
   resolve: (alternative: Alternative) => ResolvedScenario,
 ): SweepTable[] {
   const scenarios = [...new Set(alternatives.map(({ scenario }) => scenario))];
   return scenarios.map((scenario) => {
     const own = alternatives.filter((one) => one.scenario === scenario);
-    const table = sweepTable(scenario, own, sums, variant);
+    const table = sweepTable(scenario, own, sums, flags);
     return { ...table, experiment: experimentRows(own.map(resolve), table.seeds) };
   });
 }
@@ -222,7 +224,7 @@ function sweepTable(
   scenario: string,
   alternatives: readonly Alternative[],
   sums: SweepSums,
-  variant: string | null,
+  flags: SharedFlags,
 ): Omit<SweepTable, "experiment"> {
   const summaries = alternatives.map((one): Sum => {
     const { outcomes, longestOutages } = sums.of(one);
@@ -257,7 +259,7 @@ function sweepTable(
         command:
           seed === null
             ? null
-            : runCommand({ scenario: source.argument, seed, variant, overrides, fingerprint }),
+            : runCommand({ scenario: source.argument, seed, overrides, fingerprint, ...flags }),
       };
     }),
     rows: rows.filter(({ isShown }) => isShown).map(({ name, cells }) => ({ name, cells })),

@@ -5,6 +5,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { WhyReport } from "../files/why-report.ts";
 import type { Recording } from "../recording/format.ts";
 import { CausePanel } from "./cause-panel.tsx";
+import { replaysPlan } from "./changes.ts";
 import { Charts } from "./charts.tsx";
 import { ComparePanel } from "./compare-panel.tsx";
 import type { JumpProps } from "./event-list.tsx";
@@ -81,7 +82,7 @@ function Report({ state, recording, original, other, why }: ReportProps): JSX.El
   const timeline = useMemo(() => new Timeline(recording), [recording]);
   const view = useMemo(() => new ViewModel(state, timeline), [timeline]);
   useView(view, () => `${view.partition} ${state.value.tab} ${state.value.messagesAt}`);
-  const { messagesAt } = state.value;
+  const { messagesAt, show } = state.value;
   const messages = useResult(messagesAt === null ? null : String(messagesAt), () =>
     simulateWindow(recording, messagesAt as number),
   );
@@ -102,7 +103,7 @@ function Report({ state, recording, original, other, why }: ReportProps): JSX.El
         {recording !== original && (
           <Notice
             state={state}
-            text="This run was made in the page. It is not the trial that the report was written for."
+            text={`This run was made in the page${show && replaysPlan(show, original) ? ", by replaying the recorded plan" : ""}. It is not the trial that the report was written for.`}
           />
         )}
         <Verdict {...shared} onJump={onJump} />

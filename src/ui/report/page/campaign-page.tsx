@@ -1,18 +1,22 @@
 /** A campaign's report: the summary, known bugs, losses, scenarios, failures and goals. */
 
+import { useMemo } from "preact/hooks";
 import { warningRow } from "../../../analysis/summary/row.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { STATUSES, type StatusCounts } from "../../../trial/status.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
+import { Fold } from "./fold.tsx";
 import { grouped, plural } from "./format.ts";
 import { Badge, ThemeButton } from "./header.tsx";
-import { BugLink, capitalized, SummaryRows } from "./summary.tsx";
-import { TrialLink, TrialList } from "./trial-list.tsx";
+import { LinkedState } from "./link.ts";
+import { BugLink, SummaryRows } from "./summary.tsx";
+import { LIST_FORMAT, type ListProps, TrialLink, TrialList } from "./trial-list.tsx";
 import { TrialsPlot } from "./trials-plot.tsx";
 import { Command } from "./verdict.tsx";
 
 export function CampaignPage({ report }: { readonly report: CampaignReport }) {
   const { totals, title, outcome } = report;
+  const state = useMemo(() => new LinkedState(LIST_FORMAT), []);
   const warnings = outcome.warnings.map(
     ({ warning, trials }) => `${warning} (${plural(trials, "trial")})`,
   );
@@ -35,7 +39,7 @@ export function CampaignPage({ report }: { readonly report: CampaignReport }) {
         <ThemeButton />
       </header>
       <main class="campaign">
-        <h1>{capitalized(outcome.headline)}</h1>
+        <h1>{outcome.headline}</h1>
         <SummaryRows rows={rows} />
         <p class="muted">
           {grouped(totals.events)} events, {grouped(totals.virtualMs / 1000)} s of virtual time in{" "}
@@ -48,10 +52,10 @@ export function CampaignPage({ report }: { readonly report: CampaignReport }) {
           <Scenarios report={report} />
           <Checks report={report} />
         </div>
-        <TrialList report={report} />
+        <TrialList state={state} report={report} />
         <TrialsPlot trials={report.trials} wallMs={totals.wallMs} />
         <Waived report={report} />
-        <Goals report={report} />
+        <Goals state={state} report={report} />
       </main>
     </>
   );
@@ -294,7 +298,7 @@ function Failure({ failure }: { readonly failure: CampaignReport["failures"][num
   );
 }
 
-function Goals({ report }: Part) {
+function Goals({ report, state }: ListProps) {
   const { goals, goalsNeverReached } = report;
   return (
     <section class="panel">
@@ -306,10 +310,10 @@ function Goals({ report }: Part) {
       </header>
       <Bars entries={goals} />
       {goalsNeverReached.length > 0 && (
-        <details class="note">
+        <Fold state={state} name="goals" class="note">
           <summary>{plural(goalsNeverReached.length, "goal")} never reached</summary>
           {goalsNeverReached.join(", ")}
-        </details>
+        </Fold>
       )}
     </section>
   );

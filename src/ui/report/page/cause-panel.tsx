@@ -9,6 +9,7 @@ import {
 import { causesOf } from "../../../trial/outcome/outages/outages.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { EventList, type JumpProps, type ListedEvent } from "./event-list.tsx";
+import { Fold } from "./fold.tsx";
 import { plural } from "./format.ts";
 import { listed, narrativeOf } from "./story.tsx";
 import type { Timeline } from "./timeline.ts";
@@ -29,7 +30,13 @@ export function CausePanel({ timeline, view, onJump }: CauseProps): JSX.Element 
   return (
     <div class="cause">
       {outages.map((outage, i) => (
-        <details key={i} class="outage-cause" open={i === 0}>
+        <Fold
+          key={i}
+          state={view.state}
+          name={`outage-${i}`}
+          class="outage-cause"
+          startsOpen={i === 0}
+        >
           <summary>
             No {outage.of} for {briefly(outage.to - outage.from)}{" "}
             <span class="muted">
@@ -41,15 +48,20 @@ export function CausePanel({ timeline, view, onJump }: CauseProps): JSX.Element 
             view={view}
             onJump={(at) => onJump(at, { partition: partitionOf(outage) })}
           />
-        </details>
+        </Fold>
       ))}
       {narrative.length > 0 && (
-        <details class="whole-story" open={finding?.outage === undefined}>
+        <Fold
+          state={view.state}
+          name="story"
+          class="whole-story"
+          startsOpen={finding?.outage === undefined}
+        >
           <summary>
             The whole story <span class="muted">{plural(narrative.length, "event")}</span>
           </summary>
           <EventList events={narrative.map(listed)} view={view} onJump={onJump} />
-        </details>
+        </Fold>
       )}
       {finding === null && <p class="note">This trial has no failure or harm to explain.</p>}
     </div>

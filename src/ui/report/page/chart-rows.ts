@@ -59,7 +59,8 @@ export function formatChart(
     const lag = totalAt(records, interval);
     const total = `${client} is up to ${isInBytes ? formatSize(lag) : plural(lag, "record")} behind`;
     const format = isInBytes ? formatSize : grouped;
-    return lines(total, (index) => format(records[index]?.[interval] ?? 0));
+    const peak = series.length > 1 ? ", and at that peak" : "";
+    return lines(total + peak, (index) => format(records[index]?.[interval] ?? 0));
   }
   const { due, acknowledged, failed, latency, latencyBySeries } = row.load;
   if (row.kind === "latency") {

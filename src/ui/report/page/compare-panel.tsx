@@ -5,7 +5,6 @@ import { statusLabel } from "../../../trial/status.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import type { Recording } from "../recording/format.ts";
 import { align } from "./align.ts";
-import { inputOf, noChanges } from "./changes.ts";
 import { grouped, seconds } from "./format.ts";
 import { Lanes } from "./lanes.tsx";
 import { firstDifference } from "./simulator-client.ts";
@@ -188,10 +187,8 @@ function EventDifference({ left, right }: { left: Recording; right: Recording })
   const [said, setSaid] = useState<Difference | null | string | undefined>(undefined);
   const find = async () => {
     setSaid("Running both…");
-    // The scenario already includes the overrides.
-    const input = (recording: Recording) => inputOf(noChanges(recording), recording);
     try {
-      setSaid(await firstDifference(input(left), input(right)));
+      setSaid(await firstDifference(left, right));
     } catch (error) {
       setSaid((error as Error).message);
     }

@@ -1,6 +1,7 @@
 /** A list of events, each of which moves the cursor to its time. */
 import type { JSX } from "preact";
 import type { Moment } from "../recording/format.ts";
+import { Fold } from "./fold.tsx";
 import { plural, seconds } from "./format.ts";
 import { useView } from "./use-view.ts";
 import type { Selection, ViewModel } from "./view-model.ts";
@@ -25,10 +26,10 @@ export function EventList({ events, limit = Infinity, view, onJump }: EventListP
   if (events.length > limit) {
     return (
       <>
-        <details class="further">
+        <Fold state={view.state} name={`before-${events.at(-1)?.at}`} class="further">
           <summary>{plural(events.length - limit, "earlier event")}</summary>
           <EventList events={events.slice(0, -limit)} view={view} onJump={onJump} />
-        </details>
+        </Fold>
         <EventList events={events.slice(-limit)} view={view} onJump={onJump} />
       </>
     );

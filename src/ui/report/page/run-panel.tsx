@@ -1,8 +1,8 @@
 /** The panel for rerunning a trial with another seed, other settings or edited faults. */
 import { useState } from "preact/hooks";
-import { parseDuration, SECOND } from "../../../sim/time.ts";
 import type { Recording } from "../recording/format.ts";
-import { type Changes, isChanged, noChanges } from "./changes.ts";
+import { type Changes, isChanged, noChanges, replaysPlan } from "./changes.ts";
+import { FaultLists } from "./fault-lists.tsx";
 import { grouped } from "./format.ts";
 import { Badge } from "./header.tsx";
 import type { LinkedState } from "./link.ts";
@@ -60,26 +60,16 @@ export function RunPanel({ original: recording, state }: RunPanelProps) {
             id="run-seed"
             value={changes.seed}
             size={12}
-            onInput={({ currentTarget: { value } }) =>
-              // By default, a new seed also generates a new cluster and new faults.
-              change({ seed: value, anew: value !== recording.trial.seed }, "adjust")
-            }
+            onInput={({ currentTarget: { value } }) => change({ seed: value }, "adjust")}
           />
         </label>
-        <label>
-          <input
-            type="checkbox"
-            checked={changes.anew}
-            onChange={() => change({ anew: !changes.anew })}
-          />{" "}
-          {recording.source === null
-            ? "generate new faults from the seed, and keep the cluster"
-            : "generate the cluster, settings and faults from the seed"}
-        </label>
       </p>
-      {!changes.anew && (
-        <FaultList recording={recording} changes={changes} change={change} fail={fail} />
-      )}
+      <FaultLists recording={recording} changes={changes} change={change} fail={fail} />
+      <p class="note" id="run-kind">
+        {replaysPlan(changes, recording)
+          ? "This replays the recorded plan, as trial replay does. Its faults keep their nodes and times, even if another seed or setting moves a leader."
+          : "This runs the scenario, as trial run does with this --seed and --set."}
+      </p>
       <Settings
         changes={changes}
         change={change}
@@ -125,76 +115,6 @@ export function RunPanel({ original: recording, state }: RunPanelProps) {
   );
 }
 
-interface PartProps {
-  readonly recording: Recording;
-  readonly changes: Changes;
-  readonly change: (part: Partial<Changes>) => void;
-  /** Reports an invalid input. */
-  readonly fail: (words: string) => void;
-}
-
-function FaultList({ recording, changes, change, fail }: PartProps) {
-  const { faults } = recording.trial.plan;
-  const steps = recording.stepTable?.rows.filter(({ isFault }) => isFault) ?? [];
-  const ofSteps = steps.length > 0 && (
-    <p class="note">
-      Every rerun takes the scenario's steps, which have these faults:{" "}
-      {steps.map(({ description }) => description).join("; ")}.
-    </p>
-  );
-  if (faults.length === 0) return ofSteps || <p class="note">No faults in this trial.</p>;
-  const words = new Map(
-    recording.faults.map(({ fault, description }) => [JSON.stringify(fault), description]),
-  );
-  return (
-    <ul class="fault-list" aria-label="Faults">
-      {faults.map((fault, i) => {
-        const off = changes.off.includes(i);
-        const moved = changes.moved.find(([number]) => number === i);
-        const description = words.get(JSON.stringify(fault)) ?? `${fault.kind} ${fault.target}`;
-        return (
-          <li key={i} class={off ? "off" : ""}>
-            <label>
-              <input
-                type="checkbox"
-                checked={!off}
-                onChange={() =>
-                  change({
-                    off: off
-                      ? changes.off.filter((number) => number !== i)
-                      : [...changes.off, i].sort((a, b) => a - b),
-                  })
-                }
-              />{" "}
-              {description}
-            </label>{" "}
-            at{" "}
-            <input
-              size={10}
-              aria-label={`When: ${description}`}
-              value={secondsText(moved?.[1] ?? fault.at)}
-              disabled={off}
-              onChange={({ currentTarget }) => {
-                const at = parseDuration(currentTarget.value);
-                const others = changes.moved.filter(([number]) => number !== i);
-                if (at === null) {
-                  fail(`expected a time such as 12.3s, found "${currentTarget.value}"`);
-                  currentTarget.value = secondsText(moved?.[1] ?? fault.at);
-                } else change({ moved: at === fault.at ? others : [...others, [i, at]] });
-              }}
-            />
-          </li>
-        );
-      })}
-    </ul>
-  );
-}
-
-/** Formats a time without rounding. */
-function secondsText(at: number): string {
-  return `${at / SECOND}s`;
-}
-
 /** Returns null unless the text has the form `key=value`. */
 function withSetting(set: Changes["set"], text: string): Changes["set"] | null {
   const equals = text.indexOf("=");
@@ -203,7 +123,9 @@ function withSetting(set: Changes["set"], text: string): Changes["set"] | null {
   return [...set.filter(({ key }) => key !== entry.key), entry];
 }
 
-interface SettingsProps extends Pick<PartProps, "changes" | "change"> {
+interface SettingsProps {
+  readonly changes: Changes;
+  readonly change: (part: Partial<Changes>) => void;
   readonly text: string;
   readonly onText: (text: string) => void;
   readonly onSet: () => void;

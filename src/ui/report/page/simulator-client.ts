@@ -4,8 +4,9 @@ import type { Difference } from "../../../analysis/replay/verify.ts";
 import { connectWorker, type Port } from "../../shared/worker-port.ts";
 import type { RecordedWindow, Recording } from "../recording/format.ts";
 import { DEFAULT_WINDOW } from "../recording/window-limits.ts";
-import { type Changes, inputOf, noChanges, writeChanges } from "./changes.ts";
-import type { SimulationInput, SimulationRequest, SimulationResponse } from "./simulator.ts";
+import { type Changes, noChanges, writeChanges } from "./changes.ts";
+import type { Rerun } from "./rerun.ts";
+import type { SimulationRequest, SimulationResponse } from "./simulator.ts";
 
 type Asked<T> = T extends unknown ? Omit<T, "id"> : never;
 
@@ -41,6 +42,20 @@ function failed(response: SimulationResponse): never {
   throw new Error("error" in response ? response.error : "unexpected response from the simulator");
 }
 
+/** Leaves out the bulk of the recording, which the worker does not need. */
+function rerunOf(recording: Recording, changes: Changes): Rerun {
+  const { trial, summary, question, notes, overrides, source, isShipped, tool } = recording;
+  return {
+    original: { trial, summary, question, notes, overrides, source, isShipped, tool },
+    changes,
+  };
+}
+
+/** The recorded plan repeats any recording, including that of a rerun. */
+function repetitionOf(recording: Recording): Rerun {
+  return rerunOf({ ...recording, source: null }, noChanges(recording));
+}
+
 /** The latest results, so that Back need not run a trial again. */
 const recent = new Map<string, Promise<unknown>>();
 const RECENT = 6;
@@ -56,7 +71,7 @@ function once<Result>(key: string, compute: () => Promise<Result>): Promise<Resu
 /** Runs and records a trial with changes. Errors have a message that can be shown to the user. */
 export function simulate(original: Recording, changes: Changes): Promise<Recording> {
   return once(writeChanges(changes, original).toString(), async () => {
-    const response = await simulator.ask({ ask: "record", input: inputOf(changes, original) });
+    const response = await simulator.ask({ ask: "record", input: rerunOf(original, changes) });
     return "recording" in response ? response.recording : failed(response);
   });
 }
@@ -65,7 +80,7 @@ export function simulate(original: Recording, changes: Changes): Promise<Recordi
 export function simulateWindow(recording: Recording, at: number): Promise<RecordedWindow> {
   const { fingerprint } = recording.trial;
   return once(`${fingerprint} ${at}`, async () => {
-    const input = inputOf(noChanges(recording), recording);
+    const input = repetitionOf(recording);
     const limits = { ...DEFAULT_WINDOW, focus: at };
     const focus = { at, description: "the cursor" };
     const response = await simulator.ask({ ask: "window", input, limits, focus });
@@ -77,9 +92,13 @@ export function simulateWindow(recording: Recording, at: number): Promise<Record
 
 /** Returns the first event at which two trials differ, or null if they are identical. */
 export async function firstDifference(
-  input: SimulationInput,
-  other: SimulationInput,
+  one: Recording,
+  other: Recording,
 ): Promise<Difference | null> {
-  const response = await simulator.ask({ ask: "compare", input, other });
+  const response = await simulator.ask({
+    ask: "compare",
+    input: repetitionOf(one),
+    other: repetitionOf(other),
+  });
   return "difference" in response ? response.difference : failed(response);
 }

@@ -3,7 +3,7 @@
 import type { SweepReport, SweepRow, SweepTable } from "../sweep-table.ts";
 import { Badge, ThemeButton } from "./header.tsx";
 import { LatencyPlot } from "./latency-plot.tsx";
-import { capitalized, SummaryRows } from "./summary.tsx";
+import { SummaryRows } from "./summary.tsx";
 import "./sweep.css";
 import { warningRow } from "../../../analysis/summary/row.ts";
 import { Command } from "./verdict.tsx";
@@ -24,7 +24,7 @@ export function SweepPage({ report }: { readonly report: SweepReport }) {
         {failure && (
           <>
             <h1>
-              <Badge {...failure} /> {capitalized(failure.headline)}
+              <Badge {...failure} /> {failure.headline}
             </h1>
             <SummaryRows rows={failure.rows} />
           </>
@@ -52,7 +52,7 @@ function Sweep({
   return (
     <>
       <h1>
-        {failure === null && <Badge status={status} />} {capitalized(headline)}
+        {failure === null && <Badge status={status} />} {headline}
       </h1>
       <SummaryRows rows={summary.filter(({ lines }) => lines.length > 0)} />
       <section class="panel">

@@ -8,7 +8,7 @@ import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import { findTrial, type ListedTrial, statusWord, worstFirst } from "../files/listed-trial.ts";
 import { grouped, plural } from "./format.ts";
-import { LinkedState, type LinkFormat } from "./link.ts";
+import type { LinkedState, LinkFormat } from "./link.ts";
 import { useView } from "./use-view.ts";
 import { Command } from "./verdict.tsx";
 
@@ -19,17 +19,20 @@ interface ListState {
   readonly filter: string;
   /** How many of the matching trials are shown. */
   readonly limit: number;
+  readonly toggled: readonly string[] | null;
 }
 
-const LIST_FORMAT: LinkFormat<ListState> = {
+export const LIST_FORMAT: LinkFormat<ListState> = {
   read: (link) => ({
     filter: link.get("filter") ?? "",
     limit: Math.max(TRIALS_SHOWN, Number(link.get("limit")) || 0),
+    toggled: link.get("toggled")?.split(",") ?? null,
   }),
-  write: ({ filter, limit }) =>
+  write: ({ filter, limit, toggled }) =>
     new URLSearchParams({
       ...(filter !== "" && { filter }),
       ...(limit !== TRIALS_SHOWN && { limit: String(limit) }),
+      ...(toggled !== null && { toggled: toggled.join() }),
     }),
 };
 
@@ -56,8 +59,12 @@ function nameOf({
   return link === undefined ? <span>{name}</span> : <a href={link}>{name}</a>;
 }
 
-export function TrialList({ report }: { readonly report: CampaignReport }): JSX.Element {
-  const state = useMemo(() => new LinkedState(LIST_FORMAT), []);
+export interface ListProps {
+  readonly report: CampaignReport;
+  readonly state: LinkedState<ListState>;
+}
+
+export function TrialList({ report, state }: ListProps): JSX.Element {
   useView(state, () => JSON.stringify(state.value));
   const { filter, limit } = state.value;
   const sorted = useMemo(() => report.trials.toSorted(worstFirst), [report]);

@@ -7,11 +7,12 @@ import { failsRun, type TrialFinding } from "../../../trial/failure/trial-findin
 import { colorStatus } from "../../../trial/status.ts";
 import type { Recording } from "../recording/format.ts";
 import type { JumpProps } from "./event-list.tsx";
+import { Fold } from "./fold.tsx";
 import { grouped, plural, seconds } from "./format.ts";
 import { Steps } from "./steps.tsx";
 import { Story } from "./story.tsx";
 import { mainPartition } from "./subject.ts";
-import { capitalized, SummaryRows } from "./summary.tsx";
+import { SummaryRows } from "./summary.tsx";
 import type { Timeline } from "./timeline.ts";
 
 export interface VerdictProps extends JumpProps {
@@ -34,14 +35,14 @@ export function Verdict({ timeline, view, onJump }: VerdictProps) {
   return (
     <section class={`verdict ${colorStatus(recording.summary)}`} aria-labelledby="claim">
       <div class="claim">
-        <h1 id="claim">{capitalized(headline)}</h1>
+        <h1 id="claim">{headline}</h1>
         {recording.stepTable && <Steps table={recording.stepTable} {...jump} />}
         {finding !== null && isOwnRequirement(finding) && (
           <Evidence finding={finding} onFinding={onFinding} />
         )}
         <Story recording={recording} {...jump} />
         <SummaryRows rows={rows.filter(({ role }) => role !== "story")} />
-        <Findings recording={recording} onFinding={onFinding} />
+        <Findings view={view} recording={recording} onFinding={onFinding} />
       </div>
       <Facts recording={recording} />
     </section>
@@ -71,13 +72,14 @@ function Evidence({ finding, onFinding }: EvidenceProps) {
 
 function Findings({
   recording,
+  view,
   onFinding,
-}: { readonly recording: Recording } & Pick<EvidenceProps, "onFinding">) {
+}: { readonly recording: Recording } & Pick<JumpProps, "view"> & Pick<EvidenceProps, "onFinding">) {
   const { violations, outside } = recording.trial;
   const all = [...violations, ...outside];
   if (all.length === 0) return null;
   return (
-    <details class="further">
+    <Fold state={view.state} name="findings" class="further">
       <summary>{all.length === 1 ? "1 finding" : `${all.length} findings`}</summary>
       <ul>
         {all.map((finding) => (
@@ -86,7 +88,7 @@ function Findings({
           </li>
         ))}
       </ul>
-    </details>
+    </Fold>
   );
 }
 

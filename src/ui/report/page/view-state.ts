@@ -36,6 +36,8 @@ export interface ViewState {
   readonly heartbeats: true | null;
   /** The nodes that the message diagram leaves out. */
   readonly hidden: readonly string[] | null;
+  /** The sections that the reader has folded or unfolded. */
+  readonly toggled: readonly string[] | null;
   /** The rerun that replaces the original, and the one that the tab Compare shows. */
   readonly show: Changes | null;
   readonly compare: Changes | null;
@@ -53,6 +55,7 @@ export const OF_ONE_RUN = {
   closeUp: null,
   messagesAt: null,
   message: null,
+  toggled: null,
 } as const;
 
 interface Parameter<Value> {
@@ -62,6 +65,10 @@ interface Parameter<Value> {
 }
 
 const TEXT: Parameter<string> = { read: (text) => text, write: (text) => text };
+const NAMES: Parameter<readonly string[]> = {
+  read: (text) => text.split(",").filter(Boolean),
+  write: String,
+};
 const TIME: Parameter<Micros> = { read: parseDuration, write: formatDuration };
 const INDEX: Parameter<number> = {
   read: (text) => (/^\d{1,15}$/.test(text) ? Number(text) : null),
@@ -97,7 +104,8 @@ export function viewFormat(original: Recording): LinkFormat<ViewState> {
     messageType: TEXT,
     messagePartition: TEXT,
     heartbeats: { read: (text) => text === "true" || null, write: String },
-    hidden: { read: (text) => text.split(",").filter(Boolean), write: String },
+    hidden: NAMES,
+    toggled: NAMES,
     show: rerun,
     compare: rerun,
   };

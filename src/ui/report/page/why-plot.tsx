@@ -3,6 +3,7 @@ import { scaleLinear } from "d3-scale";
 import type { JSX } from "preact";
 import type { Curve, Jump, Point } from "../../../campaign/twins/inevitability.ts";
 import { EventList, type JumpProps } from "./event-list.tsx";
+import { Fold } from "./fold.tsx";
 import { plural, seconds } from "./format.ts";
 import { useWidth } from "./use-width.ts";
 
@@ -56,7 +57,7 @@ export function WhyPlot({
       {curve.jumps.map((jump) => (
         <JumpEvents key={jump.after.at} jump={jump} {...jumpProps} />
       ))}
-      <details class="further">
+      <Fold state={jumpProps.view.state} name={`counts-${curve.faults}`} class="further">
         <summary>
           {curve.jumps.length === 0 && "No jump was found. "}Counts at{" "}
           {plural(curve.points.length, "time")}
@@ -65,7 +66,7 @@ export function WhyPlot({
           events={curve.points.map((point) => ({ at: point.at, description: formatPoint(point) }))}
           {...jumpProps}
         />
-      </details>
+      </Fold>
     </figure>
   );
 }

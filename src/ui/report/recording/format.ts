@@ -17,6 +17,7 @@ import type { Fault } from "../../../faults/plan.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import type { ResolvedScenario } from "../../../scenario/scenario.ts";
+import type { ScenarioFile } from "../../../scenario/scenario-file.ts";
 import type { Requirements } from "../../../trial/failure/findings.ts";
 import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
 import type { Question } from "../../../trial/gate/question.ts";
@@ -34,11 +35,10 @@ export interface Recording {
   /** What the scenario's settings leave untested or qualify. */
   readonly notes: NonNullable<ResolvedScenario["notes"]>;
   readonly overrides: readonly Override[];
-  /**
-   * The scenario file as written, before random choices and overrides. Null if only the resolved
-   * scenario is known.
-   */
+  /** Null for a failure file, which has only the resolved scenario and the recorded plan. */
   readonly source: ScenarioSource | null;
+  /** The indexes of the scenario's faults that no seed has generated. */
+  readonly writtenFaults: readonly number[];
   /** True if the source is a shipped scenario, which settings files override. */
   readonly isShipped?: boolean | undefined;
   readonly commands: readonly (readonly [label: string, command: string, use?: string])[];
@@ -77,9 +77,11 @@ export interface RecordedQuestion extends Question {
   };
 }
 
-/** The parsed contents of a scenario file. */
-export interface ScenarioSource {
-  readonly [field: string]: unknown;
+/** What `trial run` resolves with a seed. */
+export interface ScenarioSource extends Pick<ScenarioFile, "file" | "value"> {
+  readonly overrides: readonly Override[];
+  /** The notes from reading the settings files. */
+  readonly notes: Recording["notes"];
 }
 
 /** The result without its history. */
