@@ -22,7 +22,15 @@ import { type Changes, replaysPlan } from "./changes.ts";
 export interface Rerun {
   readonly original: Pick<
     Recording,
-    "trial" | "summary" | "question" | "notes" | "overrides" | "source" | "isShipped" | "tool"
+    | "trial"
+    | "faults"
+    | "summary"
+    | "question"
+    | "notes"
+    | "overrides"
+    | "source"
+    | "isShipped"
+    | "tool"
   >;
   readonly changes: Changes;
 }
@@ -123,13 +131,16 @@ export function recordRerun(
 function doubtsAbout(
   { original, changes }: Rerun,
   { plan, seed }: TrialOptions,
-  { trial }: Recording,
+  rerun: Recording,
 ): Requirement[] {
   if (plan == null) return [];
   const doubt = (reason: string, remedy: string): Requirement[] => [
     untested({ kind: "check", name: "the recorded plan" }, { reason, remedy }),
   ];
-  if (trial.plan.faults.length < plan.faults.length)
+  if (
+    plan.faults.length - rerun.faults.length >
+    original.trial.plan.faults.length - original.faults.length
+  )
     return doubt("a recorded fault never happened", "Move it into the load, or remove it");
   const isOtherTrial = changes.set.length > 0 || seed !== original.trial.seed;
   if (!isOtherTrial || !hasFailed(original)) return [];

@@ -44,9 +44,9 @@ function failed(response: SimulationResponse): never {
 
 /** Leaves out the bulk of the recording, which the worker does not need. */
 function rerunOf(recording: Recording, changes: Changes): Rerun {
-  const { trial, summary, question, notes, overrides, source, isShipped, tool } = recording;
+  const { trial, faults, summary, question, notes, overrides, source, isShipped, tool } = recording;
   return {
-    original: { trial, summary, question, notes, overrides, source, isShipped, tool },
+    original: { trial, faults, summary, question, notes, overrides, source, isShipped, tool },
     changes,
   };
 }
