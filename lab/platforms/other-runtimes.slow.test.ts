@@ -279,10 +279,12 @@ for (const [runtime, ...words] of [["bun"], ["deno", "run", "--allow-all"]]) {
     expectSameVariants(run(linux, runtime, ...words, "awkward.js"));
   });
 
-  test.runIf(has(runtime))(`${runtime} searches a variant on threads`, () => {
-    const { out, err } = run(linux, runtime, ...words, TRIAL, ...VARIANT_SEARCH.split(" "));
-    expect(out, err).toMatch(/^HOLDS/);
-  });
+  // The gate has threads with a variant in the next test, and the search on threads under Wine.
+  if (sized(false, true))
+    test.runIf(has(runtime))(`${runtime} searches a variant on threads`, () => {
+      const { out, err } = run(linux, runtime, ...words, TRIAL, ...VARIANT_SEARCH.split(" "));
+      expect(out, err).toMatch(/^HOLDS/);
+    });
 
   test.runIf(has(runtime))(`${runtime} loads a variant on workers`, () => {
     const { out, err } = run(
