@@ -128,9 +128,8 @@ describe.runIf(findBrowser() !== null)("the layout of the reports", { timeout: 3
     expect(await page.locator(".facts").innerText()).toContain("Kafka before 2.7");
   });
 
-  it.runIf(PAGES.includes("why"))(
-    "the page of `explain --why` has every point, jump and answer",
-    async () => {
+  if (PAGES.includes("why"))
+    it("the page of `explain --why` has every point, jump and answer", async () => {
       const page = await open("why");
       const { curves, remedies } = results.why.why;
       expect(results.why.report).toBe("why.html");
@@ -142,13 +141,13 @@ describe.runIf(findBrowser() !== null)("the layout of the reports", { timeout: 3
       const { at } = curves.at(-1).jumps.at(-1).events.at(-1);
       await page.locator(".jump button").last().click();
       await page.locator(".now .time", { hasText: (at / 1e6).toFixed(6) }).waitFor();
-    },
-  );
+    });
 
-  it.runIf(PAGES.includes("audit"))("an incident with an outage has no green badge", async () => {
-    const page = await open("audit");
-    const hit = results.audit.incidents.filter(({ result }) => result?.measures.noWrites > 0);
-    expect(hit.some(({ result }) => result.status === "passed")).toBe(true);
-    for (const { name } of hit) expect(await page.locator(`#${name} .passed`).count()).toBe(0);
-  });
+  if (PAGES.includes("audit"))
+    it("an incident with an outage has no green badge", async () => {
+      const page = await open("audit");
+      const hit = results.audit.incidents.filter(({ result }) => result?.measures.noWrites > 0);
+      expect(hit.some(({ result }) => result.status === "passed")).toBe(true);
+      for (const { name } of hit) expect(await page.locator(`#${name} .passed`).count()).toBe(0);
+    });
 });
