@@ -187,7 +187,7 @@ test("a second event keeps its cause and its fault next to any number of longer 
       ],
       faults: [
         { stop: "b1", at: "1s", for: "6s" },
-        { latency: "b2", by: "1ms", at: "8s", for: "1s" },
+        ...times(4, (i) => ({ latency: "b2", by: "1ms", at: `${8000 + i}ms`, for: "1s" })),
         { [second]: "b3", at: "9s", for: "4s" },
       ],
     });

@@ -3,6 +3,7 @@
 import type { ClientBackedOff, LibraryFailed, ResponseOverdue } from "./clients/observations.ts";
 import type { ClientStep } from "./clients/steps.ts";
 import type {
+  ClusterIdMismatch,
   PartRejected,
   RegistrationRejected,
   RequestRejected,
@@ -32,6 +33,7 @@ export type KnownStep =
   | PartRejected
   | QuorumStep
   | RegistrationRejected
+  | ClusterIdMismatch
   | RequestRejected
   | ClientBackedOff
   | ResponseOverdue

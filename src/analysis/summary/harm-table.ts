@@ -1,6 +1,7 @@
 /** The table that says which topics and readers were hurt, and how much. */
 
 import { isInternal } from "../../model/protocol/internal-topics.ts";
+import { MILLISECOND } from "../../sim/index.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { topicOfKey } from "../../trial/outcome/records/topic-incarnations.ts";
 import { briefly } from "../../trial/phrases.ts";
@@ -40,6 +41,8 @@ const FIGURES = Object.keys(COLUMNS) as Figure[];
 type Entry = {
   readonly name: string;
   readonly isShared?: boolean;
+  /** True if its latency differs from that of the fastest topic. */
+  readonly isSlow?: boolean;
   readonly volumes?: { readonly [Name in Figure]?: Volume | undefined };
 } & {
   readonly [Name in Figure]?: number;
@@ -52,10 +55,13 @@ const SHARED_ROWS = 3;
 /** The room on a screen of 80 columns. */
 const WIDTH = 78;
 
-/** Returns no row if there is only one topic and one reader, or if none was hurt. */
+/** Latencies differ if one is this many times the other, and longer by more than a retry's backoff explains. */
+const SLOWER = { times: 2, by: 200 * MILLISECOND };
+
+/** Returns no row if there is only one topic and one reader, or if none was hurt or slower than another. */
 export function harmTableRows(outcome: Outcome, verbose: boolean): SummaryRow[] {
   const shown = (entries: readonly Entry[], limit: number, noun: string): readonly Entry[] => {
-    if (entries.length < 2 || !entries.some(isHurt)) return [];
+    if (entries.length < 2 || !entries.some(hasNews)) return [];
     return verbose || entries.length <= limit ? entries : shared(entries, noun);
   };
   const topics = shown(topicEntries(outcome), LISTED.topics, "topic");
@@ -81,6 +87,9 @@ export function hasLatencies(rows: readonly SummaryRow[]): boolean {
 
 function topicEntries({ topics = [], partitions, isReadBackSkipped }: Outcome): Entry[] {
   const damaged = groupBy(partitions, ({ partition }) => topicOfKey(partition));
+  const fastest = Math.min(...topics.map(({ p99 }) => p99 ?? Infinity));
+  const isSlow = (p99: number): boolean =>
+    p99 > SLOWER.times * fastest && p99 - fastest >= SLOWER.by;
   return topics.map(({ topic, p99, volumes = {}, ...figures }) => {
     const sum = (figure: "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped"): number =>
       (damaged.get(topic) ?? []).reduce((total: number, part) => total + part[figure], 0);
@@ -99,7 +108,7 @@ function topicEntries({ topics = [], partitions, isReadBackSkipped }: Outcome): 
       duplicated: sum("duplicated"),
       outOfOrder: sum("outOfOrder"),
       skipped: sum("skipped"),
-      ...(p99 !== undefined && { p99: p99 ?? Infinity }),
+      ...(p99 !== undefined && { p99: p99 ?? Infinity, isSlow: isSlow(p99 ?? Infinity) }),
     };
   });
 }
@@ -121,16 +130,24 @@ function isHurt(entry: Entry): boolean {
   return harmsOf(entry).length > 0;
 }
 
-/** Orders entries by their worst harm, and then by its size. */
+function hasNews(entry: Entry): boolean {
+  return isHurt(entry) || entry.isSlow === true;
+}
+
+/** Orders entries by their worst harm, then by its size, and then by their latency. */
 function worstFirst(a: Entry, b: Entry): number {
-  const harms = FIGURES.filter((figure) => COLUMNS[figure].isHarm);
-  return harms.map((figure) => (b[figure] ?? 0) - (a[figure] ?? 0)).find(Boolean) ?? 0;
+  const figures = FIGURES.filter((figure) => COLUMNS[figure].isHarm || figure === "p99");
+  return figures.map((figure) => (b[figure] ?? 0) - (a[figure] ?? 0)).find(Boolean) ?? 0;
+}
+
+/** Entries that are only slow are alike if their latencies have as many digits. */
+function kindOf(entry: Entry): string | number {
+  return harmsOf(entry).join() || String(entry.p99).length;
 }
 
 /** A shared row is named after its worst entry. */
 function shared(entries: readonly Entry[], noun: string): Entry[] {
-  const hurt = entries.filter(isHurt).sort(worstFirst);
-  const alike = [...groupBy(hurt, (entry) => harmsOf(entry).join()).values()];
+  const alike = [...groupBy(entries.filter(hasNews).sort(worstFirst), kindOf).values()];
   const groups = [...alike.slice(0, SHARED_ROWS - 1), alike.slice(SHARED_ROWS - 1).flat()];
   const named = groups
     .filter(({ length }) => length > 0)
@@ -138,7 +155,7 @@ function shared(entries: readonly Entry[], noun: string): Entry[] {
       const others = same.length === 1 ? "" : ` and ${grouped(same.length - 1)} more`;
       return summed(`${same[0]?.name}${others}`, same);
     });
-  const spared = entries.filter((entry) => !isHurt(entry));
+  const spared = entries.filter((entry) => !hasNews(entry));
   if (spared.length === 0) return named;
   return [...named, summed(plural(spared.length, `other ${noun}`), spared)];
 }

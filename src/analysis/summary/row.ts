@@ -25,7 +25,6 @@ export interface SummaryRow {
     | "requirement"
     | "property"
     | "link"
-    | "statuses"
     | "table";
   /** For a story, the events from which it selects. */
   readonly narrative?: readonly NarratedEvent[];

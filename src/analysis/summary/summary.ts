@@ -117,8 +117,8 @@ export function summarize(
     {
       label: "Health",
       lines: [formatHealth(outcome, verbose)],
-      brief: [formatBriefHealth(outcome)].filter((line) => line !== ""),
-      ...context,
+      brief: [formatBriefHealth(outcome, hasOnlyDelays(printing))].filter((line) => line !== ""),
+      isContext: true,
     },
     { label: "Steps", lines: stepLines(result.steps) },
     { label: "Runbook", lines: runbookLines(result.runbook) },
@@ -215,7 +215,6 @@ function guaranteeRows(result: SummaryInput, unevaluated?: readonly string[]): S
   ];
 }
 
-/** The story marks each of these faults, but it may have no room for them. */
 /** Leaves out the notes that an untested requirement tells. */
 function remarksOf({ notes = [], requirements = [] }: SummaryInput): string[] {
   return notes.filter(
@@ -230,6 +229,7 @@ function memberOutageLines({ outcome }: SummaryInput, verbose: boolean): string[
   return (verbose ? memberOutages : longer.slice(0, 1)).map(formatMemberOutage);
 }
 
+/** The story marks each of these faults, but it may have no room for them. */
 function idleFaultLines({ status, faultEffects }: SummaryInput): string[] {
   const idle = faultEffects.filter(({ isIdle, target }) => isIdle && target !== "");
   if (status !== "passed" || idle.length === 0) return [];

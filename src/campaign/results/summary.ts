@@ -168,6 +168,8 @@ export class CampaignSummary {
   end: CampaignEnd | null = null;
   /** The answer to the user's question. `status` is only about the checks. */
   decision: Decision | null = null;
+  /** The number of trials by the decision on each. It is set together with `decision`. */
+  decisions: ReadonlyMap<Decision["status"], number> | null = null;
   /** Null if the canary did not run or did not finish. */
   canary: Canary | null = null;
   /** The results of shrinking, by failure file. */

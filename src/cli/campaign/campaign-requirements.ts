@@ -77,6 +77,7 @@ export class CampaignRequirements {
     [];
   /** By requirement, the trials that failed it, and what was observed in each. */
   readonly #missed = new Map<string, Map<Case, FailedRequirement>>();
+  readonly #decisions = new Map<Decision["status"], number>();
   #unmet = 0;
   /** The stored failures that ran in addition to the seeds. */
   #stored = 0;
@@ -166,6 +167,7 @@ export class CampaignRequirements {
         requirement.state === "untested" && !requirement.isOnceEnough && stored === null,
     );
     const decision = decide({ status, isExpected, requirements: [...failures, ...ofEach] });
+    this.#decisions.set(decision.status, (this.#decisions.get(decision.status) ?? 0) + 1);
     const own: Case = {
       name: stored ?? `${scenario} seed ${seed}`,
       file: required.source.file,
@@ -218,6 +220,7 @@ export class CampaignRequirements {
     // No scenario can expect a campaign that cannot be trusted.
     if (summary.isUntrusted || summary.trials === 0)
       unexpected.push({ ...noStatuses(), inconclusive: 1 });
+    summary.decisions = this.#decisions;
     summary.decision = decideOn(summary.status, unexpected, [
       ...this.#summed(),
       ...whole,

@@ -112,7 +112,7 @@ export async function sweepCommandLine(
   const remarks = remarkRows(summary, verbose);
   const coverage = summary.coverage.coverage();
   const setup = [
-    ...settingLines(plan.notes, verbose),
+    ...(verbose ? settingLines(plan.notes) : []),
     field("Campaign", title),
     ...(verbose ? [field("Checked", formatCoverage(coverage))] : []),
   ];

@@ -171,7 +171,7 @@ export function commonRows(answer: CommonAnswer, isVerbose: boolean): SummaryRow
     { label: "Untested", lines: doubts.slice(verdict === "unknown" ? 1 : 0) },
     { label: "To test it", lines: [...new Set(untested.map(({ remedy }) => remedy))] },
     warningRow(warnings),
-    { label: "Note", lines: isVerbose || verdict !== "held" ? notes : [] },
+    { label: "Note", lines: isVerbose || verdict === "unknown" ? notes : [] },
   ];
 }
 

@@ -1,4 +1,5 @@
 /** The measures of a cluster's health, each with its condition for `--fail-on` and its words. */
+import { OUTAGE_FROM } from "../../observe/spans.ts";
 import type { Health, PartitionHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import { groupBy } from "../../util/group-by.ts";
@@ -100,7 +101,7 @@ export function formatHealth(measured: Measured, verbose = false): string {
       ]
     : [
         ...summedMeasures(health),
-        internal && worstOfInternal(internal),
+        internal && formatInternal(internal, statesOf(internal)[0]),
         summedAbsences(absentVoters),
       ];
   const resync = measured.resync && formatResync(measured.resync);
@@ -110,18 +111,36 @@ export function formatHealth(measured: Measured, verbose = false): string {
   return isMixed ? `${text} (counting internal topics)` : text;
 }
 
-/** Says for how long the user's partitions lacked a replica, which no outage shows. It may be empty. */
-export function formatRedundancy(measured: Measured): string {
-  const user = measured.topicHealth?.user;
-  return user?.underReplicated
-    ? HEALTH["under-replicated"].describe(withoutControlPlane(user))
-    : "";
-}
-
-/** What a screen that is short of space keeps of `formatHealth`. It may be empty. */
-export function formatBriefHealth(measured: Measured): string {
-  const resync = measured.resync && formatResync(measured.resync);
-  return [formatRedundancy(measured), resync].filter(Boolean).join("; ");
+/**
+ * What a screen that is short of space keeps of `formatHealth`: a lost quorum, and the worst state of the
+ * partitions. `withRecovery` adds how long they lacked a replica, which no outage shows. It may be empty.
+ */
+export function formatBriefHealth(measured: Measured, withRecovery: boolean): string {
+  const total = healthOf(measured);
+  if (total === undefined) return "";
+  const { topicHealth, resync } = measured;
+  const user = { ...total, ...topicHealth?.user };
+  const internal = topicHealth && withoutControlPlane(topicHealth.internal);
+  // Every failover leaves a partition without a leader for a moment.
+  const worstOf = (health: Health): StateMeasure | undefined =>
+    statesOf(health).find(({ field }) => health[field] >= OUTAGE_FROM);
+  const worst = worstOf(user);
+  const redundancy = withRecovery && user.underReplicated > 0 && UNDER_REPLICATED;
+  const ofInternal = internal && worstOf(internal);
+  const isInternalWorse =
+    ofInternal !== undefined &&
+    STATES.indexOf(ofInternal) < STATES.indexOf(worst ?? UNDER_REPLICATED);
+  return [
+    user.noQuorum >= OUTAGE_FROM && HEALTH["no-quorum"].describe(user),
+    formatStates(
+      user,
+      STATES.filter((state) => state === worst || state === redundancy),
+    ),
+    internal && isInternalWorse && formatInternal(internal, ofInternal),
+    withRecovery && resync && formatResync(resync),
+  ]
+    .filter(Boolean)
+    .join("; ");
 }
 
 function everyMeasure(health: Health): string[] {
@@ -130,35 +149,39 @@ function everyMeasure(health: Health): string[] {
   );
 }
 
+const UNDER_REPLICATED = HEALTH["under-replicated"];
+/** Worst first. */
+const STATES = [HEALTH.offline, HEALTH["under-min-isr"], UNDER_REPLICATED];
+
 /** The states that partitions were in, worst first. */
 function statesOf(health: Health): StateMeasure[] {
-  return [HEALTH.offline, HEALTH["under-min-isr"], HEALTH["under-replicated"]].filter(
-    ({ field }) => health[field] > 0,
-  );
+  return STATES.filter(({ field }) => health[field] > 0);
 }
 
-function summedMeasures(health: Health): string[] {
-  const affected = statesOf(health);
-  const firstOfMany = affected.findIndex(({ field }) => health.mostPartitions[field] > 1);
-  const states = affected.map(({ field, label, describe }, i) =>
+function formatStates(health: Health, states: readonly StateMeasure[]): string {
+  const firstOfMany = states.findIndex(({ field }) => health.mostPartitions[field] > 1);
+  const phrases = states.map(({ field, label, describe }, i) =>
     i === 0
       ? describe(health)
       : `${i === firstOfMany ? "up to " : ""}${grouped(health.mostPartitions[field])} ${label} for ${briefly(health[field])}`,
   );
+  return phrases.join(", ");
+}
+
+function summedMeasures(health: Health): string[] {
   return [
     ...[HEALTH["no-quorum"], HEALTH["no-controller"]]
       .filter(({ field }) => health[field] > 0)
       .map(({ field, label }) => `${label} for ${briefly(health[field])}`),
-    states.join(", "),
+    formatStates(health, statesOf(health)),
     health.isrShrinks > 0 ? plural(health.isrShrinks, "ISR shrink") : "",
   ];
 }
 
-function worstOfInternal(health: Health): string {
-  const [worst] = statesOf(health);
-  return worst === undefined
+function formatInternal(health: Health, state: StateMeasure | undefined): string {
+  return state === undefined
     ? ""
-    : `${plural(health.mostPartitions[worst.field], "internal partition")} ${worst.label} for ${briefly(health[worst.field])}`;
+    : `${plural(health.mostPartitions[state.field], "internal partition")} ${state.label} for ${briefly(health[state.field])}`;
 }
 
 function everyAbsence(voters: readonly AbsentVoter[]): string[] {

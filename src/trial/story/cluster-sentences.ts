@@ -8,6 +8,7 @@ import { brokerName } from "../../observe/state/roles.ts";
 import { formatTime, type Micros, type ObservationOf } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
+import { diskBehindStop } from "../outcome/outages/failed-disk.ts";
 import type { LogEntry } from "./event-log.ts";
 import { fewNames, PRIORITY, type Sentence, TOGETHER } from "./sentence.ts";
 import type { StorySources } from "./subject.ts";
@@ -21,6 +22,10 @@ interface Draft extends Omit<Sentence, "description"> {
   readonly wording: Wording;
   /** The time of the event on each node. */
   readonly nodes: Map<string, Micros>;
+}
+
+interface Occurrence extends Omit<LogEntry, "event"> {
+  readonly marks?: Pick<Sentence, "displaced" | "symptom">;
 }
 
 const STOPS = {
@@ -61,7 +66,10 @@ class ClusterReader {
   /** The nodes whose current process has a connection to ZooKeeper. */
   readonly #connected = new Set<string>();
   readonly #expiredBrokers = new Set<string>();
+  /** Why the current process of a node is about to exit, if it has said so. */
+  readonly #fatalErrors = new Map<string, string>();
   #zooKeeperLeader = "";
+  #controller = "";
   #controllerEpoch = -1;
   #hasMajority = true;
 
@@ -83,7 +91,7 @@ class ClusterReader {
   }
 
   #tell(
-    { at, node }: Omit<LogEntry, "event">,
+    { at, node, marks }: Occurrence,
     kind: Sentence["kind"],
     priority: number,
     ...wording: Wording
@@ -93,7 +101,7 @@ class ClusterReader {
     );
     const isTogether = same?.priority === priority && same.at >= at - TOGETHER;
     if (isTogether && wording.length > 1 && !same.nodes.has(node)) same.nodes.set(node, at);
-    else this.drafts.push({ at, kind, priority, wording, nodes: new Map([[node, at]]) });
+    else this.drafts.push({ at, kind, priority, wording, nodes: new Map([[node, at]]), ...marks });
   }
 
   #readNode(entry: LogEntry): void {
@@ -103,6 +111,7 @@ class ClusterReader {
         this.#startedAt.set(node, at);
         this.#leaders.delete(node);
         this.#connected.delete(node);
+        this.#fatalErrors.delete(node);
         if (event.incarnation > 1) this.#returned(entry, "# restarts", "# restart");
         break;
       case "NodeResumed":
@@ -116,8 +125,20 @@ class ClusterReader {
         if (event.kind === "NodePoweredOff" && event.losses.length > 0 && !this.#isWiped(entry))
           this.#tell(entry, "log", useful, "# loses unsynced data", "# lose unsynced data");
         break;
-      case "LogDirectoryFailed":
-        this.#tell(entry, "node", major, "a log directory of # goes offline");
+      case "QuorumNodeHalted":
+        this.#fatalErrors.set(node, event.reason);
+        break;
+      case "ZkLoadFailed":
+        this.#fatalErrors.set(node, event.reason);
+        break;
+      case "ClusterIdMismatch":
+        this.#fatalErrors.set(node, "the cluster ID in meta.properties is not ZooKeeper's");
+        break;
+      case "LogDirectoryFailed": {
+        // Without another directory, the broker exits.
+        const marks = event.remaining > 0 ? { symptom: "offline directory" } : {};
+        this.#tell({ node, at, marks }, "node", major, "a log directory of # goes offline");
+      }
     }
   }
 
@@ -138,8 +159,13 @@ class ClusterReader {
     const isPlanned =
       (last !== undefined && stopsGracefully(effectsOf(last))) ||
       world.nodeNamed(node)?.group === "client";
-    const priority = isPlanned && entry.event.kind === "NodeExited" ? minor : major;
-    if (last?.at !== at) this.#tell(entry, "node", priority, ...wording);
+    const isExit = entry.event.kind === "NodeExited";
+    const reason = isExit ? this.#reasonForExit(entry) : undefined;
+    if (reason !== undefined) {
+      const occurrence = { node, at, marks: { symptom: `exit: ${reason}` } };
+      this.#tell(occurrence, "node", major, `# exits: ${reason}`, `# exit: ${reason}`);
+    } else if (last?.at !== at)
+      this.#tell(entry, "node", isPlanned && isExit ? minor : major, ...wording);
     const { voters, running } = this.#votersAt(at);
     if (!this.#hasMajority || !voters.includes(node) || running > voters.length / 2) return;
     this.#hasMajority = false;
@@ -148,7 +174,14 @@ class ClusterReader {
     // A short pause ends before any peer notices it.
     const state =
       entry.event.kind === "NodePaused" ? "cannot commit during the pause" : "has no quorum";
-    this.#tell(entry, "quorum", input, `${quorum} ${state}: ${count} running`);
+    const occurrence = { node, at, marks: { displaced: [node] } };
+    this.#tell(occurrence, "quorum", input, `${quorum} ${state}: ${count} running`);
+  }
+
+  #reasonForExit({ node, at }: LogEntry): string | undefined {
+    const stop = this.#sources.watch.stopsOf(node).findLast((own) => own.at === at);
+    const failed = stop && diskBehindStop(this.#sources, node, stop);
+    return failed ? `the ${failed.disk} is ${failed.state}` : this.#fatalErrors.get(node);
   }
 
   #returned(entry: LogEntry, ...wording: Wording): void {
@@ -170,8 +203,14 @@ class ClusterReader {
     const { event, node } = entry;
     if (event.kind === "ZkLeaderServing") {
       this.#leaders.add(node);
+      const occurrence = { ...entry, marks: { displaced: [this.#zooKeeperLeader] } };
       this.#zooKeeperLeader = node;
-      this.#tell(entry, "quorum", major, `ZooKeeper elects # as its leader, epoch ${event.epoch}`);
+      this.#tell(
+        occurrence,
+        "quorum",
+        major,
+        `ZooKeeper elects # as its leader, epoch ${event.epoch}`,
+      );
     } else if (event.kind === "ZkStateChanged") this.#serverChanged(entry, event);
     else if (event.kind === "QuorumRoleChanged") {
       if (event.role === "leader") {
@@ -329,9 +368,11 @@ class ClusterReader {
   #readController(entry: LogEntry): void {
     const { event } = entry;
     if (event.kind === "ControllerElected") {
+      const occurrence = { ...entry, marks: { displaced: [this.#controller] } };
       this.#controllerEpoch = event.controllerEpoch;
+      this.#controller = entry.node;
       this.#tell(
-        entry,
+        occurrence,
         "controller",
         major,
         `# becomes the controller, epoch ${event.controllerEpoch}`,

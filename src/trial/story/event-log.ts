@@ -2,6 +2,7 @@
  * Keeps the observations that a story may tell. They are rare, and no sentence is written until a story
  * is read, so a campaign pays little for them.
  */
+import type { ClusterIdMismatch } from "../../model/kafka/broker/rejection-steps.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import { brokerName, type Roles } from "../../observe/state/roles.ts";
 import type { Micros, Observation, ObservationKind, World } from "../../sim/index.ts";
@@ -27,6 +28,7 @@ const ALWAYS_KEPT: readonly ObservationKind[] = [
   "NodeResumed",
   "NodeStarted",
   "PollIntervalExceeded",
+  "QuorumNodeHalted",
   "QuorumRoleChanged",
   "ReassignmentCompleted",
   "TopicDeleted",
@@ -53,6 +55,7 @@ const OF_RECORDS: readonly ObservationKind[] = [
 
 export type LoggedEvent =
   | KnownObservation
+  | ClusterIdMismatch
   /** ZooKeeper has committed the end of a session, which deletes these znodes. */
   | { readonly kind: "SessionClosed"; readonly session: number; readonly paths: readonly string[] }
   /** The committed metadata has gained or lost a live broker. */
@@ -109,6 +112,7 @@ export class EventLog {
     this.#world = world;
     this.rejections = new Rejections(world);
     for (const kind of ALWAYS_KEPT) observers.on(kind, this.#add);
+    observers.onStep("ClusterIdMismatch", this.#add);
     view.ensemble.onCommitted((txn, _zxid, at) => {
       if (txn.type !== "closeSession") return;
       this.#add({ kind: "SessionClosed", session: txn.session, paths: txn.paths }, -1, at);

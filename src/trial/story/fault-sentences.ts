@@ -8,12 +8,12 @@ import { brokerName } from "../../observe/state/roles.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
-import { HELD_UP_FROM } from "../outcome/actions/action-results.ts";
 import { blame, isSlight } from "../outcome/outages/blame.ts";
 import type { TrialResult } from "../result.ts";
 import { describeFault, formatFaultDuration } from "./format-fault.ts";
 import { distinct, fewNames, PRIORITY, type Sentence } from "./sentence.ts";
 import type { StorySources, Subject } from "./subject.ts";
+import { writtenFaults } from "./written-faults.ts";
 
 const GROUP_NAMES = {
   broker: "brokers",
@@ -21,13 +21,25 @@ const GROUP_NAMES = {
   controller: "controllers",
 };
 
-/** With more faults than this, a short story has only those that are blamed. */
-const FEW_FAULTS = 3;
+/** A short story has every fault of a scenario with at most this many. */
+const FEW_WRITTEN = 5;
 
-/** A trigger can fire very often. Further firings are told as far as there is room. */
-const REPETITIONS = 6;
+/** A written fault that strikes more often than this gets one sentence for all of its strikes. */
+const FEW_STRIKES = 2;
 
-/** The same fault on several nodes gets one sentence. */
+type Strike = [AppliedFault, ...AppliedFault[]];
+
+/** The same fault on several nodes at once is one strike. */
+function strikesOf(faults: readonly AppliedFault[]): Strike[] {
+  const keyOf = ({ at, end, fault }: AppliedFault): string =>
+    `${at} ${end} ${describeFault({ ...fault, target: "" })}`;
+  return [...groupBy(faults, keyOf).values()];
+}
+
+function targetsOf(faults: readonly AppliedFault[]): string[] {
+  return [...new Set(faults.flatMap(({ targets }) => targets))];
+}
+
 export function faultSentences(
   sources: StorySources,
   subject: Subject,
@@ -36,22 +48,16 @@ export function faultSentences(
   const { faultEffects: effects = [] } = result;
   const idle = new Set(effects.filter(({ isIdle }) => isIdle).map(({ index }) => index));
   const fired = sources.faults.filter(({ targets }) => targets.length > 0);
-  const written = writtenFaults(fired, result, sources);
-  const keyOf = ({ at, end, fault }: AppliedFault): string =>
-    `${at} ${end} ${describeFault({ ...fault, target: "" })}`;
-  const groups = groupBy(fired, keyOf);
-  // Only losses and outages blame faults, so any of a few faults may be behind something else.
-  const { actions, outcome } = result;
-  const hasUnblamed =
-    subject.blamed.length === 0 ||
-    actions.some(({ duration }) => duration >= HELD_UP_FROM) ||
-    outcome.duplicated + outcome.outOfOrder + outcome.skipped + outcome.reprocessed > 0;
-  const sentences = [...groups.values()].flatMap((group): Sentence[] => {
-    const [first] = group;
+  const written = writtenFaults(fired, result, sources).map(strikesOf);
+  const sentences = strikesOf(fired).flatMap((strike): Sentence[] => {
+    const [first] = strike;
     const { at, end, fault } = first;
-    const faults = group.map((applied) => blame(applied, sources.faults));
-    const isBlamed = faults.some(({ index }) => subject.blamed.includes(index));
-    const targets = [...new Set(group.flatMap((applied) => applied.targets))];
+    const faults = strike.map((applied) => blame(applied, sources.faults));
+    const isAmong = (indexes: readonly number[] = []): boolean =>
+      faults.some(({ index }) => indexes.includes(index));
+    const isBlamed = isAmong(subject.blamed);
+    const isBehindHarm = isBlamed || isAmong(subject.alsoBlamed);
+    const targets = targetsOf(strike);
     const withRoles = (most: number): string =>
       formatNodes(targets, [], sources, (node) =>
         rolesOf(node, at, sources, subject).slice(0, most),
@@ -66,56 +72,52 @@ export function faultSentences(
     const wiped = isWiped ? `; ${targets.length > 1 ? "they lose" : "it loses"} everything` : "";
     const describe = (nodes: string): string =>
       `${describeStart({ ...fault, target: nodes }, targets, sources)}${healed}${wiped}${isIdle ? ", with no effect" : ""}`;
-    const few = target.startsWith("all ") ? null : fewNames(targets);
-    const isWritten = group.some((applied) => written.includes(applied));
-    // A node that is down can prolong a harm, or pave the way for it, without being blamed.
-    const mayPrepare =
-      at <= subject.to && (outcome.lost > 0 || effectsOf(fault).node !== undefined);
-    const mayMatter =
-      isWritten && groups.size <= FEW_FAULTS && !isSlight(first) && (hasUnblamed || mayPrepare);
+    const few = target.startsWith("all ") ? null : fewTargets(targets, sources);
+    const includesThis = (own: Strike): boolean => own.some((one) => strike.includes(one));
+    const series = written.find((strikes) => strikes.some(includesThis)) ?? [];
+    const isSummed = series.length > FEW_STRIKES;
+    const isShownAsWritten =
+      written.length <= FEW_WRITTEN && (isSummed ? series.slice(0, 1) : series).some(includesThis);
+    const later = isShownAsWritten && isSummed ? formatLater(series.slice(1), sources) : "";
+    const isOnlyFault = fired.length === 1;
+    const peers = "peers" in fault ? (fault.peers?.split(/, */) ?? []) : [];
     const start: Sentence = {
       at,
       kind: "fault",
       description: describe(target),
-      brief: describe(few ?? withRoles(targets.length > 1 ? 1 : 2)),
-      priority: isBlamed || fired.length === 1 ? PRIORITY.essential : priority,
+      brief: `${describe(few ?? withRoles(targets.length > 1 ? 1 : 2))}${later}`,
+      priority: isBlamed || isOnlyFault ? PRIORITY.essential : priority,
       faults: isBlamed ? faults : [],
-      ...(isWritten && { isWritten: true }),
-      ...((mayMatter || faults.some(({ index }) => subject.alsoBlamed?.includes(index))) && {
-        isRelevant: true,
-      }),
+      struck: {
+        nodes: isIdle || isSlight(first) ? [] : [...targets, ...peers],
+        until: end ?? Infinity,
+        isBlamed: isBehindHarm,
+        isFollowed: isBehindHarm || isOnlyFault || (isShownAsWritten && !isSummed),
+      },
+      ...(series.length > 0 && { isWritten: true }),
+      ...((isShownAsWritten || isAmong(subject.alsoBlamed)) && { isRelevant: true }),
     };
     return isIdle ? [start] : [start, ...endOf(first, formatNodes(targets, [], sources), sources)];
   });
   return distinct(sentences);
 }
 
-/**
- * Leaves out the faults of a nemesis. A replay has only the recorded plan, in which the time tells them
- * apart.
- */
-function writtenFaults(
-  fired: readonly AppliedFault[],
-  { scenario, phases }: TrialResult,
-  { injector }: StorySources,
-): AppliedFault[] {
-  const loadStart = phases[0]?.to ?? 0;
-  const isOwn = (applied: AppliedFault, own: Fault): boolean =>
-    injector.progressOf(own)?.applied.includes(applied) ??
-    (own.kind === applied.kind && loadStart + own.at === applied.at);
-  const repeated = scenario.faults.flatMap((own) =>
-    (own.when?.repeat ?? 1) > REPETITIONS
-      ? fired.filter((applied) => isOwn(applied, own)).slice(REPETITIONS)
-      : [],
-  );
-  const isWritten =
-    scenario.faults.length > 0 || (scenario.steps ?? scenario.quorumSteps) !== undefined;
-  const hasOthers = scenario.nemesis !== undefined || !isWritten;
-  return fired.filter(
-    (applied) =>
-      !repeated.includes(applied) &&
-      (!hasOthers || scenario.faults.some((own) => isOwn(applied, own))),
-  );
+/** For example `; 4 more follow on b2, b3, b4, b5, the last at 71.920s`. */
+function formatLater(strikes: readonly Strike[], sources: StorySources): string {
+  const targets = targetsOf(strikes.flat());
+  const names = fewTargets(targets, sources) ?? targets.join(", ");
+  const last = Math.max(...strikes.map(([{ at }]) => at));
+  return `; ${strikes.length} more follow on ${names}, the last at ${formatTime(last)}`;
+}
+
+/** Shortens a long list of nodes, in which clients are named apart from the servers. Null for a short list. */
+function fewTargets(targets: readonly string[], { world }: StorySources): string | null {
+  if (fewNames(targets) === null) return null;
+  const clients = targets.filter((node) => world.nodeNamed(node)?.group === "client");
+  const servers = targets.filter((node) => !clients.includes(node));
+  const format = (nodes: readonly string[]): string => fewNames(nodes) ?? nodes.join(", ");
+  if (clients.length === 0 || servers.length === 0) return format(targets);
+  return `${format(servers)}, and the client${clients.length > 1 ? "s" : ""} ${format(clients)}`;
 }
 
 function describeStart(fault: Fault, targets: readonly string[], sources: StorySources): string {

@@ -4,6 +4,7 @@
  */
 
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import { distinctBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import type { TrialFinding } from "../failure/trial-finding.ts";
 import { hasLostExisting } from "../outcome/existing-outcome.ts";
@@ -11,8 +12,10 @@ import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { NarratedEvent, Narration, StoryLine, TrialResult } from "../result.ts";
 import { mostImportant } from "./budget.ts";
 import { clusterSentences } from "./cluster-sentences.ts";
+import { consequencesIn } from "./consequences.ts";
 import { customSentences } from "./custom-lines.ts";
 import { faultSentences } from "./fault-sentences.ts";
+import { rebalanceSentences } from "./group-sentences.ts";
 import { operatorSentences } from "./operator-sentences.ts";
 import { leadershipSentences, partitionSentence } from "./partition-sentences.ts";
 import { recordSentence } from "./record-sentences.ts";
@@ -20,6 +23,9 @@ import { distinct, PRIORITY, type Sentence, TOGETHER } from "./sentence.ts";
 import { loadEndOf, type StorySources, type Subject, subjectOf } from "./subject.ts";
 
 const STORY_LINES = 6;
+
+/** The most symptoms that a short story must have. */
+const SYMPTOMS = 5;
 
 /** What an event's priority grows by. Repetitions count so that no kind of event crowds out the others. */
 const PENALTY = { otherTime: 3, otherPartition: 6, repetition: 0.6 };
@@ -58,9 +64,17 @@ export function narrate(
   const isRetold = (sentence: Sentence): boolean =>
     isOfSubject(sentence) &&
     subject.sentences.some(({ at, kind }) => at === sentence.at && kind === sentence.kind);
+  const relevant = new Set([
+    ...consequencesIn(observed, subject.partition, sources.facts.patience.election),
+    ...symptomsIn(observed),
+  ]);
   const context = observed
     .filter((sentence) => !isRetold(sentence))
-    .map((sentence) => ({ ...sentence, priority: priorityIn(subject, sentence, result) }));
+    .map((sentence) => ({
+      ...sentence,
+      priority: priorityIn(subject, sentence, result),
+      ...(relevant.has(sentence) && { isRelevant: true as const }),
+    }));
   const narrative = ranked(inOrder([...distinct(subject.sentences), ...summed(context)]), subject);
   narrators.set(narrative, (finding) => narrate(result, sources, finding));
   const timeline = observed
@@ -72,6 +86,12 @@ export function narrate(
   const hasStory =
     result.violations.length + result.outcome.lost > 0 || hasLostExisting(result.outcome);
   return { narrative, timeline, story: hasStory ? storyOf(narrative) : [] };
+}
+
+/** Returns the first event with each symptom. */
+function symptomsIn(sentences: readonly Sentence[]): Sentence[] {
+  const all = sentences.filter(({ symptom }) => symptom !== undefined);
+  return distinctBy(all, ({ symptom }) => symptom).slice(0, SYMPTOMS);
 }
 
 function observedSentences(
@@ -89,6 +109,7 @@ function observedSentences(
     ...toldPartitions(sources, subject).flatMap((name) => leadershipSentences(name, sources)),
     ...log.entries.flatMap((entry) => [...partitionSentence(entry), ...recordSentence(entry)]),
     ...log.rejections.sentences(),
+    ...rebalanceSentences(log.entries, loadEndOf(result)),
   ];
   // The boot is told only if the trial failed in it. A close-up also introduces the first leaders.
   const hasBooted = result.phases.length > 1 && subject.to >= (result.phases[0]?.to ?? 0);
@@ -144,7 +165,9 @@ function summed(sentences: readonly Sentence[]): Sentence[] {
   for (const burst of bursts) {
     const others = new Set(burst.map(({ partition }) => partition)).size - 1;
     if (others < 2) continue;
-    const main = burst.reduce((a, b) => (b.priority < a.priority ? b : a));
+    const main =
+      burst.find(({ isRelevant }) => isRelevant) ??
+      burst.reduce((a, b) => (b.priority < a.priority ? b : a));
     for (const sentence of burst) briefs.set(sentence, "");
     const rest = `${plural(others, "other partition")} ${main.ofSeveral}`;
     briefs.set(main, `${main.brief ?? main.description}, and ${rest}`);
@@ -197,6 +220,9 @@ function ranked(sentences: readonly Sentence[], { to, leadsUpToEnd }: Subject): 
       priority,
       partition: _partition,
       ofSeveral: _ofSeveral,
+      struck: _struck,
+      displaced: _displaced,
+      symptom: _symptom,
       faults = [],
       ...line
     } = sentence;

@@ -26,8 +26,11 @@ export function leadershipSentences(partition: string, recorded: Recorded): Sent
   return states.flatMap(({ at, leader, leaderEpoch, isr, replicas }, i): Sentence[] => {
     const before = states[i - 1];
     if (before !== undefined && before.leader >= 0) led = before;
+    const displaced = (
+      leader === before?.leader ? before.isr.filter((id) => !isr.includes(id)) : [led?.leader ?? -1]
+    ).map(brokerName);
     const tell = (kind: Sentence["kind"], priority: number, description: string): Sentence[] => [
-      { at, kind, priority, description, partition },
+      { at, kind, priority, description, partition, displaced },
     ];
     if (leader === before?.leader) {
       const isSuperseded = states[i + 1]?.at === at && states[i + 1]?.isr.length !== isr.length;
@@ -182,7 +185,7 @@ export function partitionSentence({ event, node, at }: LogEntry): Sentence[] {
         "client",
         priority,
         `${event.member.clientId} is removed from group ${event.group} (${event.reason})`,
-      );
+      ).map((sentence) => ({ ...sentence, displaced: [event.member.clientId] }));
     }
     case "GroupAssigned": {
       const members =

@@ -2,6 +2,7 @@
 import { brokerName } from "../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import { formatTime, type Micros, SECOND, type World } from "../../sim/index.ts";
+import { distinctBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import { PRIORITY, type Sentence } from "./sentence.ts";
 
@@ -25,6 +26,9 @@ const RETRIED_WITHIN: Micros = 5 * SECOND;
 const REGISTRATION_RETRIED_WITHIN: Micros = 30 * SECOND;
 /** Every start and every failover has shorter series. */
 const LASTING: Micros = SECOND;
+/** An error that lasts this long fills a log. A short story has the most persistent ones. */
+const PERSISTENT: Micros = 2 * SECOND;
+const ERRORS_SHOWN = 2;
 const REGISTRATIONS: readonly string[] = ["registration", "BrokerRegistration"];
 /** These errors are steps of a rebalance that succeeds. */
 const ROUTINE: readonly string[] = ["MEMBER_ID_REQUIRED", "REBALANCE_IN_PROGRESS"];
@@ -34,9 +38,11 @@ const INDEFINITE: readonly string[] = ["REQUEST_TIMED_OUT", "NOT_ENOUGH_REPLICAS
 export class Rejections {
   readonly #all: Series[] = [];
   readonly #latest = new Map<string, Series>();
+  readonly #world: World;
 
   constructor(world: World) {
     const { observers } = world;
+    this.#world = world;
     const nameOf = (node: number): string => world.node(node).name;
     observers.on("ProduceAnswered", ({ errorCode, topic, partition: index }, node, at) => {
       if (errorCode === ErrorCode.NONE) return;
@@ -114,13 +120,30 @@ export class Rejections {
     const byCount = this.#all.toSorted((a, b) => a.count - b.count);
     const longest = new Map(byCount.map((series) => [keyOf(series), series]));
     const isRepeat = (series: Series): boolean => longest.get(keyOf(series)) !== series;
+    const persistent = this.#all
+      .filter((series) => this.#isPersistent(series))
+      .sort((a, b) => b.to - b.from - (a.to - a.from));
+    const symptoms = distinctBy(persistent, ({ error }) => error).slice(0, ERRORS_SHOWN);
     return this.#all.map((series) => ({
       at: series.from,
       kind: "rejection",
       description: describe(series),
       priority: Math.max(priorityOf(series), isRepeat(series) ? PRIORITY.background : 0),
       partition: series.partition,
+      ...(symptoms.includes(series) && { symptom: series.error }),
     }));
+  }
+
+  /** True if a client, or a broker that tried to register, kept getting the error. */
+  #isPersistent(series: Series): boolean {
+    const { request, sender, from, to, count } = series;
+    const isOfClient = sender === undefined || this.#world.nodeNamed(sender)?.group === "client";
+    return (
+      (isOfClient || REGISTRATIONS.includes(request)) &&
+      priorityOf(series) < PRIORITY.minor &&
+      to - from >= PERSISTENT &&
+      count > 2
+    );
   }
 }
 

@@ -28,6 +28,22 @@ export interface Sentence
   readonly partition?: string | undefined;
   /** How a short story says that the same happened to several partitions at once, such as `have no leader`. */
   readonly ofSeveral?: string;
+  /** Set for a fault. */
+  readonly struck?: Struck;
+  /** The nodes that this change took a role from, such as a partition's former leader. */
+  readonly displaced?: readonly string[];
+  /** Set for what an operator would see in the logs. A short story has one event for each such name. */
+  readonly symptom?: string;
+}
+
+interface Struck {
+  /** The fault's targets, and the peers that it names. */
+  readonly nodes: readonly string[];
+  readonly until: Micros;
+  /** True if a harm is blamed on it. */
+  readonly isBlamed: boolean;
+  /** True if a short story tells the changes that it caused. */
+  readonly isFollowed: boolean;
 }
 
 export function formatBrokers(ids: readonly number[]): string {

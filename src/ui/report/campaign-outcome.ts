@@ -31,6 +31,7 @@ import {
 } from "../../trial/failure/harms.ts";
 import { formatHealth } from "../../trial/failure/health.ts";
 import { latencyAmount, NEVER } from "../../trial/failure/latency.ts";
+import type { Decision } from "../../trial/gate/decide.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
 import { existingDamage, formatExisting } from "../../trial/outcome/existing-outcome.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
@@ -217,23 +218,34 @@ function briefFate(figure: RecordFigure): string {
   return figure === "unreadable" || figure === "skipped" ? figure : FATES[figure];
 }
 
-const COUNT_LABELS: { readonly [S in Status]: string } = {
+/** Worst first. */
+const COUNT_LABELS: { readonly [S in Decision["status"]]: string } = {
   violated: "violated",
+  failed: "failed",
   inconclusive: "inconclusive",
   "known-bug": "with a known bug",
   expected: "with expected damage",
   passed: "passed",
 };
 
-function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
-  const { statuses, errors, coverage, demonstrations } = summary;
-  const sum = summary.outcomes.summary();
+/** Counts each trial once, by the decision on it. */
+function formatCounts(summary: CampaignSummary): string {
+  const { statuses, decision, decisions, errors, demonstrations } = summary;
+  const counts: ReadonlyMap<string, number> = decisions ?? new Map(Object.entries(statuses));
   const onPurpose = demonstrations === 0 ? "" : ` (${grouped(demonstrations)} on purpose)`;
-  const counts = STATUSES.filter((status) => statuses[status] > 0).map(
-    (status) =>
-      `${grouped(statuses[status])} ${COUNT_LABELS[status]}${status === "known-bug" ? onPurpose : ""}`,
-  );
+  const phrases = Object.entries(COUNT_LABELS).flatMap(([status, label]) => {
+    const count = counts.get(status);
+    return count ? `${grouped(count)} ${label}${status === "known-bug" ? onPurpose : ""}` : [];
+  });
   const internal = errors === 0 ? "" : ` (${plural(errors, "internal error")})`;
+  // Some requirements are about the campaign as a whole, such as a fault that must strike in one trial.
+  const isOfWhole = decision !== null && decision.exitCode !== 0 && !counts.has(decision.status);
+  return `${phrases.join(", ")}${internal}${isOfWhole ? ", each taken by itself" : ""}`;
+}
+
+function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
+  const { coverage } = summary;
+  const sum = summary.outcomes.summary();
   const damage = [
     `${briefAmount(amountIn(sum, "lost"))} lost`,
     ...damagePhrases(
@@ -248,7 +260,7 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
   const uncounted = summary.trials - sum.trials;
   const scope = uncounted > 0 ? `; not counted for ${plural(uncounted, "trial")}` : "";
   return [
-    { label: "Trials", role: "statuses", lines: [`${counts.join(", ")}${internal}`] },
+    { label: "Trials", lines: [formatCounts(summary)] },
     {
       label: "Records",
       lines: hasRecords

@@ -26,6 +26,11 @@ export interface RegistrationRejected {
   readonly kind: "RegistrationRejected";
 }
 
+/** A broker is about to exit, because its `meta.properties` has the ID of another cluster than ZooKeeper's. */
+export interface ClusterIdMismatch {
+  readonly kind: "ClusterIdMismatch";
+}
+
 /** These responses have an error code for each partition, but any of them holds up the whole client. */
 const NESTED: readonly string[] = ["AddPartitionsToTxn", "TxnOffsetCommit", "OffsetFetch"];
 

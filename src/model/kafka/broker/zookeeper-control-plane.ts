@@ -36,6 +36,7 @@ import { ControllerChannel } from "./controller-channel.ts";
 import { DirectIsrWriter } from "./direct-isr-writer.ts";
 import { MetadataWaiters } from "./metadata-waiters.ts";
 import { Registration } from "./registration.ts";
+import type { ClusterIdMismatch } from "./rejection-steps.ts";
 import { ConfigChangeListener } from "./topic-configs.ts";
 import { TopicCreator } from "./topic-creation.ts";
 import { ZooKeeperApis } from "./zookeeper-apis.ts";
@@ -196,6 +197,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
       try {
         yield* this.#store.createPersistentPaths();
         if (!(yield* this.#sameCluster())) {
+          this.#context.observeStep<ClusterIdMismatch>({ kind: "ClusterIdMismatch" });
           this.#context.exit();
           return;
         }

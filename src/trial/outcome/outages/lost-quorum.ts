@@ -47,12 +47,12 @@ export function lostQuorum(state: Quorum): RootCause | null {
   };
 }
 
-/** Takes the disks of the voters that an election waits for, and adds the voters that have stopped. */
-export function slowElection(state: Quorum, disks: RootCause): RootCause {
+/** Takes the disks or connections that an election waits for, and adds the voters that have stopped. */
+export function slowElection(state: Quorum, obstacle: RootCause): RootCause {
   const stopped = state.voters
     .map((voter) => inForce(state.nodeFault(voter)))
     .filter((root) => root?.kind === "down" || root?.kind === "paused");
-  const roots = [joinRoots(stopped), disks].filter((root) => root !== null);
+  const roots = [joinRoots(stopped), obstacle].filter((root) => root !== null);
   const faults = roots.map(({ description }) => description).join(" and ");
   return {
     kind: "quorum",

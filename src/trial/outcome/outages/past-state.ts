@@ -23,6 +23,7 @@ import {
   slowVoters,
 } from "../waits/disks.ts";
 import { blame, delayOf, faultsOfStop, isActive, isSevere, isSlight } from "./blame.ts";
+import { diskBehindStop } from "./failed-disk.ts";
 import { limitedDisk } from "./limited-disks.ts";
 import { lostQuorum, slowElection } from "./lost-quorum.ts";
 import {
@@ -164,11 +165,8 @@ export class PastState {
       const endedAt = watch.restartAfter(node, stop);
       const behind = faultsOfStop(node, stop, Math.min(this.at, endedAt), faults);
       if (behind.length > 0 && behind.every((one) => this.#isIgnored(one))) continue;
-      const disk = behind.find((one) => effectsOf(one).disk?.rejectsWrites);
-      const full = behind.length === 0 ? watch.traffic.fullDisks.at(node, stop.at) : undefined;
-      const exitReason = disk
-        ? `the disk was ${effectsOf(disk).disk?.rejectsWrites}`
-        : full && `the ${full.disk} was full`;
+      const failed = diskBehindStop(this.recorded, node, stop);
+      const exitReason = failed ? `the ${failed.disk} was ${failed.state}` : undefined;
       const isOver = endedAt <= this.#now;
       return {
         ...stoppedNodes(stop.state === "paused" ? "paused" : "down", [node], isOver, exitReason),
@@ -390,7 +388,11 @@ export class PastState {
 
   quorumFault(): RootCause | null {
     if (this.#quorum === undefined)
-      this.#quorum = lostQuorum(this) ?? this.#slowElection() ?? this.#lastLostQuorum();
+      this.#quorum =
+        lostQuorum(this) ??
+        this.#slowElection() ??
+        this.#silentElection() ??
+        this.#lastLostQuorum();
     return this.#quorum;
   }
 
@@ -405,6 +407,21 @@ export class PastState {
     );
     const faults = faultsOf(slow.map(({ voter, wait }) => this.#rootOfWait(wait, voter)));
     return slowElection(this, { ...disks, faults });
+  }
+
+  /** ZooKeeper's servers do not notice that the connections for their votes are dead. */
+  #silentElection(): RootCause | null {
+    const { at, recorded } = this;
+    if (this.isKRaft || !recorded.watch.lacksZooKeeperLeader(at)) return null;
+    const running = this.voters.filter((voter) => !this.isStopped(voter));
+    const dead = running
+      .flatMap((voter) => recorded.watch.traffic.holdupsOf(voter, { from: at - 1, to: at }))
+      .filter(
+        ({ hindrance, connection }) =>
+          hindrance === "dead-path" && running.includes(connection.acceptor.name),
+      );
+    const root = this.#faultBehind(dead);
+    return root && slowElection(this, root);
   }
 
   /** Returns the stops of the voters that made the control plane lose commits, if it did so since a time. */

@@ -5,6 +5,7 @@ import { effectsOf, KINDS } from "../../../faults/plan.ts";
 import { slowsSyncs } from "../../../observe/declared-effects.ts";
 import type { Hindrance } from "../../../sim/index.ts";
 import { isSlight } from "../outages/blame.ts";
+import { diskBehindStop } from "../outages/failed-disk.ts";
 import { LATE_FROM } from "../traffic/connection-log.ts";
 import { cutsAmong, targetsBehind } from "../traffic/fault-effects.ts";
 import { slowRestartOf } from "./disks.ts";
@@ -25,8 +26,9 @@ const OF_LINK: { readonly [Kind in Hindrance]: string } = {
 export function stopOf(now: Instant, node: string): string | null {
   const { watch, at } = now;
   const state = watch.machineAt(node, at);
-  const [full] = now.during(watch.traffic.fullDisks.of(node));
-  if (state === "down" && full !== undefined) return `is down with a full ${full.disk}`;
+  const stop = state === "down" ? now.latest(watch.stopsOf(node)) : undefined;
+  const failed = stop && diskBehindStop(now.evidence, node, stop);
+  if (failed) return `is down with a ${failed.state} ${failed.disk}`;
   if (state !== "running") return `is ${state}`;
   return now.during(watch.recoveries).some((recovery) => recovery.node === node)
     ? "is recovering its logs"

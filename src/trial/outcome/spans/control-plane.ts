@@ -50,8 +50,22 @@ function whyNoQuorum(now: Instant): string | null {
   const isStalled =
     stalled.length > 0 && !isMajority(running.filter((voter) => !stalled.includes(voter)));
   const isOfDisks = isStalled && isMajority(running) && stalls.some((fault) => now.mayBlame(fault));
-  if (now.isDuring(now.evidence.noQuorum) && !isOfDisks) return `${quorumName(now)} has no quorum`;
+  if (now.isDuring(now.evidence.noQuorum) && !isOfDisks)
+    return `${quorumName(now)} has no quorum${isMajority(running) ? deadConnection(now, running) : ""}`;
   return isStalled ? waitForDisks(now, { disk: "a stalled disk", voters: stalled }) : null;
+}
+
+/** Says why a majority that is running elects no leader, if a connection within it has died silently. */
+function deadConnection(now: Instant, running: readonly string[]): string {
+  const isDead = (voter: string, peer: string): boolean =>
+    now.isDuring(
+      now.period.holdupsBetween(voter, peer).filter(({ hindrance }) => hindrance === "dead-path"),
+    );
+  const clause = firstOf(running, (voter) => {
+    const peer = running.find((other) => isDead(voter, other));
+    return peer === undefined ? null : `, and ${voter} has a half-open connection to ${peer}`;
+  });
+  return clause ?? "";
 }
 
 /** A working control plane ends the session of such a broker. */

@@ -113,13 +113,7 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
     warningRow(warningsOf(screen, outcome)),
     { label: "Note", lines: verbose ? budgetNotes(summary) : [] },
     { label: "Campaign", lines: [screen.title], brief: [] },
-    ...(opening.hasFailed || opening.status !== outcome.status
-      ? totals.map(withoutRequirements)
-      : totals
-    ).map((row) =>
-      // The first line has the number of trials with the worst status.
-      row.role === "statuses" && failures.length === 0 ? { ...row, brief: [] } : row,
-    ),
+    ...totals,
     ...rerunRows(summary, verbose),
     ...(verbose ? detailRows(summary) : []),
     { label: "Journal", lines: journal === null ? [] : [journal] },
@@ -130,7 +124,7 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
       [headlineLine(opening, colors)],
       stepLines(summary.crashes),
       summary.grid === null ? [] : gridLines(summary.grid, verbose),
-      [...rowLines(shown), ...settingLines(screen.notes, verbose)],
+      [...rowLines(shown), ...(verbose ? settingLines(screen.notes) : [])],
       commandLines(labeledOnce(commands, verbose).slice(0, limit("commands"))),
     ]);
   const full = linesOf(rows);
@@ -150,12 +144,6 @@ function rowsWithoutNews({ summary }: CampaignScreen, harms: readonly SummaryRow
     ...(isHealthMinor || summary.isTour ? ["Health"] : []),
     ...(hasHarm && longestOutage > 0 ? ["Latency"] : []),
   ];
-}
-
-/** A trial's status comes from the checks, so one that misses a requirement may count as passed. */
-function withoutRequirements(row: SummaryRow): SummaryRow {
-  if (row.role !== "statuses") return row;
-  return { ...row, lines: row.lines.map((line) => `${line}, by Kafka's guarantees alone`) };
 }
 
 function nameOf(

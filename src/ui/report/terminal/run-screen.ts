@@ -4,7 +4,6 @@ import { inBriefForm } from "../../../analysis/summary/row.ts";
 import { type Summary, storyRow, summarize } from "../../../analysis/summary/summary.ts";
 import { isUnder } from "../../../checks/waivers/table.ts";
 import type { TrialResult } from "../../../trial/result.ts";
-import { NPX_FLAGS } from "../../../util/trial-command.ts";
 import { type Commands, commandLines, screenCommands } from "./commands.ts";
 import { type Details, detailLines } from "./detail-lines.ts";
 import { field, items } from "./fields.ts";
@@ -12,7 +11,7 @@ import { type Layout, layouts, SCREEN_LINES } from "./screen-layouts.ts";
 import { settingLines } from "./setting-lines.ts";
 import { clusterLines, type Setup, scenarioLine } from "./setup-lines.ts";
 import { headlineLine, rowLines } from "./summary-lines.ts";
-import { type Paint, screenWidth } from "./text.ts";
+import type { Paint } from "./text.ts";
 
 export interface RunScreen {
   readonly result: TrialResult;
@@ -38,17 +37,9 @@ export function runLines(screen: RunScreen, colors: Paint): string[] {
   return lines;
 }
 
-/**
- * A command stays on one line so that it can be pasted, but the terminal wraps it. The flags of npx are not
- * counted, because they must not cost the result a row.
- */
+/** A command counts as one line, however long it is, so that flags and paths cost the result no row. */
 function heightOf(lines: readonly string[]): number {
-  return lines
-    .flatMap((line) => line.replace(NPX_FLAGS, "").split("\n"))
-    .reduce(
-      (sum, line) => sum + (line.startsWith(" ") ? Math.ceil(line.length / screenWidth()) : 1),
-      0,
-    );
+  return lines.join("\n").split("\n").length;
 }
 
 function linesIn(layout: Layout, screen: RunScreen, summary: Summary, colors: Paint): string[] {
@@ -67,7 +58,7 @@ function linesIn(layout: Layout, screen: RunScreen, summary: Summary, colors: Pa
     headlineLine(summary, colors),
     "",
     ...rowLines(rows),
-    ...settingLines(resolved.notes ?? [], verbose),
+    ...(verbose ? settingLines(resolved.notes ?? []) : []),
     ...(verbose ? items("Note", result.notes ?? []) : []),
     ...unmetExpectationLines(result),
     ...(isNamed && variant === null ? [] : [scenarioLine(setup, verbose)]),

@@ -1,0 +1,44 @@
+/** Sums up the rebalances of a group that did not settle. */
+import { formatTime, type Micros, SECOND } from "../../sim/index.ts";
+import { groupBy } from "../../util/group-by.ts";
+import { plural } from "../../util/numbers.ts";
+import type { LogEntry } from "./event-log.ts";
+import { PRIORITY, type Sentence } from "./sentence.ts";
+
+/** A member that fails and returns causes two rebalances, and members that start together cause a quick series. */
+const KEPT_REBALANCING = { times: 3, lasting: 5 * SECOND };
+
+/** Members leave after the load, so later rebalances do not count. */
+export function rebalanceSentences(entries: readonly LogEntry[], loadEnd: Micros): Sentence[] {
+  const during = entries.filter(({ at }) => at <= loadEnd);
+  const assignments = during.flatMap(({ event, at }) =>
+    event.kind === "GroupAssigned" ? { group: event.group, at } : [],
+  );
+  return [...groupBy(assignments, ({ group }) => group)].flatMap(([group, [, ...again]]) => {
+    const [from = 0, to = 0] = [again[0]?.at, again.at(-1)?.at];
+    if (again.length < KEPT_REBALANCING.times || to - from < KEPT_REBALANCING.lasting) return [];
+    const times = plural(again.length, "time");
+    const description = `group ${group} rebalances ${times}, until ${formatTime(to)}${removalsIn(during, group)}`;
+    return {
+      at: from,
+      kind: "client",
+      description,
+      priority: PRIORITY.major,
+      symptom: "rebalance",
+    };
+  });
+}
+
+/** Names the most frequent way in which the group lost a member against its will. */
+function removalsIn(entries: readonly LogEntry[], group: string): string {
+  const reasons = entries.flatMap(({ event }) => {
+    if (event.kind === "PollIntervalExceeded" && event.group === group)
+      return "a member exceeds max.poll.interval.ms";
+    const isRemoval = event.kind === "MemberRemoved" && event.group === group;
+    return isRemoval && event.reason !== "left" ? `a member is removed (${event.reason})` : [];
+  });
+  const [most] = [...groupBy(reasons, (reason) => reason).values()].sort(
+    (a, b) => b.length - a.length,
+  );
+  return most === undefined ? "" : `; ${most[0]} ${plural(most.length, "time")}`;
+}
