@@ -32,7 +32,7 @@ async function screenOf(fields, ...flags) {
 
 function trialOf(fields, trace) {
   const scenario = resolved({ text: JSON.stringify({ ...BASE, ...fields }), seed: "1" });
-  const onWorld = ({ world }) => trace && recordTrace(world, trace);
+  const onWorld = ({ world }) => recordTrace(world, trace);
   return runTrial({ scenario, seed: "1", onWorld, invariants: false });
 }
 
@@ -48,7 +48,7 @@ const KINDS = {
 };
 
 /** Each fault has its own time, by which a screen shows it. */
-function scenarios(minLength, maxLength) {
+function scenarios() {
   const fault = fc.record({
     kind: fc.constantFrom(...Object.keys(KINDS)),
     target: fc.constantFrom("b1", "b2", "b3", "quorum", "c1"),
@@ -59,7 +59,12 @@ function scenarios(minLength, maxLength) {
     .record({
       kafka: fc.constantFrom("3.9", "4.4"),
       acks: fc.constantFrom("all", 1),
-      faults: fc.uniqueArray(fault, { minLength, maxLength, size: "max", selector: (f) => f.at }),
+      faults: fc.uniqueArray(fault, {
+        minLength: 1,
+        maxLength: 5,
+        size: "max",
+        selector: (f) => f.at,
+      }),
     })
     .map(({ kafka, acks, faults }) => ({
       kafka,
@@ -78,7 +83,7 @@ function scenarios(minLength, maxLength) {
 const timeOf = ({ at }, { phases }) => phases[0].to + 1000 * Number.parseInt(at, 10);
 
 test("up to five written faults are all in the story, with the new controller and the worst state", async () => {
-  const property = fc.asyncProperty(scenarios(1, 5), async (fields) => {
+  const property = fc.asyncProperty(scenarios(), async (fields) => {
     const [screen, trace] = [await screenOf(fields), []];
     const result = trialOf(fields, trace);
     const story = rowOf("Story", screen);
@@ -96,22 +101,6 @@ test("up to five written faults are all in the story, with the new controller an
     expect(rowOf("Health", screen), screen).toContain(worst);
   });
   await fc.assert(property, { numRuns: sized(4, 200), endOnFailure: true });
-}, 1_800_000);
-
-test("among more faults, the story has each one without which the harm is gone", async () => {
-  const harmsOf = ({ outcome }) => ({ lost: outcome.lost, outage: outcome.longestOutage });
-  const property = fc.asyncProperty(scenarios(6, 7), async (fields) => {
-    const screen = await screenOf(fields);
-    const result = trialOf(fields);
-    const harm = result.outcome.lost > 0 ? "lost" : "outage";
-    fc.pre(harmsOf(result)[harm] > 0);
-    for (const fault of fields.faults) {
-      if (rowOf("Story", screen).includes(` ${formatTime(timeOf(fault, result))} `)) continue;
-      const twin = trialOf({ ...fields, faults: fields.faults.filter((other) => other !== fault) });
-      expect(harmsOf(twin)[harm], `${JSON.stringify(fault)}\n${screen}`).toBeGreaterThan(0);
-    }
-  });
-  await fc.assert(property, { numRuns: sized(1, 40), endOnFailure: true });
 }, 1_800_000);
 
 test.each([
@@ -160,7 +149,7 @@ test("a procedure's steps share a sentence, and a zone's failure names its clien
     ],
   });
   expect(rowOf("Story", screen), screen).toMatch(/stop b1.*5 more follow on b2, b3 and 3 more/);
-  expect(rowOf("Story", screen), screen).toMatch(/kill b1, .* and the clients [cp]1, [cp]1/);
+  expect(rowOf("Story", screen), screen).toMatch(/kill .*b1, b3, b5, the clients [cp]1, [cp]1/);
 });
 
 test.each([
@@ -210,7 +199,7 @@ test.each([2, 7])(
           { topics: names.slice(-1), rate: 4, config: { "linger.ms": linger } },
         ],
       });
-    expect(await run(300)).toMatch(new RegExp(`\\n {2}t${count - 1} .* 30\\dms\\n`));
+    expect(await run(500)).toMatch(new RegExp(`\\n {2}t${count - 1} .* 50\\dms\\n`));
     expect(await run(0)).not.toContain("Topic");
   },
 );

@@ -110,14 +110,15 @@ function formatLater(strikes: readonly Strike[], sources: StorySources): string 
   return `; ${strikes.length} more follow on ${names}, the last at ${formatTime(last)}`;
 }
 
-/** Shortens a long list of nodes, in which clients are named apart from the servers. Null for a short list. */
+/** Shortens a long list of nodes for each kind of node, so that none hides the others. Null for a short list. */
 function fewTargets(targets: readonly string[], { world }: StorySources): string | null {
   if (fewNames(targets) === null) return null;
-  const clients = targets.filter((node) => world.nodeNamed(node)?.group === "client");
-  const servers = targets.filter((node) => !clients.includes(node));
-  const format = (nodes: readonly string[]): string => fewNames(nodes) ?? nodes.join(", ");
-  if (clients.length === 0 || servers.length === 0) return format(targets);
-  return `${format(servers)}, and the client${clients.length > 1 ? "s" : ""} ${format(clients)}`;
+  const kinds = groupBy(targets, (node) => world.nodeNamed(node)?.group);
+  const lists = [...kinds].map(([kind, nodes]) => {
+    const names = fewNames(nodes) ?? nodes.join(", ");
+    return kind === "client" ? `the client${nodes.length > 1 ? "s" : ""} ${names}` : names;
+  });
+  return lists.join(", ");
 }
 
 function describeStart(fault: Fault, targets: readonly string[], sources: StorySources): string {

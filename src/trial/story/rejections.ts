@@ -27,7 +27,7 @@ const REGISTRATION_RETRIED_WITHIN: Micros = 30 * SECOND;
 /** Every start and every failover has shorter series. */
 const LASTING: Micros = SECOND;
 /** An error that lasts this long fills a log. A short story has the most persistent ones. */
-const PERSISTENT: Micros = 2 * SECOND;
+const PERSISTENT = { times: 5, lasting: 2 * SECOND };
 const ERRORS_SHOWN = 2;
 const REGISTRATIONS: readonly string[] = ["registration", "BrokerRegistration"];
 /** These errors are steps of a rebalance that succeeds. */
@@ -138,12 +138,8 @@ export class Rejections {
   #isPersistent(series: Series): boolean {
     const { request, sender, from, to, count } = series;
     const isOfClient = sender === undefined || this.#world.nodeNamed(sender)?.group === "client";
-    return (
-      (isOfClient || REGISTRATIONS.includes(request)) &&
-      priorityOf(series) < PRIORITY.minor &&
-      to - from >= PERSISTENT &&
-      count > 2
-    );
+    const isRepeated = isOfClient ? count >= PERSISTENT.times : REGISTRATIONS.includes(request);
+    return isRepeated && to - from >= PERSISTENT.lasting && priorityOf(series) < PRIORITY.minor;
   }
 }
 
