@@ -11,6 +11,8 @@ export interface Alignment {
   readonly rows: readonly AlignedRow[];
   /** The index of the first row that differs, or -1. */
   readonly first: number;
+  /** False if a run has more state changes than were compared. */
+  readonly isComplete: boolean;
 }
 
 /** Only this many state changes of each run are compared. */
@@ -51,7 +53,8 @@ export function align(left: Timeline, right: Timeline): Alignment {
       rows.push({ left: a[i++] as RecordedFact, right: null });
     } else rows.push({ left: null, right: b[j++] as RecordedFact });
   }
-  return { rows, first: rows.findIndex((row) => row.left === null || row.right === null) };
+  const first = rows.findIndex((row) => row.left === null || row.right === null);
+  return { rows, first, isComplete: Math.max(a.length, b.length) < COMPARED_MAX };
 }
 
 /** What tells two events apart. Session IDs, offsets and durations differ between any two runs. */

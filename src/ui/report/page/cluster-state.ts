@@ -106,7 +106,7 @@ function controllerTable(
 ): StateTable {
   const brokers = view.brokers.filter((broker) => broker !== undefined);
   const holders = brokers.filter(({ controllerEpoch }) => controllerEpoch !== null);
-  const live = brokers.filter(({ registered }) => registered);
+  const registered = committed(timeline.registrations, { at }) ?? [];
   const by = reported === null ? "" : `, by ${timeline.nodes[reported.by]?.name}`;
   return {
     title: "Controller",
@@ -117,7 +117,7 @@ function controllerTable(
         "controller",
         holders.map((one) => `b${one.id} (epoch ${one.controllerEpoch})`).join(", "),
       ),
-      row("registered", live.map(({ id }) => `b${id}`).join(", ")),
+      row("registered", registered.map(brokerName).join(", ")),
       { name: `${name} as sent`, cells: [`${formatState(reported)}${by}`] },
       { name: `${name} as committed`, cells: [formatState(committed(states, { at }))] },
     ],

@@ -85,9 +85,11 @@ function Comparison({ timeline, other, view, isRerun }: ComparisonProps) {
       />
       <h3>State changes</h3>
       <p class="note">
-        {alignment.first < 0
-          ? "Both runs have the same state changes."
-          : `The first ${alignment.first} are the same; the first difference is marked.`}
+        {alignment.first < 0 && alignment.isComplete
+          ? "Both runs have the same events in the same order."
+          : `The first ${alignment.first < 0 ? alignment.rows.length : alignment.first} events are the same.`}
+        {alignment.first >= 0 && " The first difference is marked."} Times, offsets and session IDs
+        are not compared, and may differ.
       </p>
       <table class="aligned">
         <thead>

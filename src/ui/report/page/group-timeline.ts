@@ -5,6 +5,7 @@ import { formatSize } from "../../../util/format-size.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import { formatPartitions } from "../log/group-events.ts";
 import { fromDeltas } from "../recording/columns.ts";
+import { NO_OFFSET } from "../recording/format.ts";
 import { grouped } from "./format.ts";
 import { lastAtOrBefore } from "./replica-log.ts";
 import type { PartitionLane, Segment, Timeline } from "./timeline.ts";
@@ -13,7 +14,7 @@ export interface GroupPartition {
   readonly lane: PartitionLane;
   /** Each segment is labeled with its consumer. */
   readonly readers: Segment[];
-  /** Acknowledged commits, in time order. */
+  /** The changes of the committed offset, in time order. */
   readonly at: number[];
   readonly offset: number[];
   /** The times at which the lag of the charts changes, and its values. */
@@ -141,9 +142,10 @@ function addCommits(timeline: Timeline, laneOf: (group: string) => GroupLane): v
   }
 }
 
-/** Returns the committed offset, or null before the first commit. */
+/** Returns the committed offset, or null if there is none. */
 export function committedAt({ at, offset }: GroupPartition, time: number): number | null {
-  return offset[lastAtOrBefore(at, time)] ?? null;
+  const last = offset[lastAtOrBefore(at, time)] ?? NO_OFFSET;
+  return last === NO_OFFSET ? null : last;
 }
 
 export function formatLag(

@@ -1,8 +1,8 @@
 /** Shows one message as it was sent, with Kafka's field names. */
 
-import { withoutPadding } from "../record-text.ts";
 import type { RecordedMessage } from "../recording/format.ts";
 import { seconds } from "./format.ts";
+import { fieldLines } from "./message-fields.ts";
 import { formatMessage } from "./message-filter.ts";
 import type { Timeline } from "./timeline.ts";
 import { useView } from "./use-view.ts";
@@ -37,26 +37,4 @@ export function MessageCard({ timeline, view }: { timeline: Timeline; view: View
       <pre tabIndex={0}>{fieldLines(message[6], "").join("\n")}</pre>
     </div>
   );
-}
-
-/** Formats a value like YAML, with short values on one line. */
-export function fieldLines(value: unknown, indent: string): string[] {
-  if (typeof value !== "object" || value === null) return [`${indent}${String(value)}`];
-  const lines: string[] = [];
-  for (const [name, inner] of Object.entries(value)) {
-    const label = Array.isArray(value) ? "-" : `${name}:`;
-    const short = JSON.stringify(inner) ?? "";
-    if (typeof inner !== "object" || inner === null) {
-      lines.push(
-        `${indent}${label} ${typeof inner === "string" && inner !== "" ? withoutPadding(inner) : short}`,
-      );
-    } else if (short.length <= 64) {
-      lines.push(
-        `${indent}${label} ${short.replaceAll('"', "").replaceAll(",", ", ").replaceAll(":", ": ")}`,
-      );
-    } else {
-      lines.push(`${indent}${label}`, ...fieldLines(inner, `${indent}  `));
-    }
-  }
-  return lines;
 }

@@ -80,6 +80,8 @@ export class Timeline {
   readonly controller: Segment[] = [];
   /** The committed controller's broker ID, or null while there is none. */
   readonly controllers: Committed<number | null>[] = [];
+  /** The brokers that ZooKeeper has a registration for, after each change. */
+  readonly registrations: Committed<readonly number[]>[] = [];
   readonly clients: readonly ClientLane[];
   readonly batches: Batches;
   readonly transitions: readonly RecordedFact[];
@@ -287,6 +289,7 @@ export class Timeline {
   /** A transaction counts as committed when the first server applies it. */
   #walkTxns(): void {
     const { txns, txn: applied } = this.recording.zookeeper;
+    const live = new Set<number>();
     let txn = 0;
     for (let i = 0; i < applied.length; i++) {
       const at = this.appliedAt[i] as number;
@@ -294,6 +297,11 @@ export class Timeline {
         const number = txn;
         readTxn((txns[txn] as (typeof txns)[number])[1], at, {
           controller: (value) => this.controllers.push({ at, txn: number, value }),
+          broker: (id, isLive) => {
+            if (isLive) live.add(id);
+            else live.delete(id);
+            this.registrations.push({ at, txn: number, value: [...live].sort((a, b) => a - b) });
+          },
           state: (topic, partition, value) => {
             const lane = this.partitionsByName.get(`${topic}-${partition}`);
             lane?.states.push({ at, txn: number, value });

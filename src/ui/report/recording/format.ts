@@ -183,7 +183,10 @@ export interface PollColumns {
   readonly node: readonly number[];
 }
 
-/** One row per partition in each offset commit. */
+/** Stands for a committed offset that was removed. */
+export const NO_OFFSET: number = -1;
+
+/** One row for each change of a group's committed offset in a partition. */
 export interface CommitColumns {
   readonly groups: readonly string[];
   readonly at: readonly number[];

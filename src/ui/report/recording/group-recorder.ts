@@ -1,8 +1,11 @@
-/** Records successful offset commits as columns, because there are too many to store as facts. */
+/** Records the changes of committed offsets as columns, because there are too many to store as facts. */
 import type { OffsetCommitAnswered } from "../../../model/kafka/coordinator/observations.ts";
 import type { Observation } from "../../../sim/index.ts";
+import type { KnownObservation } from "../../../trial/observation-kinds.ts";
 import { DeltaColumn } from "./columns.ts";
-import type { CommitColumns } from "./format.ts";
+import { type CommitColumns, NO_OFFSET } from "./format.ts";
+
+type Commit = Pick<OffsetCommitAnswered, "group" | "topic" | "partition" | "offset">;
 
 export class GroupRecorder {
   readonly #partitions: ReadonlyMap<string, number>;
@@ -16,11 +19,16 @@ export class GroupRecorder {
     this.#partitions = new Map(partitions.map((name, index) => [name, index]));
   }
 
-  /** Returns true if the observation was recorded here, so that it need not be stored as a fact. */
+  /** Returns true if the observation was recorded here, and need not be stored as a fact too. */
   took(observation: Observation, at: number): boolean {
-    if (observation.kind !== "OffsetCommitAnswered") return false;
-    const fact = observation as OffsetCommitAnswered;
-    if (fact.errorCode !== 0) return false;
+    const fact = observation as KnownObservation;
+    if (fact.kind === "OffsetCommitAnswered") return fact.errorCode === 0 && this.#add(fact, at);
+    if (fact.kind === "OffsetsCommittedByTransaction") this.#add(fact, at);
+    if (fact.kind === "OffsetsRemoved") this.#add({ ...fact, offset: NO_OFFSET }, at);
+    return false;
+  }
+
+  #add(fact: Commit, at: number): boolean {
     const partition = this.#partitions.get(`${fact.topic}-${fact.partition}`);
     if (partition === undefined) return false;
     let group = this.#groups.indexOf(fact.group);
