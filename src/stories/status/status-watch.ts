@@ -35,6 +35,8 @@ export class StatusWatch {
   readonly #watch: ClusterWatch;
   /** The nodes that are shutting down gracefully. */
   readonly #stopping = new Set<number>();
+  /** The brokers that the KRaft quorum knows, whether they are fenced or not. */
+  readonly #registered = new Set<number>();
 
   /** Construct this before the cluster boots. */
   constructor(driver: ModelDriver) {
@@ -46,6 +48,17 @@ export class StatusWatch {
     this.commands = new CommandTracker(driver);
     world.observers.on("NodeStopping", (_, node) => void this.#stopping.add(node));
     world.observers.on("NodeStarted", (_, node) => void this.#stopping.delete(node));
+    view.quorum.onCommitted(({ records }) => {
+      for (const record of records) {
+        if (record.type === "RegisterBroker") this.#registered.add(record.brokerId);
+        if (record.type === "UnregisterBroker") this.#registered.delete(record.brokerId);
+      }
+    });
+  }
+
+  get fencedBrokers(): number[] {
+    const { liveBrokers } = this.#driver.cluster.view;
+    return sorted([...this.#registered].filter((id) => !liveBrokers.has(id)));
   }
 
   /** The partitions of the user's topics. */
@@ -117,9 +130,17 @@ export class StatusWatch {
       statement: statements[0] as Statement,
       blocked: obstacles.map(({ partition }) => partition),
       hasQuorum,
+      lacksControllers: this.#lacksControllers(state),
       isWaiting: waiting.length > 0,
       isSettled: isResting && !this.#isReacting(state),
     };
+  }
+
+  #lacksControllers(state: PastState): boolean {
+    const { brokers, view } = this.#driver.cluster;
+    const isCandidate = ({ name }: SimNode, i: number): boolean =>
+      !state.isStopped(name) && view.liveBrokers.has(i + 1);
+    return !view.isKRaft && !brokers.some(isCandidate);
   }
 
   #ofSends(waiting: TrackedRecord | undefined, state: PastState): Statements {

@@ -67,6 +67,8 @@ export interface Status {
   /** The partitions to which the producer cannot write. Without a producer, that means with acks=all. */
   readonly blocked: readonly string[];
   readonly hasQuorum: boolean;
+  /** True if the cluster has ZooKeeper, and no broker that could be its controller. */
+  readonly lacksControllers: boolean;
   /** True while a running producer waits for the outcome of a send. */
   readonly isWaiting: boolean;
   /** True if the cluster has finished reacting to everything that was done to it. */

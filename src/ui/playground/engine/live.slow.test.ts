@@ -7,7 +7,7 @@ import { gaugesOf } from "../state/gauges.ts";
 import { problemOf } from "../state/problem.ts";
 import { CHOICES, type Settings, sceneOf, USUAL } from "../state/settings.ts";
 import { LANGUAGES } from "../texts/languages.ts";
-import { problemWords } from "../texts/wording.ts";
+import { problemWords, statusWords } from "../texts/wording.ts";
 import { Live } from "./live.ts";
 import type { Action, Frame } from "./tape.ts";
 
@@ -56,6 +56,27 @@ it.each(seeds([1, 2], 12))("settles only once the running brokers agree, with se
     }
   }
 });
+
+it.each([
+  [{ replicas: 2 }, "b3", 1],
+  [{ brokers: 5, replicas: 1, min: 1 }, "b2 b3", 2],
+])(
+  "counts the fenced brokers of %j, whether or not they have a replica",
+  (settings, dead, count) => {
+    const gauges = gaugesOf(cluster(settings).last(15, `kill ${dead}`), "lag");
+    expect(gauges.find(({ name }) => name === "FencedBrokerCount").value).toBe(count);
+  },
+);
+
+it.each(["kill", "pause"])(
+  "promises no election with ZooKeeper after a %s of all brokers",
+  (verb) => {
+    const { last } = cluster({ mode: "zookeeper" });
+    const explanation = (...commands) => statusWords(LANGUAGES.en, last(1, ...commands))[1];
+    expect(explanation(`${verb} b1 b2`)).toContain("gives up");
+    expect(explanation(`${verb} b3`)).toContain("until one is back");
+  },
+);
 
 /** Each command, and the error that Kafka documents for it in the usual cluster. */
 const COMMANDS = [

@@ -44,6 +44,7 @@ export class Pictures {
       t: world.now - zero,
       controller: roles.controller()?.name ?? null,
       registered: this.#same("registered", [...view.liveBrokers].sort()),
+      fenced: this.#same("fenced", watch.fencedBrokers),
       brokers: this.#same("brokers", started),
       lives: this.#same("lives", lives),
       clients: this.#same("clients", this.#clients()),

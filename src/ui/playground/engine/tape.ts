@@ -62,6 +62,8 @@ export interface Frame {
   readonly controller: string | null;
   /** The brokers that the controller considers alive. */
   readonly registered: readonly number[];
+  /** The brokers that a KRaft controller knows, and has fenced. */
+  readonly fenced: readonly number[];
   /** The brokers that have ever been started. */
   readonly brokers: readonly number[];
   /** The status of each node, by name. */

@@ -13,7 +13,7 @@ export interface Gauge {
 
 /** `lagName` names the only figure that is not a metric: `records-lag` would be from the position. */
 export function gaugesOf(frame: Frame, lagName: string): Gauge[] {
-  const { partitions, lives, groups, registered, controller } = frame;
+  const { partitions, lives, groups, controller } = frame;
   const led = partitions.flatMap((partition) =>
     partition.replicas
       .filter(({ broker, role }) => role === "leader" && lives[`b${broker}`] === "up")
@@ -23,12 +23,9 @@ export function gaugesOf(frame: Frame, lagName: string): Gauge[] {
     led.filter(({ partition, replica }) => is(replica, partition)).length;
   const offline = partitions.filter(({ leader }) => leader < 0).length;
   const running = controller !== null && lives[controller] === "up";
-  const known = frame.brokers.filter((id) =>
-    partitions.some((one) => one.replicas.some(({ broker }) => broker === id)),
-  );
   const under = count(({ isr }, { replicas }) => isr.length < replicas.length);
   const below = count(({ isr }, { minIsr }) => isr.length < minIsr);
-  const fenced = known.filter((id) => !registered.includes(id)).length;
+  const fenced = frame.fenced.length;
   const lag = groups.reduce((sum, group) => sum + group.lag, 0);
   return [
     { name: "UnderReplicatedPartitions", value: under, alarm: under > 0 },

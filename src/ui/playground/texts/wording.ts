@@ -25,6 +25,7 @@ export function statusWords(texts: Texts, { status, settings }: Frame): [string,
   const isObstacle = ofRecord !== undefined;
   let explanation = more;
   if (isObstacle && !status.hasQuorum) explanation = notes.noQuorum;
+  else if (isObstacle && status.lacksControllers) explanation = notes.noController;
   else if (isObstacle && settings.acks === "0") explanation = notes.noAcks;
   else if (kind === "no-quorum" && rest.count === 0) explanation = "";
   const title = isObstacle && records.length > 0 ? ofRecord : headline;
