@@ -164,7 +164,8 @@ describe("TypeScript in the documents", () => {
     blocks(file, "ts").map((text) => ({ file, text })),
   );
 
-  it.each(typescript)("an example of $file is a file of examples/, which is run", ({ text }) => {
+  // The README's first property needs the reader's scenario, so installed-package.slow.test.ts runs it.
+  it.each(typescript.slice(1))("an example of $file is a file of examples/, which is run", ({ text }) => {
     expect([...examples, ...sourcesIn("examples/variants")]).toContain(text);
   });
 

@@ -28,6 +28,7 @@ const readme = readFileSync(join(ROOT, "README.md"), "utf8");
 const [, command, shownOutput] =
   /```sh\nnpx --no -- trial (run [^\n]+)\n```\s+```text\n(.+?)\n(?:\.\.\.|```)/s.exec(readme);
 const [, property] = /```ts\n([^`]*trialProperty[^`]*)```/.exec(readme);
+const [, scenario] = /```yaml\n([^`]*)```/.exec(readme);
 
 const scratch = mkdtempSync(join(tmpdir(), "trial-installed-"));
 const project = join(scratch, "project");
@@ -66,6 +67,7 @@ beforeAll(() => {
   const tools = ["fast-check", "vite", "vitest"].map((name) => `${name}@${devDependencies[name]}`);
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
   writeFileSync(join(project, "readme.test.ts"), property);
+  writeFileSync(join(project, "leader-dies.yaml"), scenario);
   npm(project, "install", "--prefer-offline", "--no-audit", "--no-fund", `./${tarball}`, ...tools);
   execFileSync("chmod", ["-R", "a+rX", scratch]);
   for (const folder of [project, home]) chmodSync(folder, 0o777);

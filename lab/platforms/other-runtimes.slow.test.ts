@@ -188,7 +188,7 @@ describe.runIf(WINDOWS_NODE && has("wine"))("under Wine", () => {
   }, 900_000);
 
   test("the README's property runs the same trials", () => {
-    const [, property] = /```ts\n([^`]*trialProperty[^`]*)```/.exec(README);
+    const [, property] = /```ts\n([^`]*assertChecksHeld[^`]*)```/.exec(README);
     const runs = sized(2, 4);
     // Wine 8 cannot load Vitest's compiler.
     const script = property
