@@ -1,6 +1,8 @@
 /** The timeline, scaled by activity rather than by time. It can be dragged, stepped and played. */
+
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
+import { useWidth } from "../../shared/use-width.ts";
 import type { News } from "../engine/tape.ts";
 import { actWords } from "../state/acts.ts";
 import { SLOWER_BY, SPEEDS } from "../state/player.ts";
@@ -138,7 +140,7 @@ function useMarks(): Mark[] {
 
 function Track({ onFrame }: { readonly onFrame: (painter: Painter) => () => void }) {
   const { session, texts } = useShared();
-  const track = useRef<HTMLDivElement>(null);
+  const [track, width] = useWidth<HTMLDivElement>();
   const marks = useMarks();
   useEffect(
     () =>
@@ -154,7 +156,6 @@ function Track({ onFrame }: { readonly onFrame: (painter: Painter) => () => void
   };
   /** Where a finger went down, until it turns out to be dragging. */
   const touchedAt = useRef<number | null>(null);
-  const width = track.current?.clientWidth ?? 600;
   const taken: (readonly [number, number])[] = [];
   const { t } = session.player;
   return (

@@ -1,7 +1,7 @@
 /** Plots latency distributions. Both axes are logarithmic, so that the tail is visible. */
 import type { Latency } from "../../../trial/outcome/outcome.ts";
 import { briefly } from "../../../trial/phrases.ts";
-import { useWidth } from "./use-width.ts";
+import { useWidth } from "../../shared/use-width.ts";
 
 interface Series {
   readonly name: string;

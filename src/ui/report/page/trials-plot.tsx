@@ -2,10 +2,10 @@
 
 import { scaleLinear } from "d3-scale";
 import { STATUSES } from "../../../trial/status.ts";
+import { useWidth } from "../../shared/use-width.ts";
 import type { ListedTrial } from "../files/listed-trial.ts";
 import { statusWord } from "../files/listed-trial.ts";
 import { grouped } from "./format.ts";
-import { useWidth } from "./use-width.ts";
 
 const HEIGHT = 220;
 const MARGIN = { left: 72, right: 24, top: 28, bottom: 44 };

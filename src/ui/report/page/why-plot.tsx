@@ -2,10 +2,10 @@
 import { scaleLinear } from "d3-scale";
 import type { JSX } from "preact";
 import type { Curve, Jump, Point } from "../../../campaign/twins/inevitability.ts";
+import { useWidth } from "../../shared/use-width.ts";
 import { EventList, type JumpProps } from "./event-list.tsx";
 import { Fold } from "./fold.tsx";
 import { plural, seconds } from "./format.ts";
-import { useWidth } from "./use-width.ts";
 
 const HEIGHT = 136;
 const MARGIN = { left: 46, right: 22, top: 12, bottom: 26 };

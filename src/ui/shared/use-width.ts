@@ -1,4 +1,4 @@
-/** Measures an element, so that a plot can be drawn at its real size and its text stays legible. */
+/** Measures an element, so that a plot or a timeline can be drawn at its real size and its text stays legible. */
 import type { RefObject } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
@@ -6,8 +6,11 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 const INITIAL_WIDTH = 1000;
 
 /** Returns a ref to attach, and the width of that element in pixels. */
-export function useWidth(): readonly [RefObject<HTMLElement | null>, number] {
-  const ref = useRef<HTMLElement>(null);
+export function useWidth<Measured extends HTMLElement = HTMLElement>(): readonly [
+  RefObject<Measured | null>,
+  number,
+] {
+  const ref = useRef<Measured>(null);
   const [width, setWidth] = useState(INITIAL_WIDTH);
   useLayoutEffect(() => {
     const element = ref.current;
