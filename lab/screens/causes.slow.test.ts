@@ -162,6 +162,15 @@ test.each([
   expect(rowOf("Outage", screen), screen).toMatch(wait);
 });
 
+test("an outage has the min.insync.replicas of its time, and not a lower one from later", async () => {
+  const screen = await screenOf({
+    faults: [{ stop: "b2, b3", at: "1s", for: "12s" }],
+    admin: [{ configure: "orders", set: { "min.insync.replicas": 1 }, at: "8s" }],
+  });
+  expect(rowOf("Outage", screen), screen).toContain("needs 2 replicas");
+  expect(rowOf("Health", screen), screen).toContain("under min ISR");
+});
+
 test("a broker that finds another cluster in ZooKeeper says so", async () => {
   const faults = [
     { "wipe-disk": "zookeeper", at: "2s", for: "1s" },

@@ -227,6 +227,7 @@ function weakest(
     partitions: topic.partitions,
     replicationFactor: Math.min(...factors),
     minInsyncReplicas: Math.min(...configs.map((config) => config["min.insync.replicas"])),
+    firstMinIsr: topicConfig(defaults, stringify(topic.config))["min.insync.replicas"],
     strictestMinIsr: Math.max(...configs.map((config) => config["min.insync.replicas"])),
     uncleanLeaderElection:
       requestsUncleanElection(scenario) ||

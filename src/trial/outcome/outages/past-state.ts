@@ -503,7 +503,8 @@ export function effectiveMinIsr(
   observed: number | null | undefined,
   replicas = Infinity,
 ): number {
-  const configured = facts.topics.find(({ name }) => name === topic)?.minInsyncReplicas;
+  const own = facts.topics.find(({ name }) => name === topic);
+  const configured = own?.firstMinIsr ?? own?.minInsyncReplicas;
   const fallback = facts.minIsrs?.[topic === TRANSACTIONS_TOPIC ? "ofTransactions" : "byDefault"];
   const least = observed ?? configured ?? fallback ?? 1;
   return facts.features.minIsrCapped === false ? least : Math.min(least, replicas);

@@ -78,6 +78,13 @@ it.each(["kill", "pause"])(
   },
 );
 
+it.each(["abc", "0"])("keeps min.insync.replicas after the invalid value %s", (value) => {
+  const { last } = cluster();
+  last(15, "kill b2 b3");
+  const { status } = last(3, `alter orders min.insync.replicas=${value}`);
+  expect(status.statement).toMatchObject({ kind: "min-isr", count: 2 });
+});
+
 /** Each command, and the error that Kafka documents for it in the usual cluster. */
 const COMMANDS = [
   ["topic orders replicas=1,2", "TOPIC_ALREADY_EXISTS"],

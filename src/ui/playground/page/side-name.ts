@@ -14,9 +14,9 @@ export function settingLabel(value: string | number): string {
 export function sideName({ runs, place, player }: Session, side: Side, texts: Texts): string {
   if (side.name !== "") return side.name;
   const own = side.course.frameAt(player.t)?.settings;
-  const all = runs.live.map(({ course }) => course.frameAt(player.t)?.settings);
+  const all = runs.live.flatMap(({ course }) => course.frameAt(player.t)?.settings ?? []);
   return SETTING_NAMES.filter(
-    (key) => key in (place.versus ?? {}) || all.some((other) => other?.[key] !== own?.[key]),
+    (key) => key in (place.versus ?? {}) || new Set(all.map((one) => one[key])).size > 1,
   )
     .map((key) => `${texts.settings[key]} = ${settingLabel(own?.[key] ?? "…")}`)
     .join(", ");

@@ -136,7 +136,7 @@ function Choices({ frame: { settings: inForce, partitions } }: { readonly frame:
 /** Shows up to when both sides look the same to a client. */
 function Comparison() {
   const { session, texts, say } = useShared();
-  const [first, second] = session.runs.live;
+  const [first, second] = session.runs.live.filter(({ course }) => course.frames.length > 0);
   const at = first && second && firstDifference(first.course, second.course);
   return (
     <p class="tools">

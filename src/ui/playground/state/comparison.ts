@@ -1,4 +1,5 @@
 /** Translates the learner's actions for the second cluster of a comparison. */
+import { CLIENT_APIS } from "../../../protocol/apis.ts";
 import type { Action } from "../engine/tape.ts";
 import { InputError } from "./problem.ts";
 import { type Choice, PRODUCER, type Settings, TOPIC } from "./settings.ts";
@@ -21,8 +22,16 @@ function brokersIn(command: string): number[] {
   return [...[...command.matchAll(/\bb(\d+)\b/g)].map(([, id]) => id), ...replicas].map(Number);
 }
 
-/** Returns the broker, partition or consumer in a command that only one of the clusters has. */
+/** Returns the message in a fault that only ZooKeeper's control plane sends, or only KRaft's. */
+function controlMessageIn(command: string): string | undefined {
+  const [, type, api = ""] = /^(?:drop|delay|duplicate) +(([^.\s]+)\S*)/.exec(command) ?? [];
+  return api in CLIENT_APIS || api === "AlterPartition" ? undefined : type;
+}
+
+/** Returns the broker, partition, consumer or message in a command that only one of the clusters has. */
 function missingFrom(command: string, own: Settings, other: Settings): string | undefined {
+  const message = own.mode === other.mode ? undefined : controlMessageIn(command);
+  if (message !== undefined) return message;
   const isBetween = (id: number, key: "brokers" | "partitions" | "members"): boolean =>
     id > other[key] !== id > own[key];
   const broker = brokersIn(command).find((id) => isBetween(id, "brokers"));

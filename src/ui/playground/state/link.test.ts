@@ -62,6 +62,10 @@ describe("a comparison", () => {
     );
   });
 
+  it("keeps a fault of a message that both modes send", () => {
+    expect(versus("drop Produce.response", { mode: "zookeeper" })).toBe("drop Produce.response");
+  });
+
   it("keeps the compared setting when the run changes it", () => {
     expect(versus("alter p1 acks=1", { acks: "0" })).toBe("alter p1 acks=0");
     expect(versus("alter p1 acks=1", { min: 1 })).toBe("alter p1 acks=1");
@@ -69,6 +73,8 @@ describe("a comparison", () => {
 
   it.each([
     ["kill b3", { brokers: 2 }, "noCounterpart"],
+    ["drop BrokerHeartbeat.request from=b1", { mode: "zookeeper" }, "noCounterpart"],
+    ["delay Vote.request by=1s", { mode: "zookeeper" }, "noCounterpart"],
     ["stop c1", { members: 0 }, "noCounterpart"],
     ["start b4", { brokers: 5 }, "changesSetting"],
     ["partitions orders 2", { partitions: 3 }, "changesSetting"],
