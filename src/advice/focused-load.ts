@@ -35,14 +35,20 @@ export function focusedLoadOf(trial: Trial, result: TrialResult, harm: Sought): 
   if (isShared || places.length === 0) return null;
   const loadFrom = phases[0]?.to ?? 0;
   const whole = withExplicitSends({ scenario, seed, origins: [] }, { trial, loadFrom });
-  const partitions = new Set(places.map(({ partition }) => partition));
-  const end = Math.max(...places.map(({ until }) => until)) + MARGIN - loadFrom;
   const all = sendsOf(whole);
-  const kept = all.filter(({ send }) => partitions.has(send.to) && sendTime(send) <= end);
-  if (all.length < FEWEST_RECORDS || 2 * kept.length > all.length) return null;
-  return { partitions: [...partitions], producers: withSends(whole, kept).scenario.producers };
+  if (all.length < FEWEST_RECORDS) return null;
+  const focusOn = (chosen: readonly Place[]): FocusedLoad | null => {
+    const partitions = new Set(chosen.map(({ partition }) => partition));
+    const end = Math.max(...chosen.map(({ until }) => until)) + MARGIN - loadFrom;
+    const kept = all.filter(({ send }) => partitions.has(send.to) && sendTime(send) <= end);
+    if (2 * kept.length > all.length) return null;
+    return { partitions: [...partitions], producers: withSends(whole, kept).scenario.producers };
+  };
+  // If the harm is nearly everywhere, its worst place stands for the others.
+  return focusOn(places) ?? focusOn(places.slice(0, 1));
 }
 
+/** The worst comes first. */
 function placesOf(sought: Sought, result: TrialResult): Place[] {
   const { partition } = sought;
   if (sought.kind === "outage") return partition === null ? [] : [{ partition, until: sought.to }];

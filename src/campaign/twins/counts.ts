@@ -44,6 +44,16 @@ export async function countHarm(runner: Runner, arm: Arm, timings?: number): Pro
   return { harmed, timings: results.length - inconclusive, inconclusive };
 }
 
+export function isCertain({ harmed, timings, inconclusive }: Count): boolean {
+  return harmed === timings && inconclusive === 0;
+}
+
+/** True if at least `least` of the usual timings have the harm. It stops if the first ones rule that out. */
+export async function recursIn(runner: Runner, arm: Arm, least: number): Promise<boolean> {
+  const first = await countHarm(runner, arm, FEWEST_TIMINGS - least + 1);
+  return first.harmed > 0 && (await countHarm(runner, arm)).harmed >= least;
+}
+
 export interface Comparison {
   readonly more: Count;
   readonly fewer: Count;

@@ -1,7 +1,7 @@
 /** Finds out when a harm became inevitable, by continuing the trial from many times with other timings. */
 import type { Micros } from "../../sim/index.ts";
 import type { TimelineEvent } from "../../trial/result.ts";
-import { type Arm, type Count, compareArms, type Runner } from "./counts.ts";
+import { type Arm, type Count, compareArms, countHarm, isCertain, type Runner } from "./counts.ts";
 
 export interface Point extends Count {
   readonly at: Micros;
@@ -22,6 +22,14 @@ export interface Curve {
   readonly jumps: Jump[];
 }
 
+/** The part of a trial that a curve covers. */
+interface Course {
+  readonly events: readonly TimelineEvent[];
+  readonly until: Micros;
+  /** When the trial had ended all its faults by itself. */
+  readonly healedAt: Micros;
+}
+
 /** A harm can also become inevitable while nothing happens, so this many evenly spaced times are added. */
 const GRID = 50;
 
@@ -29,17 +37,17 @@ const GRID = 50;
 export async function traceCurve(
   runner: Runner,
   base: Arm,
-  { events, until }: { readonly events: readonly TimelineEvent[]; readonly until: Micros },
+  { events, until, healedAt }: Course,
   curve: Curve,
 ): Promise<void> {
   const inner = events
     .flatMap(({ at }) => [at, at + 1])
     .filter((at) => at > base.from && at < until);
-  const step = Math.ceil((until - base.from) / GRID);
-  for (let at = base.from + step; at < until; at += step) inner.push(at);
+  const gap = Math.ceil((until - base.from) / GRID);
+  for (let at = base.from + gap; at < until; at += gap) inner.push(at);
   const times = [...new Set([base.from, ...inner, until])].sort((a, b) => a - b);
   const armAt = (from: Micros): Arm => {
-    if (curve.faults === "continue") return { ...base, from };
+    if (curve.faults === "continue" || from > healedAt) return { ...base, from };
     // At the start of the load, the faults have not been scheduled yet, so there is nothing to heal.
     const change =
       from === base.from
@@ -64,7 +72,35 @@ export async function traceCurve(
     }
     return true;
   };
-  await search(0, times.length - 1);
+  const step = await findStep(runner, times.map(armAt));
+  if (step === null) {
+    await search(0, times.length - 1);
+    return;
+  }
+  for (const at of [base.from, until])
+    addPoint(curve, { at, ...(await countHarm(runner, armAt(at))) });
+  await search(step - 1, step);
+}
+
+/**
+ * Most harms go from never to always at one moment, and one timing is enough to bisect for it. Returns the
+ * position of the first arm after that moment, or null unless all timings confirm it.
+ */
+async function findStep(runner: Runner, arms: readonly Arm[]): Promise<number | null> {
+  const countAt = (i: number, timings?: number): Promise<Count> =>
+    countHarm(runner, arms[i] as Arm, timings);
+  let [low, high] = [0, arms.length - 1];
+  const hasStep = async (): Promise<boolean> => {
+    const { harmed, inconclusive } = await countAt(low);
+    return harmed + inconclusive === 0 && isCertain(await countAt(high));
+  };
+  if (!(await hasStep())) return null;
+  while (high - low > 1) {
+    const middle = Math.floor((low + high) / 2);
+    if ((await countAt(middle, 1)).harmed > 0) high = middle;
+    else low = middle;
+  }
+  return (await hasStep()) ? high : null;
 }
 
 /** Keeps the count with the most timings for each time, and returns it. */

@@ -9,6 +9,7 @@ import {
   compareArms,
   countHarm,
   type Runner,
+  recursIn,
 } from "./counts.ts";
 
 export interface LeftOut {
@@ -48,7 +49,7 @@ export async function findNeededFaults(
   const isRare = usual.harmed * 2 <= usual.timings;
   const isEnough = async (kept: readonly number[]): Promise<boolean> => {
     if (isRare) return (await runner.run([armOf(kept).twin]))[0]?.isHarmed === true;
-    return (await countHarm(runner, armOf(kept))).harmed >= usual.harmed - 1;
+    return recursIn(runner, armOf(kept), usual.harmed - 1);
   };
   const suspects = new Set<number>();
   const addSet = async (from: readonly number[]): Promise<void> => {
