@@ -12,7 +12,8 @@ export interface Wait {
 }
 
 export const IN_SYNC = "in sync";
-export const WAIT_FORMS = [IN_SYNC, "previous ends", "previous ends and in sync"] as const;
+export const AFTER_PREVIOUS_IN_SYNC = "previous ends and in sync";
+export const WAIT_FORMS = [IN_SYNC, "previous ends", AFTER_PREVIOUS_IN_SYNC] as const;
 
 export const WAITS: { readonly [Form in (typeof WAIT_FORMS)[number]]: Wait } = {
   [IN_SYNC]: {
@@ -26,7 +27,7 @@ export const WAITS: { readonly [Form in (typeof WAIT_FORMS)[number]]: Wait } = {
     followsPrevious: true,
     needsSync: false,
   },
-  "previous ends and in sync": {
+  [AFTER_PREVIOUS_IN_SYNC]: {
     description: "The entry above this one has ended, and then every partition is in sync",
     followsPrevious: true,
     needsSync: true,

@@ -21,7 +21,7 @@ export interface Signature {
 
 /** A follower has the whole log, but stays out of the ISR. The groups are the partition and its leader. */
 const STUCK_ISR =
-  /^Convergence: (\S+) is under-replicated.* leader (b\d+);.* follows and has (\d+) of \3 records/;
+  /^Convergence: (\S+) is under-replicated.* leader (b\d+);.* follows and is at offset (\d+) of \3,/;
 
 function hasFailedToRetry(failure: Failure, [, leader = ""]: readonly string[]): boolean {
   return serverLogOf(failure, leader).includes("Failed to enqueue ISR change");

@@ -5,9 +5,12 @@ import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
 import type { HarmName } from "../../trial/outcome/harm-names.ts";
+import { CONSUMER_FETCH, FOLLOWER_FETCH } from "../../trial/settle/fetch-timeouts.ts";
 import { CLIENT_RULES, type ClientRule, IN_FLIGHT, TOPIC_RULES } from "../setting-rules.ts";
+import type { Config, Settings } from "../settings.ts";
 import { type ChangedScenario, listed, type ScenarioChange, together } from "./change.ts";
 import { withAnotherReplica, withMoreVoters, withThreeReplicas } from "./counts.ts";
+import { fasterDisks, largerDisks } from "./disks.ts";
 import { grantedSession, ofBrokers, ofClients, ofTopics, ofZooKeeper, scaled } from "./settings.ts";
 import { NO_THROTTLE, THROTTLES } from "./throttles.ts";
 import { UPGRADES } from "./upgrade.ts";
@@ -17,6 +20,11 @@ const LONGER = 3;
 const SHORTER = 1 / LONGER;
 /** Retention is set in hours or days, so a threefold change would say little. */
 const MUCH_LONGER = 10;
+
+/** The factors for a limit that a trial ran into. The second one is tried if the first is not enough. */
+const HIGHER_LIMIT = [3, 10] as const;
+const SMALLER_FETCH = [1 / 8, 1 / 64] as const;
+const LARGER_FETCH = 8;
 
 const DELIVERY_TIMEOUT = "delivery.timeout.ms";
 const QUORUM_TIMEOUTS = ["fetch", "election", "request"].map(
@@ -42,6 +50,8 @@ const REMEDIES: { readonly [Name in RemedyName]: ScenarioChange | readonly Scena
     apply: withAnotherReplica,
   },
   "three-replicas": { apply: withThreeReplicas },
+  "larger-disks": inTwoSteps(HIGHER_LIMIT, largerDisks),
+  "faster-disks": inTwoSteps(HIGHER_LIMIT, fasterDisks),
   "two-in-sync": ofTopics(TOPIC_RULES.twoInSync),
   "clean-elections": ofTopics(TOPIC_RULES.cleanElections),
   "acks-all": ofClients(CLIENT_RULES.acksAll),
@@ -70,6 +80,27 @@ const REMEDIES: { readonly [Name in RemedyName]: ScenarioChange | readonly Scena
     }),
   ],
   "shorter-fetch-timeout": ofClients(CLIENT_RULES.consumerTimeout),
+  "smaller-fetches": inTwoSteps(SMALLER_FETCH, (factor) =>
+    ofClients({
+      owner: "consumer",
+      risk: "a consumer needs more round trips to catch up",
+      settingsFor: (config) => smallerFetch(config, factor, CONSUMER_FETCH.sizes),
+    }),
+  ),
+  "larger-fetches": scaledFor(
+    "consumer",
+    LARGER_FETCH,
+    CONSUMER_FETCH.sizes,
+    "a consumer needs more memory, and each fetch takes longer",
+  ),
+  "longer-fetch-timeout": inTwoSteps(HIGHER_LIMIT, (factor) =>
+    scaledFor(
+      "consumer",
+      factor,
+      CONSUMER_FETCH.timeouts,
+      "a consumer waits that long for a broker that has failed",
+    ),
+  ),
   "static-members": {
     risk: "each member needs its own lasting group.instance.id, and one that shuts down keeps its partitions until its session expires",
     apply: withStaticMembers,
@@ -178,6 +209,22 @@ const REMEDIES: { readonly [Name in RemedyName]: ScenarioChange | readonly Scena
     (config) => scaled(config, SHORTER, ["replica.fetch.backoff.ms"]),
     "followers retry a failing leader more often",
   ),
+  "smaller-replica-fetches": inTwoSteps(SMALLER_FETCH, (factor) =>
+    ofBrokers(
+      (config) => smallerFetch(config, factor, FOLLOWER_FETCH.sizes),
+      "a follower needs more round trips to catch up",
+    ),
+  ),
+  "larger-replica-fetches": ofBrokers(
+    (config) => scaled(config, LARGER_FETCH, FOLLOWER_FETCH.sizes),
+    "brokers need more memory, and each fetch takes longer",
+  ),
+  "longer-replica-fetch-timeout": inTwoSteps(HIGHER_LIMIT, (factor) =>
+    ofBrokers(
+      (config) => scaled(config, factor, FOLLOWER_FETCH.timeouts),
+      "a follower waits that long for a leader that has failed",
+    ),
+  ),
   "shorter-quorum-timeout": ofZooKeeper(
     (config, { cluster }) =>
       cluster.zookeeper > 1 && config.syncLimit > 2 ? scaled(config, SHORTER, ["syncLimit"]) : {},
@@ -259,6 +306,20 @@ export function generalRemedies({ kind, about, percentile }: Sought): readonly R
   if (percentile !== undefined) return GENERAL["failed-send"];
   const isOpen = about === undefined && (kind === "invariant" || kind === "predicate");
   return isOpen ? Object.values(GENERAL).flat() : GENERAL[about ?? "check"];
+}
+
+function inTwoSteps(
+  [usual, stronger]: readonly [number, number],
+  changeFor: (factor: number) => ScenarioChange,
+): ScenarioChange[] {
+  const milder = changeFor(usual);
+  return [milder, { ...changeFor(stronger), strengthens: milder }];
+}
+
+/** The limit of the whole response gets the value of a partition's, because there may be many partitions. */
+function smallerFetch(config: Partial<Config>, factor: number, keys: readonly string[]): Settings {
+  const bytes = Math.ceil(factor * Math.min(...keys.map((key) => Number(config[key]))));
+  return Object.fromEntries(keys.map((key) => [key, bytes]));
 }
 
 function scaledFor(

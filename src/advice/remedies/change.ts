@@ -9,8 +9,9 @@ export interface Setting {
   /** Kafka's name for it, or the name of a scenario's field. */
   readonly setting: string;
   readonly value: SettingValue;
-  readonly owner: OwnerName;
-  /** The topics or clients that get it, as `--set` names them. Absent if all of them do. */
+  /** `scenario` stands for the fields outside the cluster, the topics and the clients. */
+  readonly owner: OwnerName | "scenario";
+  /** The topics, clients or other parts that get it, as `--set` names them. Absent if all of them do. */
   readonly only?: readonly string[];
   /** The value for which `default` stands, if that is known. */
   readonly default?: string;
@@ -27,6 +28,12 @@ export interface ChangedScenario {
 export interface ScenarioChange {
   /** The cost that a trial may not show. */
   readonly risk?: string | undefined;
+  /** The milder form of this change. This one is tried only if nothing has prevented the harm so far. */
+  readonly strengthens?: ScenarioChange;
+  /** True if an outage may merely come at another time with it, so that one at any time counts. */
+  readonly movesHarm?: boolean;
+  /** True if it changes the faults, which it does after they have been fitted to the other changes. */
+  readonly movesFaults?: boolean;
   apply(scenario: Scenario): ChangedScenario;
 }
 
@@ -45,7 +52,11 @@ export function together(changes: readonly ScenarioChange[], risk?: string): Sce
   };
 }
 
-export function listed(owner: OwnerName, settings: Settings, only?: readonly string[]): Setting[] {
+export function listed(
+  owner: Setting["owner"],
+  settings: Settings,
+  only?: readonly string[],
+): Setting[] {
   return Object.entries(settings).map(([setting, value]) => ({
     owner,
     setting,

@@ -12,6 +12,7 @@ import type { TwinResult } from "../../campaign/twins/twin-job.ts";
 import { unitOf, type Work } from "../../trial/failure/amounts.ts";
 import { formatLatencyAmount } from "../../trial/failure/latency.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
+import type { HarmName } from "../../trial/outcome/harm-names.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { recordBytesOf } from "../../trial/volume.ts";
@@ -25,6 +26,26 @@ const PRICES = {
   internalUnderReplicated: ({ topicHealth }: Outcome): number =>
     topicHealth?.internal.underReplicated ?? 0,
 };
+
+const HARM_FIGURES = {
+  ...MEASURES,
+  longestOutage: (outcome: Outcome): number => outcome.longestOutage,
+};
+
+/** The figures that also measure a harm, besides the amount of the finding itself. */
+const FIGURES_OF: { readonly [Harm in HarmName]: readonly HarmFigure["measure"][] } = {
+  loss: ["lost", "unreadable"],
+  duplicate: ["duplicated"],
+  reorder: ["outOfOrder"],
+  skip: ["skipped"],
+  reprocessed: ["reprocessed"],
+  "failed-send": ["failedSends"],
+  outage: ["longestOutage", "noWrites", "noReads"],
+  lag: [],
+};
+
+/** A median that rises by more than this share has risen, even if some timings do not show it. */
+const NOISE = 0.05;
 
 /** With fewer, as in a shrunk trial, the median latency is that of the sends that met the fault. */
 const FEWEST_SENDS = 20;
@@ -40,6 +61,11 @@ export interface Price extends Figures {
   readonly measure: keyof typeof PRICES;
 }
 
+/** A figure of the harm in question, with its medians. */
+export interface HarmFigure extends Figures {
+  readonly measure: keyof typeof HARM_FIGURES;
+}
+
 /** A way in which the clients got less of their work done. */
 export interface LostWork extends Figures {
   readonly measure: keyof Work;
@@ -48,6 +74,8 @@ export interface LostWork extends Figures {
 
 export type Objection =
   | "stops-work"
+  | "fills-disk"
+  | "more-harm"
   | "less-work"
   | "loses-records"
   | "unchecked"
@@ -58,7 +86,7 @@ export interface RemedyComparison {
   /**
    * `prevents`: no timing has any of the harm. `reduces`: it is smaller or rarer than luck explains.
    * `unclear`: it did not occur, but luck can explain that. A change always `fails` if it has
-   * `lostWork`, or loses more records.
+   * `lostWork`, loses more records, or makes any figure of the harm larger.
    */
   readonly effect: "prevents" | "reduces" | "fails" | "unclear";
   /** Why the change is not recommended, although there was less of the harm with it. */
@@ -74,6 +102,8 @@ export interface RemedyComparison {
     /** The size of a record, if all come from producers with a `throughput`. It is the mean if they differ. */
     readonly recordBytes?: number;
   };
+  /** The other figures of the same harm that are larger with the change. Absent if there are none. */
+  readonly moreHarm?: readonly HarmFigure[];
   readonly lostWork: readonly LostWork[];
   readonly prices: readonly Price[];
   /** All that `lostWork` and `prices` were chosen from, whether it got worse or not. */
@@ -92,6 +122,16 @@ export function isVisiblyLess({
   return after < before && !(isTime && formatLatencyAmount(before) === formatLatencyAmount(after));
 }
 
+/** Returns a runner in whose results the longest outage, at any time, stands for a sought one. */
+export function withOutageAtAnyTime(runner: Runner, sought: Sought): Runner {
+  if (sought.kind !== "outage") return runner;
+  const atAnyTime = (result: TwinResult): TwinResult => {
+    const amount = result.outcome.longestOutage;
+    return { ...result, amount, isHarmed: amount >= sought.atLeast || result.isHarmed };
+  };
+  return { run: async (twins) => (await runner.run(twins)).map(atAnyTime) };
+}
+
 export async function compareRemedy(
   runner: Runner,
   base: Arm,
@@ -105,15 +145,21 @@ export async function compareRemedy(
   const unit = unitOf(sought);
   const amount = ({ amount: size = 0 }: TwinResult): number => size;
   const [before = 0, after = 0] = [old, fresh].map((results) => Math.max(...results.map(amount)));
-  const isChecked = fresh.every(({ outcome }) => outcome.isReadBackSkipped !== true);
+  // A procedure that no longer finishes has left out some of its steps.
+  const isCutShort = fresh.some(isUnfinished) && !old.some(isUnfinished);
+  const isChecked = !isCutShort && fresh.every(({ outcome }) => outcome.isReadBackSkipped !== true);
   const isLess = isVisiblyLess({ unit, before, after });
   const isSmaller =
     isLess &&
     isChecked &&
     fewer.timings > 0 &&
     increase(fresh, old, amount, unit === "microseconds" || unit === "latency") !== null;
-  const helps = isSmaller || (differs && (isLess || fewer.harmed > 0));
-  const calm = helps || after === 0 ? await workWithoutFaults(runner, base, changed) : [];
+  const helps = isSmaller || (differs && !isCutShort && (isLess || fewer.harmed > 0));
+  const moreHarm = largerFigures(old, fresh, sought);
+  const isWorse = moreHarm.length > 0 || isVisiblyLess({ unit, before: after, after: before });
+  const mayBeAdvised = !isWorse && (helps || after === 0);
+  const pair = mayBeAdvised ? await runWithoutFaults(runner, base, changed) : null;
+  const calm = pair ? workOf(pair) : [];
   const lostWork = [...calm.filter(isStopped), ...lostWithFaults(old, fresh)];
   const [ifHelpful, otherwise] =
     after > 0 ? (["reduces", "fails"] as const) : (["prevents", "unclear"] as const);
@@ -123,7 +169,11 @@ export async function compareRemedy(
     fresh,
     ({ outcome }) => outcome.existing?.lost ?? 0,
   );
-  const cost = lostAfter > lostBefore ? "loses-records" : costOf(lostWork, prices);
+  const cost = isWorse
+    ? "more-harm"
+    : lostAfter > lostBefore
+      ? "loses-records"
+      : costOf(lostWork, prices, pair);
   const isRarer = fewer.harmed * more.timings < more.harmed * fewer.timings;
   const doubt = !isChecked || fewer.timings === 0 ? "unchecked" : differs ? "other-cause" : "luck";
   const objection = isLess || isRarer ? (cost ?? (helps ? null : doubt)) : null;
@@ -142,6 +192,7 @@ export async function compareRemedy(
       least: Math.min(...fresh.map(amount)),
       ...(recordBytes && { recordBytes }),
     },
+    ...(moreHarm.length > 0 && { moreHarm }),
     lostWork,
     prices,
     measured: {
@@ -162,8 +213,39 @@ export async function compareRemedy(
   };
 }
 
-function costOf(lostWork: readonly LostWork[], prices: readonly Price[]): Objection | null {
-  if (lostWork.some(({ hasFaults }) => !hasFaults)) return "stops-work";
+function isUnfinished(result: TwinResult): boolean {
+  return result.isUnfinished === true;
+}
+
+function largerFigures(
+  old: readonly TwinResult[],
+  fresh: readonly TwinResult[],
+  { about }: Sought,
+): HarmFigure[] {
+  return (about ? FIGURES_OF[about] : []).flatMap((measure) => {
+    const figure = ({ outcome }: TwinResult): number => HARM_FIGURES[measure](outcome);
+    const isTime = about === "outage";
+    const { before, after } = medians(old, fresh, figure);
+    const isFarAbove =
+      after > (1 + NOISE) * before && !(isTime && briefly(before) === briefly(after));
+    return isFarAbove || increase(old, fresh, figure, isTime) ? { measure, before, after } : [];
+  });
+}
+
+/** The reruns without and with a change. */
+type Pair = readonly [old: TwinResult, fresh: TwinResult];
+
+function hasFullDisk({ outcome: { disks = [] } }: TwinResult): boolean {
+  return disks.some(({ bytes, size }) => bytes >= size);
+}
+
+function costOf(
+  lostWork: readonly LostWork[],
+  prices: readonly Price[],
+  calm: Pair | null,
+): Objection | null {
+  if (calm && lostWork.some(({ hasFaults }) => !hasFaults))
+    return hasFullDisk(calm[1]) && !hasFullDisk(calm[0]) ? "fills-disk" : "stops-work";
   if (prices.some(({ measure }) => measure === "lost")) return "loses-records";
   return lostWork.length > 0 ? "less-work" : null;
 }
@@ -202,15 +284,15 @@ function lostWithFaults(old: readonly TwinResult[], fresh: readonly TwinResult[]
 }
 
 /** The faults may destroy all work either way. Only a trial without them shows what a change stops. */
-async function workWithoutFaults(runner: Runner, base: Arm, changed: Arm): Promise<LostWork[]> {
+async function runWithoutFaults(runner: Runner, base: Arm, changed: Arm): Promise<Pair> {
   const calm = ({ twin }: Arm): Arm["twin"] => {
     const { admin } = twin.scenario;
     return { ...twin, scenario: { ...withDisturbances(twin.scenario, []), admin } };
   };
-  const [old, fresh] = (await runner.run([calm(base), calm(changed)])).map(({ work }) => work) as [
-    Work,
-    Work,
-  ];
+  return (await runner.run([calm(base), calm(changed)])) as [TwinResult, TwinResult];
+}
+
+function workOf([{ work: old }, { work: fresh }]: Pair): LostWork[] {
   return (["written", "failures", "unread"] as const).map((measure) => ({
     measure,
     before: old[measure],

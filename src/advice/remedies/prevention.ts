@@ -1,15 +1,24 @@
 /** Tries changes against a trial's harm, alone and combined. */
-import type { Arm, Runner } from "../../campaign/twins/counts.ts";
+import { type Arm, type Runner, runTimings } from "../../campaign/twins/counts.ts";
 import type { RemedyName } from "../../checks/waivers/remedy-names.ts";
+import { diskName } from "../../observe/disk-use.ts";
+import { hasDiskLimit } from "../../scenario/cluster/disks.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { contradictions } from "../../scenario/validation/contradictions.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
+import { formatSize } from "../../util/format-size.ts";
 import { changesNamed, generalRemedies, PATIENT_PRODUCER } from "./catalog.ts";
 import type { ChangedScenario, ScenarioChange, Setting } from "./change.ts";
-import { compareRemedy, isVisiblyLess, type RemedyComparison } from "./comparison.ts";
+import {
+  compareRemedy,
+  isVisiblyLess,
+  type RemedyComparison,
+  withOutageAtAnyTime,
+} from "./comparison.ts";
 import { type Exposure, withSameExposure } from "./counts.ts";
 import { type LongerFaults, timesToOutlast, tryLongerFaults } from "./longer-faults.ts";
 import { resetsOf } from "./settings.ts";
+import { findWaiting, type Step } from "./waiting.ts";
 
 export interface Remedy extends RemedyComparison {
   readonly settings: readonly Setting[];
@@ -31,12 +40,14 @@ export interface Target extends Exposure {
   readonly harm: Sought;
   /** The remedies that its causes and blocking states declare. */
   readonly declared: readonly RemedyName[];
+  /** The steps of a procedure that did not wait, if that has a part in the harm. */
+  readonly steps: readonly Step[];
   /** Why it cannot be rerun on another release. */
   readonly whyBoundToRelease?: string | undefined;
 }
 
 /**
- * Tries each declared remedy alone, and then the general ones unless the harm has been halved. It goes on
+ * Tries waiting and each declared remedy alone, and then the general ones unless the harm has been halved. It goes on
  * with a more patient producer for those that make sends fail, looks for a smallest combination, and at last
  * undoes the scenario's own settings one by one. Each step runs only if the earlier ones prevented nothing.
  * A change that has helped with a longer timeout then meets faults that outlast it.
@@ -54,17 +65,24 @@ export async function findRemedies(
     if (tried !== null) arms.set(tried.remedy, tried.arm);
     return tried?.remedy ?? null;
   };
+  const oversized = new Set<ScenarioChange>();
   const alone = new Map<ScenarioChange, Remedy | null>();
+  const isPrevented = (): boolean => remedies.some(({ effect }) => effect === "prevents");
   const tryEach = async (changes: readonly ScenarioChange[]): Promise<void> => {
     for (const change of changes.filter((one) => !alone.has(one))) {
-      untried.push(...applyAll(scenario, [change], target).untried);
+      if (change.strengthens && isPrevented()) continue;
+      const changed = applyAll(scenario, [change], target);
+      const reason = changed.applied.length > 0 && (await whyNoRoom(runner, base, changed));
+      untried.push(...(reason ? [{ settings: changed.settings, reason }] : changed.untried));
+      if (reason) oversized.add(change);
       const remedy = await attempt([change]);
       alone.set(change, remedy);
-      if (remedy !== null) remedies.push(remedy);
+      if (remedy !== null)
+        addBetter(remedies, remedy, change.strengthens && alone.get(change.strengthens));
     }
   };
-  const isPrevented = (): boolean => remedies.some(({ effect }) => effect === "prevents");
-  await tryEach(changesNamed(target.declared));
+  const waiting = target.steps.length > 0 ? [await findWaiting(runner, base, target.steps)] : [];
+  await tryEach([...waiting, ...changesNamed(target.declared)]);
   const isHalved = remedies.some((one) => isHelpful(one) && 2 * one.harm.after <= one.harm.before);
   const general = isHalved ? [] : generalRemedies(target.harm);
   await tryEach(changesNamed(general));
@@ -74,7 +92,12 @@ export async function findRemedies(
     const remedy = await attempt([...new Set([change, ...PATIENT_PRODUCER])]);
     if (remedy !== null && isHelpful(remedy)) remedies.push(remedy);
   }
-  const parts = withoutOpposites(changesNamed([...target.declared, ...general]), alone);
+  const parts = withoutOpposites(
+    [...waiting, ...changesNamed([...target.declared, ...general])].filter(
+      (change) => alone.has(change) && !oversized.has(change),
+    ),
+    alone,
+  );
   if (!isPrevented()) await combine(attempt, applyAll(scenario, parts, target).applied, remedies);
   if (!isPrevented()) await tryEach(resetsOf(scenario));
   for (const [i, remedy] of remedies.entries()) {
@@ -84,6 +107,13 @@ export async function findRemedies(
     const longerFaults = await tryLongerFaults(runner, arm, target.harm, times, remedy);
     remedies[i] = { ...remedy, longerFaults };
   }
+}
+
+/** Of two values of a setting that both help, only one is worth recommending. */
+function addBetter(remedies: Remedy[], remedy: Remedy, milder?: Remedy | null): void {
+  if (!milder || !isHelpful(milder)) remedies.push(remedy);
+  else if (isHelpful(remedy) && remedy.harm.after < milder.harm.least)
+    remedies[remedies.indexOf(milder)] = remedy;
 }
 
 function preventsBySettings({ effect, settings }: Remedy): boolean {
@@ -144,9 +174,9 @@ function applyAll(original: Scenario, changes: readonly ScenarioChange[], target
   const untried: Remedies["untried"] = [];
   const settings: Setting[] = [];
   let scenario = original;
-  for (const change of changes) {
+  const apply = (change: ScenarioChange): void => {
     const changed = change.apply(scenario);
-    if (changed.settings.length === 0) continue;
+    if (changed.settings.length === 0) return;
     const reason =
       changed.obstacle ??
       (changed.settings.some(({ setting }) => setting === "kafka")
@@ -155,13 +185,15 @@ function applyAll(original: Scenario, changes: readonly ScenarioChange[], target
       contradictions(changed.scenario).find(({ message }) => !known.includes(message))?.message;
     if (reason !== undefined) {
       untried.push({ settings: lastValues(changed.settings), reason });
-      continue;
+      return;
     }
     scenario = changed.scenario;
     settings.push(...changed.settings);
     applied.push(change);
-  }
+  };
+  for (const change of changes) if (!change.movesFaults) apply(change);
   scenario = withSameExposure(scenario, original, target);
+  for (const change of changes) if (change.movesFaults) apply(change);
   return { scenario, settings: lastValues(settings), applied, untried };
 }
 
@@ -223,6 +255,19 @@ async function combine(
   }
 }
 
+/** Says that the existing data no longer fits on a disk, which only a rerun can show. Null if it fits. */
+async function whyNoRoom(
+  runner: Runner,
+  base: Arm,
+  { scenario }: ChangedScenario,
+): Promise<string | null> {
+  if (!hasDiskLimit(scenario, "size")) return null;
+  const [first] = await runTimings(runner, { ...base, twin: { ...base.twin, scenario } }, 1);
+  const disk = first?.outcome.disks?.find(({ bytes, size }) => bytes > size);
+  if (disk === undefined) return null;
+  return `${diskName(disk)} is too small for it, and would start with ${formatSize(disk.bytes)} of ${formatSize(disk.size)}`;
+}
+
 /** Returns null if the scenario has these settings already, or cannot have them. */
 async function tryChanges(
   runner: Runner,
@@ -230,10 +275,13 @@ async function tryChanges(
   target: Target,
   changes: readonly ScenarioChange[],
 ): Promise<{ readonly remedy: Remedy; readonly arm: Arm } | null> {
-  const { scenario, settings, applied } = applyAll(base.twin.scenario, changes, target);
-  if (applied.length === 0) return null;
+  const changed = applyAll(base.twin.scenario, changes, target);
+  const { scenario, settings, applied } = changed;
+  if (applied.length === 0 || (await whyNoRoom(runner, base, changed)) !== null) return null;
   const arm = { ...base, twin: { ...base.twin, scenario } };
-  const compared = await compareRemedy(runner, base, arm, target.harm);
+  const mayMove = applied.some(({ movesHarm }) => movesHarm);
+  const measuring = mayMove ? withOutageAtAnyTime(runner, target.harm) : runner;
+  const compared = await compareRemedy(measuring, base, arm, target.harm);
   const isAdvised = isHelpful(compared) || isTradeOff(compared);
   const [by] = isAdvised ? timesToOutlast(base.twin.scenario, scenario) : [];
   const remedy = {

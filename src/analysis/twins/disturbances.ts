@@ -2,6 +2,7 @@
 import type { Fault } from "../../faults/plan.ts";
 import { waitOf } from "../../faults/waits.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
 import { adminOperations } from "../../scenario/validation/admin-operations.ts";
 import type { Micros } from "../../sim/index.ts";
 import { unlinkedAction, unlinkedFault } from "../../trial/procedures/unlinked.ts";
@@ -15,6 +16,8 @@ export interface Disturbance extends Pick<Scenario, "faults" | "admin"> {
   /** When it first happened in the trial. The times in `faults` and `admin` count from the load's start. */
   readonly at: Micros;
   readonly description: string;
+  /** The fault as the injector scheduled it, or the entry of `admin`. */
+  readonly origin: Fault | AdminEntry;
   /** Its faults for a cluster of another size, if they hit a majority of some nodes. */
   readonly resized?: Scenario["faults"];
 }
@@ -29,14 +32,20 @@ export function disturbancesOf({ injector, scenario, phases, world }: Trial): Di
   const loadFrom = phases[0]?.to ?? 0;
   const relative = (fault: Fault): Fault => ({ ...fault, at: fault.at - loadFrom });
   const faults = injector.scheduled.flatMap((progress): Disturbance[] => {
-    const { applied, isRandom } = progress;
+    const { applied, isRandom, fault: origin } = progress;
     const [first] = applied;
     const fault = unlinkedFault(world, progress);
     if (fault === null) return [];
     // One that never got to begin may have failed the trial by giving up.
     if (first === undefined && waitOf(fault) !== null)
       return [
-        { at: fault.at, description: describeFault(fault), faults: [relative(fault)], admin: [] },
+        {
+          at: fault.at,
+          description: describeFault(fault),
+          origin,
+          faults: [relative(fault)],
+          admin: [],
+        },
       ];
     if (first === undefined) return [];
     const target = [...new Set(applied.flatMap(({ targets }) => targets))].join(", ");
@@ -45,17 +54,18 @@ export function disturbancesOf({ injector, scenario, phases, world }: Trial): Di
     const kept = isRandom ? steps : [fault];
     const resized = MAJORITY.test(JSON.stringify(fault)) && { resized: [relative(fault)] };
     const description = describeFault(shown);
-    return [{ at: first.at, description, faults: kept.map(relative), admin: [], ...resized }];
+    return [
+      { at: first.at, description, origin, faults: kept.map(relative), admin: [], ...resized },
+    ];
   });
-  const actions = scenario.admin.flatMap(
-    (entry, i) => unlinkedAction(world, entry, i, loadFrom) ?? [],
-  );
-  const operations = actions.map((entry) => ({
-    at: loadFrom + operationTime(entry),
-    description: adminOperations([entry]).map(describeOperation).join(),
-    faults: [],
-    admin: [entry],
-  }));
+  const operations = scenario.admin.flatMap((origin, i): Disturbance[] => {
+    const entry = unlinkedAction(world, origin, i, loadFrom);
+    if (entry === null) return [];
+    const description = adminOperations([entry]).map(describeOperation).join();
+    return [
+      { at: loadFrom + operationTime(entry), description, origin, faults: [], admin: [entry] },
+    ];
+  });
   return [...faults, ...operations].sort((a, b) => a.at - b.at);
 }
 

@@ -18,9 +18,10 @@ import {
 } from "../../trial/gate/question.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
+import { proceduresIn } from "../../trial/procedures/procedures.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
-import { runTrial } from "../../trial/trial.ts";
+import { runTrial, Trial } from "../../trial/trial.ts";
 import { loadProperty, type PropertyFile } from "../files/property-file.ts";
 import { TOOL } from "../version.ts";
 import { type RecordedProperty, recheckProperty } from "./property-recheck.ts";
@@ -56,6 +57,8 @@ export interface TwinResult {
   readonly faults: number;
   /** The nodes that they hit. Absent for a variation. */
   readonly targets?: readonly string[];
+  /** True if a procedure gave up, or was cut short by the end of the load. Absent for a variation. */
+  readonly isUnfinished?: boolean;
   /** Present if a variation failed. */
   readonly failure?: {
     readonly headline: string;
@@ -71,7 +74,8 @@ export function runTwinTask(
 ): TwinResult {
   const property = code && loadProperty(code);
   const options = twinOptions(twin, backend);
-  const result = runTrial({ ...options, ...(property && { own: property.own }) });
+  const trial = new Trial({ ...options, ...(property && { own: property.own }) });
+  const result = trial.run();
   const outcome = { ...result.outcome, partitions: [], outages: [] };
   const fired = firedFaults(result);
   const common = { outcome, work: workOf(result), faults: fired.length };
@@ -79,7 +83,8 @@ export function runTwinTask(
     const found = findSought(sought, result, property?.predicate);
     const amount = amountOf(sought, result, Boolean(found));
     const targets = [...new Set(fired.flatMap(({ target }) => namesIn(parseTarget(target))))];
-    return { ...common, isHarmed: found && true, amount, targets };
+    const isUnfinished = (proceduresIn(trial.world)?.unfinished.length ?? 0) > 0;
+    return { ...common, isHarmed: found && true, amount, targets, isUnfinished };
   }
   return { ...common, ...judgeVariation(sought, options, result) };
 }

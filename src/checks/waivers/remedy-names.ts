@@ -6,6 +6,9 @@ export type RemedyName =
   | "another-replica"
   | "more-voters"
   | "newer-release"
+  // Disks
+  | "larger-disks"
+  | "faster-disks"
   // Topics
   | "two-in-sync"
   | "one-in-sync"
@@ -21,6 +24,9 @@ export type RemedyName =
   | "shorter-lag-time"
   | "longer-lag-time"
   | "shorter-fetch-backoff"
+  | "smaller-replica-fetches"
+  | "larger-replica-fetches"
+  | "longer-replica-fetch-timeout"
   | "shorter-quorum-timeout"
   | "longer-quorum-timeout"
   | "longer-init-limit"
@@ -39,6 +45,9 @@ export type RemedyName =
   | "shorter-transactions"
   // Consumers
   | "shorter-fetch-timeout"
+  | "longer-fetch-timeout"
+  | "smaller-fetches"
+  | "larger-fetches"
   | "static-members"
   | "shorter-member-session"
   | "longer-member-session"

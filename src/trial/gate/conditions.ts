@@ -122,7 +122,8 @@ function nothingMeasured(condition: FailOn, { outcome, znodes }: Trial): Lack | 
 }
 
 /** Without the load, a broker has less to copy, and one that could not keep up catches up. */
-function unmeasuredResync({ outcome: { resync }, scenario }: Trial): Lack | null {
+function unmeasuredResync(trial: Trial): Lack | null {
+  const { resync } = trial.outcome;
   if (resync === undefined)
     return {
       reason: "no broker restarted",
@@ -132,9 +133,19 @@ function unmeasuredResync({ outcome: { resync }, scenario }: Trial): Lack | null
   if (resync.afterLoad === undefined) return null;
   return {
     reason: `the load ended before ${resync.afterLoad} was back in sync`,
-    remedy: `Let ${resync.afterLoad} restart earlier, or raise duration`,
-    ...(scenario.nemesis && { isOnceEnough: true }),
+    remedy:
+      endOfLastingFault(trial) ?? `Let ${resync.afterLoad} restart earlier, or raise duration`,
+    ...(trial.scenario.nemesis && { isOnceEnough: true }),
   };
+}
+
+/** A longer load is no remedy for a broker whose fault lasts as long as the load. */
+function endOfLastingFault({ outcome: { resync }, clientWork }: Trial): string | null {
+  const lasting = clientWork.faults.find(
+    ({ length, to, targets }) =>
+      length === null && to >= clientWork.loadEnd && targets.includes(resync?.afterLoad ?? ""),
+  );
+  return lasting ? `End ${lasting.fault} during the load, by giving it a "for"` : null;
 }
 
 /** A limit holds for each topic, but only the scenario's `producers` measure latency. */
@@ -193,7 +204,7 @@ function unmeasuredDisks(trial: Trial): Lack | null {
     if (!hasUnfinishedCopy(trial)) return null;
     return {
       reason: "the load ended while a broker had replicas left to copy",
-      remedy: "Raise duration, so that the copy ends during the load",
+      remedy: endOfLastingFault(trial) ?? "Raise duration, so that the copy ends during the load",
       ...(scenario.nemesis && { isOnceEnough: true }),
     };
   }

@@ -25,13 +25,16 @@ export function requirementsOfTrial(
 function requirementsOfInput(parts: Assembly): Requirement[] {
   const { scenario, written } = parts.options.scenario;
   const isTourOwed = scenario.checkReplicas === true && written !== undefined;
+  const read = isTourOwed ? parts.unfinishedTourRead : null;
+  if (read === null) return faultsAndActions(parts);
+  const [problem, remedy] =
+    read === "slow"
+      ? ["outlasted converge", "Raise converge"]
+      : ["got stuck", "Run another seed, or remove checkReplicas"];
+  const reason = `a read ${problem}, so checkReplicas did not make every replica the leader`;
   const tour = untested(
     { kind: "check", name: "checkReplicas" },
-    {
-      reason: "a read got stuck, so checkReplicas did not make every replica the leader",
-      remedy: "Raise converge",
-      isOnceEnough: true,
-    },
+    { reason, remedy, isOnceEnough: true },
   );
-  return [...faultsAndActions(parts), ...(isTourOwed && parts.isTourCutShort ? [tour] : [])];
+  return [...faultsAndActions(parts), tour];
 }

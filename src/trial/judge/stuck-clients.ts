@@ -35,7 +35,7 @@ export function judgeStuckClients(
   tally: () => Tally,
 ): { stuck: StuckClient[]; doubt: string | null } {
   const byClient = new Map<string, StuckClient[]>();
-  for (const { place, offset = -1, transactions, ...state } of unrecovered) {
+  for (const { place, offset = -1, transactions, isCutShort: _, ...state } of unrecovered) {
     const partition = partitionName(place.topic, place.partition);
     const unread = state.of === "reads" ? tally().unreadBy(state.client, partition) : undefined;
     // What it has not reached holds no acknowledged record, such as an open transaction.

@@ -9,16 +9,7 @@ import {
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { metadataFetchWaitMs } from "../../model/kafka/quorum/fetch-wait.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
-import {
-  diskSaturationsOf,
-  mainSaturation,
-  type SaturatedSpan,
-  saturationsBetween,
-  saturationsOf,
-} from "../../observe/saturation.ts";
 import { groupOf, isMembership } from "../../observe/state/group-records.ts";
-import type { PartitionView } from "../../observe/state/partition-view.ts";
-import { brokerName } from "../../observe/state/roles.ts";
 import { BATCH_OVERHEAD } from "../../protocol/records.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { brokerConfigs } from "../../scenario/facts.ts";
@@ -44,46 +35,7 @@ export function watchBlockingSettings(scenario: Scenario, world: World): Blockin
   return (stall) =>
     stall.group !== undefined && oversized.has(stall.group)
       ? `${key}=${limit} is too small for the group's metadata`
-      : (blockingTimer(scenario, stall) ?? saturatedNode(world, halfOfConverge(scenario)));
-}
-
-function halfOfConverge({ converge }: Scenario): Micros {
-  return (parseDuration(converge) as Micros) / 2;
-}
-
-/**
- * A throttle would leave pauses, so it is not what holds back a replica whose fetches always wait for the
- * network or a disk.
- */
-export function saturatedCopy(
-  world: World,
-  scenario: Scenario,
-  { state, assignment }: PartitionView,
-): string | null {
-  if (state === null || assignment === null) return null;
-  const span = { from: world.now - halfOfConverge(scenario), to: world.now };
-  const [main] = assignment.replicas
-    .filter((broker) => !state.isr.includes(broker))
-    .map((broker) => [
-      ...saturationsBetween(world, brokerName(broker), brokerName(state.leader)),
-      ...[broker, state.leader].flatMap((id) => diskSaturationsOf(world, brokerName(id))),
-    ])
-    .flatMap((saturations) => mainSaturation(saturations, span, 9 / 10) ?? []);
-  return main === undefined ? null : formatBacklog(main);
-}
-
-function formatBacklog({ port }: SaturatedSpan): string {
-  return `${port} was still saturated, so the trial needs a longer converge or more capacity`;
-}
-
-/** The load has long stopped, so a node that was saturated within the last `period` has a backlog. */
-export function saturatedNode(world: World, period: Micros): string | null {
-  const since = world.now - period;
-  const [latest] = world.nodes
-    .flatMap(({ name }) => [...saturationsOf(world, name), ...diskSaturationsOf(world, name)])
-    .filter(({ to }) => to > since)
-    .sort((a, b) => Math.min(b.to, world.now) - Math.min(a.to, world.now));
-  return latest === undefined ? null : formatBacklog(latest);
+      : blockingTimer(scenario, stall);
 }
 
 function blockingTimer(scenario: Scenario, { detail, group, topic }: Finding): string | null {

@@ -15,12 +15,7 @@ import { LATE_LOAD_LIMIT } from "../assemble/size.ts";
 import { finishStreams } from "../assemble/streams.ts";
 import type { Assembly } from "../assembly.ts";
 import { Backlogs } from "./backlogs.ts";
-import {
-  type BlockingSetting,
-  saturatedCopy,
-  saturatedNode,
-  watchBlockingSettings,
-} from "./blocking-settings.ts";
+import { type BlockingSetting, watchBlockingSettings } from "./blocking-settings.ts";
 import { withOpenTransactions } from "./blocking-transactions.ts";
 import { watchKnownLoops } from "./known-loops.ts";
 import { retryFailedProducers } from "./producers.ts";
@@ -28,6 +23,7 @@ import { CatchingUp } from "./readers.ts";
 import { checksRecovery, probeRecovery, stalledStreams, unfulfilled } from "./recovery-probe.ts";
 import { ReplicaTour } from "./replica-tour.ts";
 import { runningCopy } from "./running-copy.ts";
+import { latestSaturation, saturatedCluster, saturatedCopy, starvation } from "./saturation.ts";
 import { CLUSTER_DOWN, longestWait, type Unrecovered } from "./stuck.ts";
 
 /**
@@ -143,11 +139,9 @@ export class Ending {
   #liftLimits(): void {
     const { world, reporter, networkLimits } = this.#parts;
     const starved = this.unrecovered.filter(({ reason }) => reason === null);
-    const backlog = starved.length === 0 ? null : saturatedNode(world, SECOND);
-    if (backlog !== null) {
-      reporter.why ??= backlog;
-      this.#hasBacklog = true;
-    }
+    const backlog = starved.length === 0 ? null : latestSaturation(world, SECOND);
+    if (starved.length > 0) reporter.why ??= starvation(this.#parts, starved, backlog);
+    this.#hasBacklog = backlog !== null;
     networkLimits.lift((node) => backlog === null || node.group !== "client");
     if (backlog === null) liftDiskRates(world);
   }
@@ -213,13 +207,13 @@ export class Ending {
     throttled: ReadonlySet<PartitionView>,
     stalls: Stalls,
   ): PartitionView | null {
-    const { world, view, cluster, scenario } = this.#parts;
+    const { view, cluster } = this.#parts;
     const finding = this.#parts.withStallCause(missed);
     const { topic, partition } = finding;
     const waiver = cluster.waivers?.outside(finding)?.waiver;
     const isThrottled = waiver === THROTTLED.name && topic !== undefined && partition !== undefined;
     const stalled = isThrottled ? view.partition(topic, partition) : null;
-    const backlog = stalled && saturatedCopy(world, scenario, stalled);
+    const backlog = stalled && saturatedCopy(this.#parts, stalled);
     if (backlog === null) this.#reportStall(finding);
     else this.#reportBlocked(backlog, finding);
     if (stalled === null && waiver !== undefined)
@@ -261,7 +255,10 @@ export class Ending {
 
   #reportStall(finding: Finding): void {
     const { world, view, scenario, cluster, reporter } = this.#parts;
-    const setting = this.#blockingSetting(finding) ?? runningCopy(world, view, scenario);
+    const setting =
+      this.#blockingSetting(finding) ??
+      saturatedCluster(this.#parts) ??
+      runningCopy(world, view, scenario);
     if (setting === null || cluster.waivers?.outside(finding)) reporter.report(finding);
     else this.#reportBlocked(setting, finding);
   }

@@ -186,12 +186,14 @@ export class CatchingUp {
         place: TopicPartition,
       ): string | null =>
         whyPermanent(error) ?? this.#obstacleOf(client) ?? this.#otherReason(client, reader, place);
+      const isCutShort = this.#deadlineOf(client, reader) > this.#limit;
       const behind = this.#behind(client).map(
         (one): Unrecovered => ({
           client,
           of: "reads",
           place: { topic: one.topic, partition: one.partition },
           offset: reader.reachedIn(one),
+          isCutShort,
           error: reader.error?.code ?? null,
           reason: reasonOf(reader.error, one),
         }),

@@ -8,6 +8,7 @@
 import { SERVERS } from "../../faults/targets.ts";
 import { createAdmin } from "../../model/clients/admin/admin.ts";
 import type { Admin, ConsumerRecord } from "../../model/clients/api.ts";
+import { CONSUMER_DEFAULTS } from "../../model/clients/config.ts";
 import type { PartitionView } from "../../observe/state/cluster-view.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import {
@@ -36,6 +37,8 @@ interface Reading {
 }
 
 const ELECTION_RETRY = 100 * MILLISECOND;
+/** A reader that gets no record for as long as a request may take is not merely slow. */
+const STUCK_AFTER: Micros = CONSUMER_DEFAULTS["request.timeout.ms"] * MILLISECOND;
 
 export class ReplicaTour {
   readonly #parts: Assembly;
@@ -157,7 +160,7 @@ export class ReplicaTour {
    * their coordinators. Returns false if the read got stuck.
    */
   #read(noted: readonly PartitionView[]): boolean {
-    const { scenario, cluster, liveness } = this.#parts;
+    const { world, scenario, cluster, liveness } = this.#parts;
     const partitions = liveness.partitions();
     const control = { stopped: false };
     const progress = new Map<string, number>();
@@ -178,16 +181,19 @@ export class ReplicaTour {
       readers: new ReaderProgress(),
     });
     if (partitions.length > 0) this.#onAdminNode(reader);
-    const isComplete = this.#runUntil(() =>
-      partitions.every(
+    let [polled, polledAt] = [0, world.now];
+    const isComplete = this.#runUntil(() => {
+      if (keep.length > polled) [polled, polledAt] = [keep.length, world.now];
+      return partitions.every(
         ({ topic, partition }) =>
           (progress.get(`${topic}-${partition}`) ?? 0) >= liveness.readableEnd(topic, partition),
-      ),
-    );
+      );
+    });
     control.stopped = true;
     for (const view of noted)
       this.#readings.set(view, [readingOf(view, keep), ...(this.#readings.get(view) ?? [])]);
-    if (!isComplete && !this.#parts.reporter.stopped) this.#parts.isTourCutShort = true;
+    if (!isComplete && !this.#parts.reporter.stopped)
+      this.#parts.unfinishedTourRead = world.now - polledAt < STUCK_AFTER ? "slow" : "stuck";
     return isComplete;
   }
 

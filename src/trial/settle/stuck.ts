@@ -6,7 +6,13 @@ import { FatalClientError } from "../../model/clients/errors.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../sim/index.ts";
+import {
+  formatDuration,
+  MILLISECOND,
+  type Micros,
+  parseDuration,
+  SECOND,
+} from "../../sim/index.ts";
 import type { StuckClient } from "../outcome/outcome.ts";
 
 /** A client that had not recovered when its wait ended. */
@@ -14,6 +20,8 @@ export interface Unrecovered extends Omit<StuckClient, "partition" | "unread"> {
   readonly place: TopicPartition;
   /** Where a reader stopped. */
   readonly offset?: number;
+  /** True if `longestWait` ended its wait before its own timeouts had passed. */
+  readonly isCutShort?: boolean;
   /** The transactions that were open when a reader's wait ended. The recovery probe may end them. */
   readonly transactions?: readonly BlockingTransaction[];
 }
@@ -71,6 +79,11 @@ const LONGEST_WAIT = 600 * SECOND;
 
 export function longestWait({ converge }: Scenario): Micros {
   return Math.max(LONGEST_WAIT, parseDuration(converge) as Micros);
+}
+
+/** Only such a value lengthens a wait that has reached `longestWait`. */
+export function convergeAboveLongestWait(scenario: Scenario): string {
+  return `a converge above ${formatDuration(longestWait(scenario))}`;
 }
 
 /** The time for one send to fail in the slowest way, and for a second attempt. */

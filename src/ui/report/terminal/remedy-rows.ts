@@ -26,6 +26,8 @@ const WORK: { readonly [Measure in LostWork["measure"]]: string } = {
 };
 const OBJECTIONS: { readonly [Name in Objection]: string } = {
   "stops-work": "it keeps the clients from working even without faults",
+  "fills-disk": "the disks are too small for it, and fill even without faults",
+  "more-harm": "it makes the harm larger",
   "less-work": "the clients get less of their work done",
   "loses-records": "it loses more acknowledged records",
   unchecked: "the reruns with it could not be checked for this finding",
@@ -77,14 +79,24 @@ export function formatCount({ harmed, timings, inconclusive }: Count): string {
 
 const LABELS = ["Recommended", "Trade-off", "Also tried"] as const;
 
-/** Within each label, the least harm comes first, and an escape last. What stops the work ends the list. */
+/**
+ * Within each label, the least harm comes first, and an escape last. Waiting that removes the finding precedes
+ * the others, because it gives up nothing in the cluster. What stops the work ends the list.
+ */
 export function bestFirst(remedies: readonly Remedy[]): Remedy[] {
   const rank = (remedy: Remedy): number =>
     stopsWork(remedy) ? LABELS.length : LABELS.indexOf(labelOf(remedy));
   const doubt = (remedy: Remedy): number => Number(caveatsOf(remedy).length > 0);
+  const cure = (remedy: Remedy): number => Number(waits(remedy) && remedy.with.harmed === 0);
   return remedies.toSorted(
-    (a, b) => rank(a) - rank(b) || doubt(a) - doubt(b) || a.harm.after - b.harm.after,
+    (a, b) =>
+      rank(a) - rank(b) || doubt(a) - doubt(b) || cure(b) - cure(a) || a.harm.after - b.harm.after,
   );
+}
+
+/** True if a change makes the steps of a procedure wait. */
+export function waits({ settings }: Remedy): boolean {
+  return settings.some(({ setting }) => setting === "when");
 }
 
 function stopsWork({ lostWork }: Remedy): boolean {
@@ -98,7 +110,8 @@ export function labelOf(remedy: Remedy): (typeof LABELS)[number] {
 
 function formatValue({ setting, value, default: known }: Setting): string {
   const shown = known ?? value;
-  return shown === "" || shown === BEYOND_ANY_NETWORK ? `no ${setting}` : `${setting}=${shown}`;
+  if (shown === "" || shown === BEYOND_ANY_NETWORK) return `no ${setting}`;
+  return String(shown).includes(" ") ? `${setting}="${shown}"` : `${setting}=${shown}`;
 }
 
 /** A setting that several topics or clients get names up to `names` of them. */
@@ -110,6 +123,16 @@ export function formatSettings({ settings }: Pick<Remedy, "settings">, names = I
       return `${formatValue(own[0])} (${formatNames(owners, names)})`;
     })
     .join(", ");
+}
+
+function formatObjection(remedy: Remedy): string {
+  const figures = (remedy.moreHarm ?? []).map(({ measure, before, after }) => {
+    const [name, format] =
+      measure === "longestOutage" ? ["longest outage", duration] : priceOf(measure, remedy);
+    return `${name} ${format(before)} -> ${format(after)}`;
+  });
+  const details = figures.length === 0 ? "" : ` (${figures.join(", ")})`;
+  return OBJECTIONS[remedy.objection as Objection] + details;
 }
 
 function formatEscape({ added, named }: Escape): string {
@@ -143,7 +166,7 @@ export function remedyDetails(remedy: Remedy): (readonly [label: string, text: s
   );
   return [
     ["Harm", formatHarm(remedy)],
-    ...(objection ? [["Why not", OBJECTIONS[objection]] as const] : []),
+    ...(objection ? [["Why not", formatObjection(remedy)] as const] : []),
     ...(hasGain(remedy) ? caveatsOf(remedy) : []).map((caveat) => ["Caveat", caveat] as const),
     ...(work.length > 0 ? [["Less work", work.join("; ")] as const] : []),
     ["Price", costs.join("; ") || "none measured in this trial"],
@@ -199,10 +222,11 @@ function summedRows(remedies: readonly Remedy[]): SummaryRow[] {
   const compared = gains.filter(isWorthAColumn).slice(0, BRIEF.columns);
   const rowsOf = (remedy: Remedy): SummaryRow[] => {
     const column = compared.indexOf(remedy);
-    const settings = formatSettings(remedy, BRIEF.names);
+    // Unlike a list of topics or clients, a list of steps cannot be completed by the reader.
+    const settings = formatSettings(remedy, waits(remedy) ? Infinity : BRIEF.names);
     const title =
       column < 0 ? `${settings}: ${formatHarm(remedy)}` : `${letterOf(column)}: ${settings}`;
-    const objection = remedy.objection ? `, but ${OBJECTIONS[remedy.objection]}` : "";
+    const objection = remedy.objection ? `, but ${formatObjection(remedy)}` : "";
     return [
       { label: labelOf(remedy), lines: [title + objection] },
       { label: "  Caveat", lines: caveatsOf(remedy) },
@@ -246,7 +270,7 @@ function formatChanges(remedies: readonly Remedy[], others: readonly Remedy[] = 
 function formatDoubtful(remedies: readonly [Remedy, ...Remedy[]]): string {
   const [best] = remedies;
   const harm = `${remedies.length > 1 ? "at best " : ""}${formatHarm(best)}`;
-  return `${formatChanges(remedies)}: ${harm}, but ${OBJECTIONS[best.objection as Objection]}`;
+  return `${formatChanges(remedies)}: ${harm}, but ${formatObjection(best)}`;
 }
 
 const AMOUNTS = { records: "records harmed", microseconds: "outage", latency: "latency" };

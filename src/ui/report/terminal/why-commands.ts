@@ -14,7 +14,7 @@ import {
   runCommand,
   type TrialName,
 } from "./commands.ts";
-import { bestFirst } from "./remedy-rows.ts";
+import { bestFirst, waits } from "./remedy-rows.ts";
 
 export interface WhyRequest {
   /** A scenario's trial, or the path of a failure file. */
@@ -45,7 +45,8 @@ export function whyCommands(found: Explanation, { trial, why, budgetMs }: WhyReq
     why === true ? "--why" : `--why ${shellWord(why)}`,
   ].join(" ");
   const [best] = bestFirst(found.remedies.filter((one) => isHelpful(one) || isTradeOff(one)));
-  const overrides = best && overridesOf(best);
+  // A replay takes its faults from the recording.
+  const overrides = best && !(typeof trial === "string" && waits(best)) && overridesOf(best);
   const seconds = Math.max(MORE_TIME.seconds, Math.ceil((MORE_TIME.factor * budgetMs) / 1000));
   const commands: Commands = [
     ...(overrides ? [["Try A", commandWith(trial, overrides)] as const] : []),
@@ -68,14 +69,16 @@ function overridesOf({ settings }: Remedy): Override[] | undefined {
   const isSettable = ({ setting, value, default: known }: Setting): boolean =>
     !/^kafka$|throttle/.test(setting) && (value !== "default" || known !== undefined);
   if (!settings.every(isSettable)) return undefined;
-  return settings.flatMap(({ owner, setting, only, ...one }) =>
-    (only ?? [SECTIONS[owner]]).map((section) => {
+  return settings.flatMap(({ owner, setting, only, ...one }) => {
+    const value = String(one.default ?? one.value);
+    if (owner === "scenario")
+      return only?.map((part) => ({ key: `${part}.${setting}`, value })) ?? { key: setting, value };
+    return (only ?? [SECTIONS[owner]]).map((section) => {
       const map = owner === "zookeeper" ? "zookeeperConfig" : "config";
       const path = FIELD.test(setting) ? `${section}.${setting}` : `${section}.${map}.${setting}`;
-      const value = String(one.default ?? one.value);
       return { key: isBareNameFor(setting, path, value) ? setting : path, value };
-    }),
-  );
+    });
+  });
 }
 
 function isBareNameFor(setting: string, path: string, value: string): boolean {
