@@ -51,8 +51,8 @@ it.each([100, 499, 500, 501, 20_000])(
 );
 
 it.each([
-  ["c1", /c1's inbound network was still saturated/],
-  ["b3", /b3's inbound network was still saturated/],
+  ["c1", /c1's inbound network (is|was still) saturated/],
+  ["b3", /b3's inbound network (is|was still) saturated/],
 ])("does not let a throttled move excuse the backlog of %s", (node, why) => {
   const result = run({
     duration: "30s",

@@ -1,9 +1,11 @@
 /** Finds the faults and actions of a trial that an operator takes by a timetable, without waiting. */
 
 import type { Disturbance } from "../analysis/twins/disturbances.ts";
-import { whyNotInSync } from "../cluster/in-sync.ts";
+import { isReplicaInSync, whyNotInSync } from "../cluster/in-sync.ts";
 import type { Progress } from "../faults/injector.ts";
 import { effectsOf, type Fault, KINDS } from "../faults/plan.ts";
+import type { PartitionView } from "../observe/state/partition-view.ts";
+import { brokerName } from "../observe/state/roles.ts";
 import { isPacedBySteps, writtenActions, writtenFaults } from "../scenario/written-input.ts";
 import { type Micros, parseDuration } from "../sim/index.ts";
 import type { Trial } from "../trial/trial.ts";
@@ -30,10 +32,19 @@ export function watchHastyStops({
   view,
 }: Pick<Trial, "world" | "view">): ReadonlySet<Micros> {
   const times = new Set<Micros>();
-  for (const kind of ["NodeStopping", "NodeKilled", "NodePoweredOff"] as const) {
+  world.observers.on("NodeStopping", (_, node, at) => {
+    const others = world.nodes.filter(({ id }) => id !== node);
+    if (whyNotInSync(others, view) !== null) times.add(at);
+  });
+  // By the time of a crash's observation, the server's own replicas are out of sync.
+  for (const kind of ["NodeKilled", "NodePoweredOff"] as const) {
     world.observers.on(kind, (_, node, at) => {
-      const others = world.nodes.filter(({ id }) => id !== node);
-      if (whyNotInSync(others, view) !== null) times.add(at);
+      const { name } = world.node(node);
+      const lags = (partition: PartitionView): boolean =>
+        (partition.assignment?.replicas ?? []).some(
+          (id) => brokerName(id) !== name && !isReplicaInSync(partition, id),
+        );
+      if ([...view.topics.values()].flat().some(lags)) times.add(at);
     });
   }
   return times;

@@ -51,7 +51,7 @@ describe("a node's capacity", () => {
     });
     expect([verdict, why]).toEqual([
       "unknown",
-      expect.stringContaining("b2's inbound network was still saturated"),
+      expect.stringContaining("b2's fetches time out while b2's inbound network is saturated"),
     ]);
   });
 

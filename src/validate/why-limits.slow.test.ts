@@ -21,7 +21,6 @@ async function why(scenario, ...flags) {
   const line = "explain limits.yaml --seed 1 --json --workers 0 --why";
   const { out, err } = await folder.trial(...line.split(" "), ...flags);
   const screen = err.replace(/\s+/g, " ");
-  if (process.env.SHOW) console.log(err);
   const [, command = ""] = /Try A +npx --no -- trial (.*)/.exec(err) ?? [];
   const words = command.match(/(?:[^\s"']|"[^"]*"|'[^']*')+/g)?.map((w) => w.replace(/["']/g, ""));
   const tried = words && (await folder.trial(...words, "--json"));
@@ -51,7 +50,7 @@ test.each([
   ],
   ...soakOnly(
     [
-      'when="in sync" (faults[0], faults[2])',
+      'when="in sync" (faults[2], faults[0])',
       {
         faults: [
           stop("b3", "2s"),
@@ -74,7 +73,7 @@ test.each([
       'when="previous ends and in sync" (faults[1])',
       {
         duration: "12s",
-        capacity: { brokers: { in: "60KB/s" } },
+        capacity: { brokers: { in: "80KB/s" } },
         producers: [{ rate: 4, padding: "8KB" }],
         faults: [
           { kill: "b2", at: "1s", for: "5s" },
@@ -85,7 +84,7 @@ test.each([
   ),
 ])("a hasty restart is answered with %s, which works as printed", async (change, fields) => {
   const { screen, code, outcome } = await why({ ...ROLLED, ...fields }, "outage");
-  expect(screen.replace("faults[2], faults[0]", "faults[0], faults[2]")).toContain(change);
+  expect(screen).toContain(change);
   expect(screen).toMatch(/Recommended A: when=/);
   expect([code, outcome.stuckProcedures]).toEqual([0, undefined]);
   expect(outcome.health.underMinIsr).toBe(0);
@@ -110,9 +109,9 @@ test.each([
       ["max.partition.fetch.bytes,fetch.max.bytes", "request.timeout.ms"],
       {
         duration: "3s",
-        capacity: { c1: { in: "100KB/s" } },
+        capacity: { c1: { in: "40KB/s" } },
         producers: [{ rate: 20, padding: "10KB" }],
-        consumers: [{ start: "2900ms" }],
+        consumers: [{}],
       },
       ["outage"],
     ],
@@ -142,14 +141,13 @@ test.each([
 test.each([["b2", [[1]]], ...soakOnly(["brokers", [[1], [2], [3]]])])(
   "more replicas are not tried if they do not fit on the disks of %s",
   async (key, replicas) => {
-    const size = key === "brokers" ? "600KB" : "200KB";
     const { screen } = await why(
       {
         duration: "3s",
         cluster: { zookeeper: 1, brokers: 3 },
-        capacity: { [key]: { disk: { size } } },
+        capacity: { [key]: { disk: { size: "600KB" } } },
         topics: [{ name: "orders", replicas, size: "900KB" }],
-        producers: [{ rate: 4 }],
+        producers: [{ rate: 20 }],
         faults: [{ kill: "b1", at: "500ms", for: "2s" }],
       },
       "outage",

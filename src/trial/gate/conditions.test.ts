@@ -281,3 +281,13 @@ describe("a member of a group", () => {
     expect(outcome.memberOutages).toBeUndefined();
   });
 });
+
+it.each([
+  [{ kill: "b2", at: "1s" }, /giving it a "for"/],
+  [{ kill: "b2", at: "1s", for: "10s" }, /raise duration/],
+])("resync asks for a longer load only if that ends the fault: %j", (fault, remedy) => {
+  const result = run({ duration: "3s", faults: [fault] });
+  expect(untestedConditions(["resync>1m"], result)).toMatchObject([
+    { remedy: expect.stringMatching(remedy) },
+  ]);
+});

@@ -10,14 +10,7 @@ import { diskLimitsOf } from "../../scenario/cluster/disks.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { brokerConfigs } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import {
-  formatDuration,
-  MILLISECOND,
-  type Micros,
-  SECOND,
-  type SimNode,
-  type World,
-} from "../../sim/index.ts";
+import { MILLISECOND, type Micros, SECOND, type SimNode, type World } from "../../sim/index.ts";
 import { listOf } from "../../util/maps.ts";
 import type { Traffic } from "../outcome/traffic/traffic.ts";
 
@@ -28,7 +21,7 @@ export interface TimedOutFetch extends Span {
   readonly timeout: Micros;
 }
 
-/** A follower's first fetch on a connection has the second timeout. */
+/** The first size is that of a partition. A follower's first fetch on a connection has the second timeout. */
 export const FOLLOWER_FETCH = {
   timeouts: ["request.timeout.ms", "replica.socket.timeout.ms"],
   sizes: ["replica.fetch.max.bytes", "replica.fetch.response.max.bytes"],
@@ -100,7 +93,7 @@ export function formatFetchTimeouts(
 ): string | null {
   const recent = fetches.filter(({ to, timeout }) => to >= repeatingSince(world, timeout));
   for (const fetch of recent.sort((a, b) => b.to - a.to)) {
-    const { fetcher, source, timeout } = fetch;
+    const { fetcher, source } = fetch;
     const limits = [
       ...saturationsBetween(world, fetcher.name, source),
       ...diskSaturationsOf(world, source),
@@ -108,10 +101,11 @@ export function formatFetchTimeouts(
     const limit = mainSaturation(limits, fetch, 1 / 2);
     if (limit === null) continue;
     const { timeouts, sizes } = fetcher.group === "broker" ? FOLLOWER_FETCH : CONSUMER_FETCH;
-    const other = isRecordTooLarge(scenario, fetch)
-      ? "the capacity, because even a fetch of one record takes longer"
-      : `lower ${sizes.join(" or ")}`;
-    return `${fetcher.name}'s fetches time out after ${formatDuration(timeout)} while ${limit.port} is saturated, so raise ${timeouts.join(" and ")}, or ${other}`;
+    const longer = `raise ${timeouts.join(" and ")}`;
+    const remedies = isRecordTooLarge(scenario, fetch)
+      ? `${longer}, or add capacity. Even one record takes too long`
+      : `lower ${sizes[0]} or ${longer}`;
+    return `${fetcher.name}'s fetches time out while ${limit.port} is saturated, so ${remedies}`;
   }
   return null;
 }

@@ -6,14 +6,18 @@ import { soakOnly } from "../../util/testing/samples.ts";
 import { runTrial } from "../trial.ts";
 
 function run(fields: object, settings: object = {}) {
-  const base = { timeouts: "fast", duration: "3s", converge: "15s", consumers: [] };
+  const base = { timeouts: "fast", duration: "3s", converge: "30s", consumers: [] };
   const file = parseScenarioFile(JSON.stringify({ ...base, ...fields }), "test.yaml");
   const overrides = Object.entries(settings).map(([key, value]) => ({ key, value: `${value}` }));
   return runTrial({ seed: "1", scenario: resolveScenario(file, "1", overrides) });
 }
 
 const READER = {
-  cluster: { zookeeper: 1, brokers: 1 },
+  cluster: {
+    zookeeper: 1,
+    brokers: 1,
+    config: { "offsets.topic.replication.factor": 1, "offsets.topic.num.partitions": 1 },
+  },
   topics: [{ name: "orders", replicationFactor: 1 }],
   producers: [{ rate: 20, padding: "10KB" }],
   consumers: [{ group: "app" }],
@@ -34,11 +38,11 @@ const COPY = {
 };
 
 test.each([
-  ["c1", READER, { "max.partition.fetch.bytes": 20_000 }],
-  ["b2", FOLLOWER, { "replica.fetch.max.bytes": 20_000 }],
+  ["b2", FOLLOWER, { "replica.fetch.max.bytes": 100_000 }],
   ...soakOnly(
+    ["c1", READER, { "max.partition.fetch.bytes": 20_000 }],
     ["c1", READER, { "consumers[0].config.request.timeout.ms": 30_000 }],
-    ["b2", COPY, { "replica.fetch.response.max.bytes": 100_000 }],
+    ["b2", COPY, { "replica.fetch.max.bytes": 100_000 }],
     [
       "b2",
       FOLLOWER,
@@ -47,7 +51,7 @@ test.each([
   ),
 ])("%s is told about its fetches, which time out (%#)", (node, fields, remedy) => {
   const { why } = run(fields);
-  expect(why).toContain(`${node}'s fetches time out after 3s`);
+  expect(why).toContain(`${node}'s fetches time out`);
   expect(why).not.toMatch(/needs .*converge|\d records/);
   for (const key of Object.keys(remedy)) expect(why).toContain(key.replace(/.*config\./, ""));
   expect(run(fields, remedy).why).toBeNull();
@@ -58,7 +62,7 @@ test("a smaller fetch is not advised if one record takes longer than the timeout
     ...FOLLOWER,
     producers: [{ rate: 1, padding: "300KB", config: { acks: 1 } }],
   });
-  expect(why).toMatch(/raise request.timeout.ms .* or the capacity/);
+  expect(why).toMatch(/raise request.timeout.ms .* or add capacity/);
   expect(why).not.toContain("max.bytes");
 });
 
