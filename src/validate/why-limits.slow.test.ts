@@ -61,6 +61,18 @@ test.each([
       },
     ],
     [
+      'when="in sync" (faults[0]), duration',
+      {
+        cluster: { zookeeper: 1, brokers: 3, config: { "replica.fetch.max.bytes": 50_000 } },
+        capacity: { b3: { in: "200KB/s" } },
+        topics: [
+          { name: "orders", replicas: [[1, 2]], size: "1MB", config: { "min.insync.replicas": 2 } },
+        ],
+        admin: [{ at: "1s", reassign: "orders-0", to: [2, 3] }],
+        faults: [stop("b1", "2s")],
+      },
+    ],
+    [
       'when="in sync" (faults[0])',
       {
         duration: "15s",

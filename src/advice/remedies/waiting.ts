@@ -102,14 +102,26 @@ function withWaits(scenario: Scenario, steps: readonly Step[], recovery: Micros)
           ...(at !== step.at && { at: formatDuration(at) }),
           ...(patience && { patience: formatDuration(patience) }),
         };
-  const faults = atEnd(scenario.faults, waits, "faults", keyOfFault, (fault, { when, at }) => {
-    const trigger = when && { moment: when, after: 0, repeat: 1, ...(patience && { patience }) };
-    return { ...fault, at, ...(trigger && { when: trigger }) };
-  });
-  const admin = atEnd(scenario.admin, waits, "admin", keyOfAction, (entry, wait) => ({
-    ...entry,
-    ...(fieldsOf(wait) as Partial<AdminEntry>),
-  }));
+  const faults = atEnd(
+    scenario.faults,
+    waits,
+    ({ faults }) => faults,
+    keyOfFault,
+    (fault, { when, at }) => {
+      const trigger = when && { moment: when, after: 0, repeat: 1, ...(patience && { patience }) };
+      return { ...fault, at, ...(trigger && { when: trigger }) };
+    },
+  );
+  const admin = atEnd(
+    scenario.admin,
+    waits,
+    ({ admin }) => admin,
+    keyOfAction,
+    (entry, wait) => ({
+      ...entry,
+      ...(fieldsOf(wait) as Partial<AdminEntry>),
+    }),
+  );
   const isLonger = end > (parseDuration(scenario.duration) as Micros);
   const load = isLonger ? { duration: formatDuration(Math.ceil(end / ROUNDING) * ROUNDING) } : {};
   const settings = waits.flatMap((wait) =>
@@ -134,13 +146,13 @@ function keyOfAction({ at, reassign, elect }: AdminEntry): string {
 function atEnd<Entry>(
   entries: readonly Entry[],
   waits: readonly Wait[],
-  list: Step["list"],
+  entriesOf: (step: Step) => readonly Entry[],
   keyOf: (entry: Entry) => string,
   change: (entry: Entry, wait: Wait) => Entry,
 ): Entry[] {
   const others = [...entries];
   const changed = waits.flatMap((wait) =>
-    (wait.step[list] as readonly Entry[]).flatMap((own) => {
+    entriesOf(wait.step).flatMap((own) => {
       const i = others.findIndex((entry) => keyOf(entry) === keyOf(own));
       return i < 0 ? [] : others.splice(i, 1).map((entry) => change(entry, wait));
     }),
