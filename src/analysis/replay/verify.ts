@@ -9,6 +9,7 @@ import type { World } from "../../sim/index.ts";
 import type { OptionsOf } from "../../trial/options.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
+import { afterEach, type Run, runUntilStop, Stop } from "./stopped-run.ts";
 
 /** The first event at which two runs differ, with a description from each run. */
 export interface Difference {
@@ -25,9 +26,6 @@ export interface Verification {
   /** Null if both runs were identical. */
   readonly difference: Difference | null;
 }
-
-/** Runs a trial once; `onWorld` must be called before anything starts. */
-export type Run = (onWorld: (world: World) => void) => TrialResult;
 
 const CHUNK = 65_536;
 const ENDED = "the run had ended";
@@ -49,9 +47,6 @@ class Lanes {
     return chunk[index % CHUNK] as number;
   }
 }
-
-/** Thrown to abort a run. */
-class Stop extends Error {}
 
 /** Runs a trial twice to test that it is deterministic, and reports the first event that differs. */
 export function verifyTrial(options: TrialOptions): Verification {
@@ -115,25 +110,4 @@ function eventOf(run: Run, event: number): string {
     });
   });
   return found;
-}
-
-function runUntilStop(run: Run, onWorld: (world: World) => void): TrialResult | null {
-  try {
-    return run(onWorld);
-  } catch (error) {
-    if (error instanceof Stop) return null;
-    throw error;
-  }
-}
-
-/** Adds a listener that runs after each event, keeping any existing listener. */
-function afterEach(world: World, listener: () => void): void {
-  const before = world.afterEvent;
-  world.afterEvent =
-    before === null
-      ? listener
-      : (at) => {
-          before(at);
-          listener();
-        };
 }

@@ -41,7 +41,7 @@ export function reportHtml(content: ReportContent): string {
     const slot = `<script type="text/plain" id="${id}">`;
     const at = html.indexOf(slot);
     if (at < 0) throw new Error(`the report page has no slot for ${id}`);
-    const packed = deflateRawSync(JSON.stringify(value), { level: 9 }).toString("base64");
+    const packed = deflateRawSync(JSON.stringify(value)).toString("base64");
     html = html.slice(0, at + slot.length) + packed + html.slice(at + slot.length);
   };
   put("recording", content.recording);

@@ -1,10 +1,10 @@
 /** Finds the moment that a report opens on. */
 
 import { isCustomCheck } from "../../../checks/catalogue.ts";
+import type { Observers } from "../../../sim/index.ts";
 import type { TrialFinding } from "../../../trial/failure/findings.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { describeFault } from "../../../trial/story/format-fault.ts";
-import type { Trial, TrialOptions } from "../../../trial/trial.ts";
 import type { Moment } from "./format.ts";
 
 interface TurningPoint extends Moment {
@@ -17,17 +17,7 @@ interface TurningPoint extends Moment {
 export class Scout {
   readonly #points: TurningPoint[] = [];
 
-  /** Returns the options of a run that this watches. */
-  watching(options: TrialOptions): TrialOptions {
-    const onWorld = (trial: Trial): void => {
-      options.onWorld?.(trial);
-      this.#attach(trial);
-    };
-    return { ...options, onWorld };
-  }
-
-  #attach(trial: Trial): void {
-    const { observers } = trial.world;
+  watch(observers: Observers): void {
     const name = ({ topic, partition }: { topic: string; partition: number }) =>
       `${topic}-${partition}`;
     const ends = new Map<string, number>();

@@ -15,6 +15,8 @@ import type { StringTable } from "./columns.ts";
 import { Table } from "./table.ts";
 import { FIELDS, type RecordedTrail } from "./trail-format.ts";
 
+const KINDS = new Set(Object.keys(FIELDS));
+
 const BATCH_FIELDS = [
   "baseOffset",
   "lastOffsetDelta",
@@ -46,7 +48,7 @@ export class TrailRecorder {
       for (const trail of this.#trails) trail.take({ kind: "EmptyRestart" }, node, at);
     });
     observers.onAny((fact, node, at) => {
-      if (fact.kind in FIELDS)
+      if (KINDS.has(fact.kind))
         this.#trails[indexOf(fact as Observation & TopicPartition)]?.take(fact, node, at);
     });
   }
@@ -106,6 +108,8 @@ class Trail {
   }
 
   #numberOf(batch: RecordBatch): number {
+    // Followers usually append the object that their leader has just appended.
+    if (batch === this.#batches.at(-1)) return this.#batches.length - 1;
     const { partitionLeaderEpoch, baseOffset, lastOffsetDelta, crc } = batch;
     const id = `${partitionLeaderEpoch} ${baseOffset} ${lastOffsetDelta} ${crc}`;
     return getOrCreate(this.#batchNumbers, id, () => this.#batches.push(batch) - 1);

@@ -84,6 +84,12 @@ export class WindowRecorder implements MessageTap {
     if (waiting.length === 0) this.#inFlight.delete(message);
   }
 
+  /** True if the rest of the trial cannot change the window. */
+  get isComplete(): boolean {
+    const { now } = this.#world;
+    return now > this.#limits.focus && !this.#takes(now) && this.#inFlight.size === 0;
+  }
+
   #takes(at: number): boolean {
     const { focus, before, after, itemsAfter } = this.#limits;
     return at >= focus - before && at <= focus + after && this.#after < itemsAfter;
