@@ -36,7 +36,7 @@ export interface OptionsOf<Trial> {
    * `startDate ?? 0`.
    */
   readonly startDate?: number;
-  /** Set to false only in benchmarks that measure the cost of the invariants. */
+  /** Set to false only where the verdict does not matter, as in benchmarks. */
   readonly invariants?: boolean;
   /** Called with each finding, its clause (null for a violation) and its waiver. True ends the trial. */
   readonly stopAt?: (finding: PublicFinding, clause: string | null, waiver?: string) => boolean;

@@ -16,21 +16,30 @@ export interface TableRow {
 }
 
 export class Table {
-  readonly #columns: (readonly [field: string, values: unknown[]])[];
+  readonly #fields: readonly string[];
+  /** Row after row. With thousands of tables, an array for each column would miss the CPU cache. */
+  readonly #cells: unknown[] = [];
 
   constructor(fields: readonly string[]) {
-    this.#columns = fields.map((field) => [field, []]);
+    this.#fields = fields;
   }
 
   /** A field that the row lacks is stored as null. */
   push(row: object): void {
-    for (const [field, values] of this.#columns) values.push((row as TableRow)[field] ?? null);
+    for (const field of this.#fields) this.#cells.push((row as TableRow)[field] ?? null);
   }
 
   packed(strings: StringTable): PackedTable {
     return Object.fromEntries(
-      this.#columns.map(([field, values]) => [field, packedColumn(values, strings)]),
+      this.#fields.map((field, index) => [field, packedColumn(this.#column(index), strings)]),
     );
+  }
+
+  #column(index: number): unknown[] {
+    const values: unknown[] = [];
+    for (let i = index; i < this.#cells.length; i += this.#fields.length)
+      values.push(this.#cells[i]);
+    return values;
   }
 }
 
