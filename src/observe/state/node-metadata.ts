@@ -140,10 +140,18 @@ export class NodeMetadata {
         : "unknown";
     for (const partition of [...topics.values()].flat()) {
       const own = cache.topics.get(partition.topic)?.partitions[partition.partition];
-      for (const one of compare(partition.name, describe(own), describe(partition.state)))
+      const { state } = partition;
+      // Nearly all partitions match, and need no descriptions.
+      if (state && own?.leader === state.leader && (!isKRaft || isSameList(own.isr, state.isr)))
+        continue;
+      for (const one of compare(partition.name, describe(own), describe(state)))
         yield { ...one, partition };
     }
   }
+}
+
+function isSameList(one: readonly number[], other: readonly number[]): boolean {
+  return one.length === other.length && one.every((id, index) => id === other[index]);
 }
 
 function sorted(items: Iterable<string | number>): string {

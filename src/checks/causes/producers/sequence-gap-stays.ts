@@ -65,7 +65,8 @@ export const SEQUENCE_GAP_STAYS = defineCause({
       const isReached = (_: unknown, finding?: Subject): boolean => finding?.detail === TOO_OLD;
       mapIn(open, producer).set(partition, waive({ at, because, partition, isReached }));
     });
-    observers.on("RecordAcknowledged", ({ producer, value, ...o }, _node, at) => {
+    observers.on("RecordAcknowledged", (o, _node, at) => {
+      const { producer, value } = o;
       sends.get(producer)?.delete(value);
       if (!open.has(producer)) return;
       const partition = shadow.partition(o.topic, o.partition);

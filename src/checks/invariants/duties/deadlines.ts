@@ -37,6 +37,8 @@ const HARMLESS_DRIFT_PPM = 50_000;
 const NEVER = Number.POSITIVE_INFINITY;
 /** Stands for all nodes, when a fault's target is not a server. */
 const ANY_NODE = -1;
+/** A copy of the open duties is worth its cost after this many have ended. */
+const DUTIES_PER_COPY = 2_000;
 
 type FaultFact = ObservationOf<"FaultStarted" | "FaultEnded">;
 
@@ -66,6 +68,7 @@ export class Deadlines<Key> {
   /** The working time at which a real controller's duty is due. */
   readonly #dueAt = new WeakMap<Duty, Micros>();
   #nextSweep: Micros = 0;
+  #endedSinceCopy = 0;
 
   constructor(context: CheckContext, name: Names["invariant"]) {
     const { observers } = context;
@@ -121,6 +124,7 @@ export class Deadlines<Key> {
     const duty = open?.get(key);
     if (open === undefined || duty === undefined) return;
     open.delete(key);
+    this.#endedSinceCopy++;
     this.#check.evaluated++;
     if (!this.#isOverdue(node, duty, at)) return;
     const limit = duty.within === 0 ? "that was due at once" : `it had ${time(duty.within)}`;
@@ -167,6 +171,16 @@ export class Deadlines<Key> {
     for (const [node, open] of this.#open) {
       for (const [key, duty] of open) if (this.#isOverdue(node, duty, at)) this.end(node, key, at);
     }
+    if (this.#endedSinceCopy >= DUTIES_PER_COPY) this.#copyMaps();
+  }
+
+  /**
+   * V8 rehashes a map of the old generation into that generation. Its discarded tables then keep
+   * finished duties and their requests alive until a full collection. A copy is young again.
+   */
+  #copyMaps(): void {
+    this.#endedSinceCopy = 0;
+    for (const [node, open] of this.#open) this.#open.set(node, new Map(open));
   }
 
   #hinder(node: number, change: 1 | -1, at: Micros, until: Micros): void {

@@ -208,8 +208,13 @@ export function hasTaken({ batches, from, to }: Shortening, batch: RecordBatch):
 export class BatchHashes {
   /** By leader epoch: base offsets, ascending, and the hash at each. */
   readonly #epochs = new Map<number, { readonly offsets: number[]; readonly hashes: number[] }>();
+  /** The entry that was set last, which is the one that followers usually ask for. */
+  #lastOffset = -1;
+  #lastEpoch = -1;
+  #lastHash = 0;
 
   get(baseOffset: number, epoch: number): number | undefined {
+    if (baseOffset === this.#lastOffset && epoch === this.#lastEpoch) return this.#lastHash;
     const entries = this.#epochs.get(epoch);
     if (entries === undefined) return undefined;
     const at = placeOf(entries.offsets, baseOffset);
@@ -217,6 +222,9 @@ export class BatchHashes {
   }
 
   set(baseOffset: number, epoch: number, hash: number): void {
+    this.#lastOffset = baseOffset;
+    this.#lastEpoch = epoch;
+    this.#lastHash = hash;
     let entries = this.#epochs.get(epoch);
     if (entries === undefined) {
       entries = { offsets: [], hashes: [] };
@@ -235,10 +243,12 @@ export class BatchHashes {
 
   clear(): void {
     this.#epochs.clear();
+    this.#lastOffset = -1;
   }
 
   /** Drops the entries below `to`. */
   fold(to: number): void {
+    if (this.#lastOffset < to) this.#lastOffset = -1;
     for (const { offsets, hashes } of this.#epochs.values()) {
       const count = placeOf(offsets, to);
       offsets.splice(0, count);
