@@ -27,16 +27,24 @@ export class HistoryValues {
    * half full.
    */
   #slots = new Int32Array(FIRST_VALUES * 2);
+  /** The ID after the one that was found last. A poll often returns values in the order of their IDs. */
+  #expected = 0;
 
   /** Returns the value's ID, assigning one if the text is new for this key. */
   idOf(key: number, text: string): number {
+    const expected = this.#expected;
+    if (expected < this.length && this.keys[expected] === key && this.#isText(expected, text))
+      return this.#expected++;
     const hash = hashOf(key, text);
     const mask = this.#slots.length - 1;
     let slot = hash & mask;
     for (;;) {
       const id = (this.#slots[slot] as number) - 1;
       if (id < 0) break;
-      if (this.#hashes[id] === hash && this.keys[id] === key && this.#isText(id, text)) return id;
+      if (this.#hashes[id] === hash && this.keys[id] === key && this.#isText(id, text)) {
+        this.#expected = id + 1;
+        return id;
+      }
       slot = (slot + 1) & mask;
     }
     return this.#add(key, text, hash, slot);
