@@ -31,6 +31,22 @@ faults: [{ partition: b2, peers: "b1, b3", at: 500ms, for: 1500ms }, { kill: b2,
   expect(result.outcome.lost).toBeGreaterThan(0);
 });
 
+it("a report keeps only the start of the values that an application sends", () => {
+  const text = "duration: 1s\ntopics: [{ name: orders }]\nproducers: [{ rate: 1 }]";
+  const scenario = resolveScenario(parseScenarioFile(text, "app.yaml"), "1");
+  const value = `${"order ".repeat(500)}the end`;
+  const record = { topic: "orders", partition: 0, value, alias: `${value} [2]` };
+  const onWorld = ({ world: { observers } }) =>
+    observers.on("RecordSent", (_, node, at) => {
+      observers.emit({ ...record, kind: "ApplicationSent", attempt: 1 }, node, at);
+      observers.emit({ ...record, kind: "ApplicationAcknowledged", acks: 1, offset: 0 }, node, at);
+    });
+  const trial = { scenario, seed: "1", onWorld };
+  const file = JSON.stringify(recordTrial({ trial, tool, overrides: [], commands: {} }));
+  expect(file).toContain("order order");
+  expect(file).not.toContain("the end");
+});
+
 it("keeps long values apart that differ only at their end", () => {
   const values = Array.from({ length: 500 }, (_, i) => shortValue(`${"x".repeat(2_000)}${i}`));
   expect(new Set(values).size).toBe(500);
