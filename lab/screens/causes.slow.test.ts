@@ -171,6 +171,50 @@ test("an outage has the min.insync.replicas of its time, and not a lower one fro
   expect(rowOf("Health", screen), screen).toContain("under min ISR");
 });
 
+test.each([
+  ["8s", /when its transaction.timeout.ms expired.*aborts t1's transaction/],
+  ["500ms", /when t1 reinitialized(?!.*aborts t1's)/],
+])(
+  "the transaction of a producer that is down for %s ends for the right reason",
+  async (lasts, end) => {
+    const screen = await screenOf({
+      cluster: { config: { "transaction.abort.timed.out.transaction.cleanup.interval.ms": 500 } },
+      producers: [],
+      transfers: { count: 1, rate: 4, aborts: 0, config: { "transaction.timeout.ms": 4000 } },
+      faults: [{ kill: "t1", when: "transaction(t1) grows", at: "2s", for: lasts }],
+    });
+    expect(oneLine(screen)).toMatch(end);
+  },
+);
+
+test("among many faults, the story has the one that moved the leader to where records were lost", async () => {
+  const screen = await screenOf({
+    cluster: { config: { "auto.leader.rebalance.enable": false } },
+    topics: [{ name: "orders", replicas: [[1, 2, 3]] }],
+    producers: [{ rate: 6, config: { acks: 1 } }],
+    faults: [
+      ...NOISE,
+      { stop: "b1", at: "500ms", for: "1s" },
+      { partition: "b2", peers: "b1, b3", at: "7s", for: "2s" },
+      { kill: "b2", at: "8s", for: "5s" },
+    ],
+  });
+  expect(rowOf("Story", screen), screen).toMatch(/stop b1.*b2 is elected.*partition b2.*kill b2/);
+});
+
+test("a group that never settles has its rebalances after the load counted too", async () => {
+  const config = { "max.poll.interval.ms": 1000, "max.poll.records": 20 };
+  const consumers = [{ group: "app", count: 2, processing: "200ms", commit: "after", config }];
+  const screen = await screenOf({
+    duration: "8s",
+    converge: "10s",
+    producers: [{ rate: 20 }],
+    consumers,
+  });
+  const [, until] = /rebalances \d+ times, until ([\d.]+)s/.exec(rowOf("Story", screen)) ?? [];
+  expect(Number(until), screen).toBeGreaterThan(15);
+});
+
 test("a broker that finds another cluster in ZooKeeper says so", async () => {
   const faults = [
     { "wipe-disk": "zookeeper", at: "2s", for: "1s" },

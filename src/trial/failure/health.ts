@@ -128,15 +128,18 @@ export function formatBriefHealth(measured: Measured, withRecovery: boolean): st
   const redundancy = withRecovery && user.underReplicated > 0 && UNDER_REPLICATED;
   const ofInternal = internal && worstOf(internal);
   const isInternalWorse =
+    internal !== undefined &&
     ofInternal !== undefined &&
-    STATES.indexOf(ofInternal) < STATES.indexOf(worst ?? UNDER_REPLICATED);
+    ofInternal !== UNDER_REPLICATED &&
+    STATES.indexOf(ofInternal) <= STATES.indexOf(worst ?? UNDER_REPLICATED) &&
+    internal[ofInternal.field] >= user[ofInternal.field] + OUTAGE_FROM;
   return [
     user.noQuorum >= OUTAGE_FROM && HEALTH["no-quorum"].describe(user),
     formatStates(
       user,
       STATES.filter((state) => state === worst || state === redundancy),
     ),
-    internal && isInternalWorse && formatInternal(internal, ofInternal),
+    isInternalWorse && formatInternal(internal, ofInternal),
     withRecovery && resync && formatResync(resync),
   ]
     .filter(Boolean)

@@ -1,18 +1,20 @@
-/** Finds the first changes that a fault brought about, so that a short story tells them together with it. */
+/** Connects faults with the first changes that they brought about, so that a short story tells them together. */
+import { isInternal, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { Micros } from "../../sim/index.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
+import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import { PRIORITY, type Sentence } from "./sentence.ts";
 
 /**
- * A change belongs to the last fault on a node that it displaced, if it came no later than `patience` after
- * that fault's end. Each fault gets one change of each kind, preferably in `partition`. A change of the ISR is
- * told only for a blamed fault that caused no election.
+ * Returns the changes to tell, and any fault that moved the leader of `partition` to where the harm began. A
+ * change belongs to the last fault on a node that it displaced, if it came no later than `patience` after that
+ * fault's end.
  */
 export function consequencesIn(
   sentences: readonly Sentence[],
   partition: string | undefined,
   patience: Micros,
-): Set<Sentence> {
+): Sentence[] {
   const faults = sentences.filter(({ struck }) => struck !== undefined);
   const causeOf = ({ at, displaced = [] }: Sentence): Sentence | undefined =>
     faults.findLast(
@@ -24,14 +26,32 @@ export function consequencesIn(
   const changes = sentences.filter(
     ({ displaced, priority }) => displaced !== undefined && priority < PRIORITY.minor,
   );
-  const preferred = [
-    ...changes.filter((change) => change.partition === partition),
-    ...changes.filter((change) => change.partition !== partition),
-  ];
-  const told = [...groupBy(preferred, causeOf)].flatMap(([fault, own]) => {
-    if (fault?.struck?.isFollowed !== true) return [];
-    const needsIsr = fault.struck.isBlamed && !own.some(({ kind }) => kind === "election");
-    return distinctBy(own, ({ kind }) => kind).filter(({ kind }) => kind !== "isr" || needsIsr);
-  });
-  return new Set(told);
+  const told = [...groupBy(changes, causeOf)].flatMap(([fault, own]) =>
+    fault?.struck?.isFollowed ? mainChanges(own, partition) : [],
+  );
+  const harmFrom = faults.find(({ faults: blamed = [] }) => blamed.length > 0)?.at ?? 0;
+  const handover = changes.findLast(
+    (change) =>
+      change.kind === "election" && change.partition === partition && change.at < harmFrom,
+  );
+  const preparation = handover && causeOf(handover);
+  return handover && preparation ? [...told, preparation, handover] : told;
+}
+
+/** One change of a partition stands for the others. A transaction's coordinator counts apart from those. */
+function mainChanges(changes: readonly Sentence[], partition: string | undefined): Sentence[] {
+  const topicOf = (change: Sentence): string => topicOfKey(change.partition ?? "");
+  const rankOf = (change: Sentence): number =>
+    4 * Number(isInternal(topicOf(change))) +
+    2 * Number(change.kind === "isr") +
+    Number(change.partition !== partition);
+  const subjectOf = (change: Sentence): string => {
+    if (change.partition === undefined) return change.kind;
+    const isOfTransactions = change.kind === "election" && topicOf(change) === TRANSACTIONS_TOPIC;
+    return isOfTransactions ? "transactions" : "partitions";
+  };
+  return distinctBy(
+    changes.toSorted((a, b) => rankOf(a) - rankOf(b)),
+    subjectOf,
+  );
 }

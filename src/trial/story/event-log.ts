@@ -3,6 +3,7 @@
  * is read, so a campaign pays little for them.
  */
 import type { ClusterIdMismatch } from "../../model/kafka/broker/rejection-steps.ts";
+import type { TransactionTimeoutChecked } from "../../model/kafka/coordinator/steps.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import { brokerName, type Roles } from "../../observe/state/roles.ts";
 import type { Micros, Observation, ObservationKind, World } from "../../sim/index.ts";
@@ -56,6 +57,7 @@ const OF_RECORDS: readonly ObservationKind[] = [
 export type LoggedEvent =
   | KnownObservation
   | ClusterIdMismatch
+  | TransactionTimeoutChecked
   /** ZooKeeper has committed the end of a session, which deletes these znodes. */
   | { readonly kind: "SessionClosed"; readonly session: number; readonly paths: readonly string[] }
   /** The committed metadata has gained or lost a live broker. */
@@ -113,6 +115,9 @@ export class EventLog {
     this.rejections = new Rejections(world);
     for (const kind of ALWAYS_KEPT) observers.on(kind, this.#add);
     observers.onStep("ClusterIdMismatch", this.#add);
+    observers.onStep("TransactionTimeoutChecked", (check, node, at) => {
+      if (check.isAborted) this.#add(check, node, at);
+    });
     view.ensemble.onCommitted((txn, _zxid, at) => {
       if (txn.type !== "closeSession") return;
       this.#add({ kind: "SessionClosed", session: txn.session, paths: txn.paths }, -1, at);

@@ -2,7 +2,7 @@
 
 import type { AppliedFault } from "../../faults/injector.ts";
 import { effectsOf, type Fault, KINDS } from "../../faults/plan.ts";
-import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { stopsGracefully } from "../../observe/declared-effects.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
@@ -91,7 +91,6 @@ export function faultSentences(
       struck: {
         nodes: isIdle || isSlight(first) ? [] : [...targets, ...peers],
         until: end ?? Infinity,
-        isBlamed: isBehindHarm,
         isFollowed: isBehindHarm || isOnlyFault || (isShownAsWritten && !isSummed),
       },
       ...(series.length > 0 && { isWritten: true }),
@@ -200,7 +199,7 @@ function formatNodes(
 function rolesOf(
   node: string,
   at: Micros,
-  { log, watch }: StorySources,
+  { log, watch, world }: StorySources,
   { partition, groups }: Subject,
 ): string[] {
   const isDown = watch.machineAt(node, at - 1) === "down";
@@ -208,10 +207,16 @@ function rolesOf(
   const leads = (name: string | null | undefined): boolean =>
     brokerName(watch.statesOf(name ?? "").findLast((state) => state.at < at)?.leader ?? -1) ===
     node;
+  const transactionalIds = world
+    .nodesOf("client")
+    .flatMap(({ name }) => watch.transactions.idOf(name) ?? []);
   return [
     ...(leads(partition) ? [`leader of ${partition}`] : []),
     ...(node === controller ? [node.startsWith("ctl") ? "active controller" : "controller"] : []),
     ...(node === zooKeeperLeader ? ["ZooKeeper leader"] : []),
+    ...(transactionalIds.some((id) => leads(watch.homeOf(TRANSACTIONS_TOPIC, id)))
+      ? ["transaction coordinator"]
+      : []),
     ...(groups.some((group) => leads(watch.homeOf(OFFSETS_TOPIC, group)))
       ? ["group coordinator"]
       : []),

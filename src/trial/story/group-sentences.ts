@@ -1,16 +1,21 @@
 /** Sums up the rebalances of a group that did not settle. */
-import { formatTime, type Micros, SECOND } from "../../sim/index.ts";
+import { formatTime, SECOND } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
+import type { TrialPhase } from "../result.ts";
 import type { LogEntry } from "./event-log.ts";
 import { PRIORITY, type Sentence } from "./sentence.ts";
 
 /** A member that fails and returns causes two rebalances, and members that start together cause a quick series. */
 const KEPT_REBALANCING = { times: 3, lasting: 5 * SECOND };
 
-/** Members leave after the load, so later rebalances do not count. */
-export function rebalanceSentences(entries: readonly LogEntry[], loadEnd: Micros): Sentence[] {
-  const during = entries.filter(({ at }) => at <= loadEnd);
+/** The members leave for the final reads, so later rebalances do not count. */
+export function rebalanceSentences(
+  entries: readonly LogEntry[],
+  phases: readonly TrialPhase[],
+): Sentence[] {
+  const end = phases.find(({ name }) => name === "final reads")?.from ?? Infinity;
+  const during = entries.filter(({ at }) => at < end);
   const assignments = during.flatMap(({ event, at }) =>
     event.kind === "GroupAssigned" ? { group: event.group, at } : [],
   );
@@ -33,9 +38,9 @@ export function rebalanceSentences(entries: readonly LogEntry[], loadEnd: Micros
 function removalsIn(entries: readonly LogEntry[], group: string): string {
   const reasons = entries.flatMap(({ event }) => {
     if (event.kind === "PollIntervalExceeded" && event.group === group)
-      return "a member exceeds max.poll.interval.ms";
+      return "some member exceeds max.poll.interval.ms";
     const isRemoval = event.kind === "MemberRemoved" && event.group === group;
-    return isRemoval && event.reason !== "left" ? `a member is removed (${event.reason})` : [];
+    return isRemoval && event.reason !== "left" ? `some member is removed (${event.reason})` : [];
   });
   const [most] = [...groupBy(reasons, (reason) => reason).values()].sort(
     (a, b) => b.length - a.length,

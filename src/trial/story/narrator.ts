@@ -109,7 +109,7 @@ function observedSentences(
     ...toldPartitions(sources, subject).flatMap((name) => leadershipSentences(name, sources)),
     ...log.entries.flatMap((entry) => [...partitionSentence(entry), ...recordSentence(entry)]),
     ...log.rejections.sentences(),
-    ...rebalanceSentences(log.entries, loadEndOf(result)),
+    ...rebalanceSentences(log.entries, result.phases),
   ];
   // The boot is told only if the trial failed in it. A close-up also introduces the first leaders.
   const hasBooted = result.phases.length > 1 && subject.to >= (result.phases[0]?.to ?? 0);

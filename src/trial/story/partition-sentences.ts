@@ -179,6 +179,12 @@ export function partitionSentence({ event, node, at }: LogEntry): Sentence[] {
       );
     case "PollIntervalExceeded":
       return tell("client", major, `${event.consumer} exceeds max.poll.interval.ms`);
+    case "TransactionTimeoutChecked":
+      return tell(
+        "client",
+        major,
+        `${node} aborts ${event.transactionalId}'s transaction (transaction.timeout.ms)`,
+      ).map((sentence) => ({ ...sentence, symptom: "transaction timeout" }));
     case "MemberRemoved": {
       const priority = event.reason === "left" ? useful : major;
       return tell(

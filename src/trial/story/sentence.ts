@@ -40,8 +40,6 @@ interface Struck {
   /** The fault's targets, and the peers that it names. */
   readonly nodes: readonly string[];
   readonly until: Micros;
-  /** True if a harm is blamed on it. */
-  readonly isBlamed: boolean;
   /** True if a short story tells the changes that it caused. */
   readonly isFollowed: boolean;
 }

@@ -87,19 +87,15 @@ export class TransferEffects {
     return `${client} ${ended.how} at ${when}`;
   }
 
-  #decision({ client, node, ended, isOpen, decision }: Transfer): string {
+  #decision({ client, isOpen, decision }: Transfer): string {
     if (decision === null) {
       return isOpen ? "it was never decided" : "no partition was added to it";
     }
-    const { committed, at, fenced } = decision;
+    const { committed, at, fenced, isAfterRestart } = decision;
     const when = formatTime(at);
     if (committed) return `its commit was decided at ${when}`;
     if (!fenced) return `it was aborted at ${when}`;
-    const isRestarted =
-      ended !== null &&
-      ended.at <= at &&
-      (ended.code !== null || this.#tracker.startedSince(node, ended.at));
-    const why = isRestarted
+    const why = isAfterRestart
       ? `when ${client} reinitialized its transactional id`
       : "when its transaction.timeout.ms expired";
     return `it was aborted at ${when}, ${why}`;

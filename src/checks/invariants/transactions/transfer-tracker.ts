@@ -24,6 +24,8 @@ export interface Decision {
   readonly at: Micros;
   /** The coordinator bumped the epoch and fenced the producer [TXN-12, TXN-30]. */
   readonly fenced: boolean;
+  /** True if its client had started over by then, and the coordinator was not seen to time it out. */
+  readonly isAfterRestart: boolean;
 }
 
 export interface Transfer {
@@ -59,6 +61,8 @@ export class TransferTracker {
   readonly #torn = new Set<string>();
   /** When each node last started. */
   readonly #starts = new Map<number, Micros>();
+  /** Only the model's coordinators report this. */
+  readonly #timedOut = new Set<Transfer>();
 
   constructor(observers: Observers) {
     observers.on("TransferBegan", ({ client, topic, transfer }, node, began) => {
@@ -77,6 +81,10 @@ export class TransferTracker {
       });
     }
     observers.on("NodeStarted", (_, node, at) => void this.#starts.set(node, at));
+    observers.onStep("TransactionTimeoutChecked", ({ transactionalId, isAborted }) => {
+      const transfer = this.#latest.get(transactionalId);
+      if (isAborted && transfer !== undefined) this.#timedOut.add(transfer);
+    });
     observers.on("TransactionChanged", (fact, _node, at) => {
       const { transactionalId: id, to, producerEpoch } = fact;
       if (to === "Ongoing") this.#opened(id, producerEpoch);
@@ -114,7 +122,13 @@ export class TransferTracker {
     const transfer = this.#latest.get(id);
     const fenced = epoch > (this.#epochs.get(id) ?? epoch);
     const committed = state === "PrepareCommit";
-    if (transfer !== undefined) transfer.decision ??= { committed, at, fenced };
+    if (transfer === undefined) return;
+    const { ended, node } = transfer;
+    const isAfterRestart =
+      ended !== null &&
+      (ended.code !== null || (this.#starts.get(node) ?? -1) > ended.at) &&
+      !this.#timedOut.has(transfer);
+    transfer.decision ??= { committed, at, fenced, isAfterRestart };
   }
 
   #read({ topic, partition, offsets, records, lastOffset }: RecordsPolled): void {
@@ -146,10 +160,5 @@ export class TransferTracker {
       if (ended === null) this.#torn.add(name);
       this.transfers.delete(name);
     }
-  }
-
-  /** True if a client's node restarted after `at`. */
-  startedSince(node: number, at: Micros): boolean {
-    return (this.#starts.get(node) ?? -1) > at;
   }
 }
