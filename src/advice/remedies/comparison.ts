@@ -195,21 +195,29 @@ export async function compareRemedy(
     ...(moreHarm.length > 0 && { moreHarm }),
     lostWork,
     prices,
-    measured: {
-      work: [
-        ...calm,
-        ...(["written", "unread"] as const).map((measure) => ({
-          measure,
-          ...medians(old, fresh, ({ work }) => work[measure]),
-          hasFaults: true,
-        })),
-      ],
-      costs: (Object.keys(PRICES) as Price["measure"][]).map((measure) => ({
-        measure,
-        ...medians(old, fresh, ({ outcome }) => PRICES[measure](outcome)),
-      })),
-    },
+    measured: measuredIn(old, fresh, calm),
     ...(escapes.length > 0 && { escapes }),
+  };
+}
+
+function measuredIn(
+  old: readonly TwinResult[],
+  fresh: readonly TwinResult[],
+  calm: readonly LostWork[],
+): RemedyComparison["measured"] {
+  return {
+    work: [
+      ...calm,
+      ...(["written", "unread"] as const).map((measure) => ({
+        measure,
+        ...medians(old, fresh, ({ work }) => work[measure]),
+        hasFaults: true,
+      })),
+    ],
+    costs: (Object.keys(PRICES) as Price["measure"][]).map((measure) => ({
+      measure,
+      ...medians(old, fresh, ({ outcome }) => PRICES[measure](outcome)),
+    })),
   };
 }
 

@@ -47,10 +47,10 @@ export interface Target extends Exposure {
 }
 
 /**
- * Tries waiting and each declared remedy alone, and then the general ones unless the harm has been halved. It goes on
- * with a more patient producer for those that make sends fail, looks for a smallest combination, and at last
- * undoes the scenario's own settings one by one. Each step runs only if the earlier ones prevented nothing.
- * A change that has helped with a longer timeout then meets faults that outlast it.
+ * Tries waiting and each declared remedy alone, and then the general ones unless the harm has been halved.
+ * It goes on with a more patient producer for those that make sends fail, looks for a smallest combination,
+ * and at last undoes the scenario's own settings one by one. Each step runs only if the earlier ones
+ * prevented nothing. A change that has helped with a longer timeout then meets faults that outlast it.
  */
 export async function findRemedies(
   runner: Runner,

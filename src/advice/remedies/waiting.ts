@@ -12,7 +12,7 @@ import { groupBy } from "../../util/group-by.ts";
 import type { ProcedureStep } from "../procedure-steps.ts";
 import { type ChangedScenario, listed, type ScenarioChange } from "./change.ts";
 
-/** The time to recover from a step is first taken to be as long as the step, and then this many times that. */
+/** The guesses for the time to recover from a step, as multiples of the longest restart. */
 const RECOVERY_FACTORS = [1, 3, 9];
 const SHORTEST_RECOVERY: Micros = 5 * SECOND;
 const ROUNDING: Micros = 10 * SECOND;
@@ -28,8 +28,8 @@ interface Wait {
 }
 
 /**
- * Returns the change with a load that lasts until the procedure has finished. If it never does, the change has
- * an obstacle.
+ * Returns the change with a load that lasts until the procedure has finished. If it never does, the change
+ * has an obstacle.
  */
 export async function findWaiting(
   runner: Runner,

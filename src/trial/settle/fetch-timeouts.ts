@@ -1,4 +1,4 @@
-/** Finds the fetches that a limited network or disk makes time out. Each starts over, so waiting is no help. */
+/** Finds the fetches that a limited network or disk makes time out. Waiting does not help them. */
 
 import { CONSUMER_DEFAULTS } from "../../model/clients/config.ts";
 import { diskSaturationsOf, mainSaturation, saturationsBetween } from "../../observe/saturation.ts";

@@ -80,8 +80,8 @@ export function formatCount({ harmed, timings, inconclusive }: Count): string {
 const LABELS = ["Recommended", "Trade-off", "Also tried"] as const;
 
 /**
- * Within each label, the least harm comes first, and an escape last. Waiting that removes the finding precedes
- * the others, because it gives up nothing in the cluster. What stops the work ends the list.
+ * Within each label, the least harm comes first, and an escape last. Waiting that removes the finding
+ * precedes the others, because it gives up nothing in the cluster. What stops the work ends the list.
  */
 export function bestFirst(remedies: readonly Remedy[]): Remedy[] {
   const rank = (remedy: Remedy): number =>
