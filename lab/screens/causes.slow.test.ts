@@ -162,6 +162,33 @@ test.each([
   expect(rowOf("Outage", screen), screen).toMatch(wait);
 });
 
+test("each of two brokers whose disks fill up says so", async () => {
+  const screen = await screenOf({
+    converge: "5s",
+    capacity: { b1: { disk: { size: "1MB" } }, b3: { disk: { size: "2MB" } } },
+    producers: [{ rate: 10, padding: "50KB" }],
+    faults: NOISE,
+  });
+  expect(rowOf("Story", screen), screen).toMatch(/b1 exits: the disk is full.*b3 exits: the disk/);
+});
+
+test("up to five actions of the operator are all in the story", async () => {
+  const screen = await screenOf({
+    faults: NOISE,
+    admin: [
+      { at: "1s", elect: "preferred" },
+      ...[2, 3, 4].map((at) => ({
+        at: `${at}s`,
+        configure: "orders",
+        set: { "retention.ms": at * 1e6 },
+      })),
+      { at: "6s", "create-topic": "orders" },
+    ],
+  });
+  expect(rowOf("Story", screen).match(/operator: /g), screen).toHaveLength(5);
+  expect(rowOf("Story", screen), screen).toContain("TOPIC_ALREADY_EXISTS");
+});
+
 test("an outage has the min.insync.replicas of its time, and not a lower one from later", async () => {
   const screen = await screenOf({
     faults: [{ stop: "b2, b3", at: "1s", for: "12s" }],

@@ -35,6 +35,9 @@ const STOPS = {
   NodeExited: ["# exits", "# exit"],
 } as const;
 
+/** Of the nodes that exit for one reason, a short story has this many. */
+const EXITS_TOLD = 3;
+
 /** With `isAboutZooKeeper`, the state of each of its servers matters too. */
 export function clusterSentences(sources: StorySources, isAboutZooKeeper: boolean): Sentence[] {
   const reader = new ClusterReader(sources, isAboutZooKeeper ? useful : minor);
@@ -68,6 +71,7 @@ class ClusterReader {
   readonly #expiredBrokers = new Set<string>();
   /** Why the current process of a node is about to exit, if it has said so. */
   readonly #fatalErrors = new Map<string, string>();
+  readonly #failedNodes = new Set<string>();
   #zooKeeperLeader = "";
   #controller = "";
   #controllerEpoch = -1;
@@ -162,7 +166,8 @@ class ClusterReader {
     const isExit = entry.event.kind === "NodeExited";
     const reason = isExit ? this.#reasonForExit(entry) : undefined;
     if (reason !== undefined) {
-      const occurrence = { node, at, marks: { symptom: `exit: ${reason}` } };
+      const place = Math.min(this.#failedNodes.add(node).size, EXITS_TOLD);
+      const occurrence = { node, at, marks: { symptom: `exit ${place}: ${reason}` } };
       this.#tell(occurrence, "node", major, `# exits: ${reason}`, `# exit: ${reason}`);
     } else if (last?.at !== at)
       this.#tell(entry, "node", isPlanned && isExit ? minor : major, ...wording);

@@ -9,7 +9,7 @@ export const STORY_EVENTS = 8;
 const FEW_FAULTS = 3;
 
 /** A short story has all of the operator's actions if there are at most this many. */
-const FEW_OPERATIONS = 2;
+const FEW_OPERATIONS = 5;
 
 /** Further events would be an arbitrary sample of a trial with more faults. */
 const AMONG_MANY_FAULTS = 5;
