@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../../entries/testing/captured.ts";
+import { covered } from "../../src/observe/spans.ts";
 import { formatTime, SECOND } from "../../src/sim/index.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { sized } from "../../src/util/testing/samples.ts";
@@ -187,6 +188,101 @@ test("up to five actions of the operator are all in the story", async () => {
   });
   expect(rowOf("Story", screen).match(/operator: /g), screen).toHaveLength(5);
   expect(rowOf("Story", screen), screen).toContain("TOPIC_ALREADY_EXISTS");
+});
+
+test("an ISR does not wait for a full disk if another replica would do", async () => {
+  const screen = await screenOf({
+    faults: [
+      { "disk-full": "b1", at: "1s", for: "12s" },
+      { stop: "b3", at: "5s", for: "6s" },
+    ],
+  });
+  expect(rowOf("Outage", screen), screen).toContain("the ISR lacks b1 and b3");
+  expect(screen).not.toContain("it waits for b1");
+});
+
+test("no session is blamed while no quorum could end it", async () => {
+  const screen = await screenOf({
+    kafka: "4.4",
+    cluster: { brokers: 3, controllers: 3, combined: true },
+    faults: [{ "power-off": "brokers", at: "2s", for: "8s" }],
+  });
+  expect(rowOf("Outage", screen), screen).toMatch(/[78]\.\ds the leader b\d is down, and no other/);
+});
+
+test("a producer that blocks on a deleted partition does not blame its backoff", async () => {
+  const screen = await screenOf(
+    {
+      converge: "10s",
+      producers: [{ rate: 6, config: { "max.block.ms": 4000 } }],
+      admin: [{ at: "2s", "delete-topic": "orders" }],
+    },
+    "--verbose",
+  );
+  expect(oneLine(screen)).toContain("p1 also needs orders-1; orders-1 has been deleted");
+});
+
+test("a cluster that never recovers is unhealthy for as long as its outage lasts", async () => {
+  const { outcome } = trialOf(
+    {
+      converge: "10s",
+      capacity: { b1: { disk: { size: "1MB" } } },
+      topics: [{ name: "orders", replicas: [[1, 2]], config: { "min.insync.replicas": 2 } }],
+      producers: [{ rate: 10, padding: "50KB" }],
+    },
+    [],
+  );
+  const spans = outcome.outages.flatMap((outage) => outage.spans);
+  const blocked = spans.filter(({ state }) => state === "under-min-isr");
+  expect(covered(blocked)).toBeGreaterThan(20 * SECOND);
+  expect(outcome.health.underMinIsr).toBeGreaterThanOrEqual(covered(blocked));
+});
+
+test("among many faults, both of those behind the headline's second outage are told", async () => {
+  const screen = await screenOf({
+    cluster: { brokers: 4, config: { "offsets.topic.num.partitions": 1 } },
+    topics: [
+      { name: "orders", replicas: [[1, 2, 3]], config: { "min.insync.replicas": 2 } },
+      { name: "mail", replicas: [[4]] },
+    ],
+    producers: [{ rate: 6 }],
+    consumers: [{ group: "app", topics: ["mail"], commit: "after" }],
+    faults: [
+      ...NOISE,
+      { stop: "b1", at: "500ms", for: "12s" },
+      { kill: "c1", at: "2s", for: "11s" },
+      { kill: "b2", at: "4s", for: "7s" },
+    ],
+  });
+  expect(rowOf("Story", screen), screen).toMatch(/stop b1.*kill c1.*kill b2/);
+});
+
+test("a coordinator that moves is blamed for a dead member's longer session", async () => {
+  const run = (...faults) =>
+    screenOf({
+      consumers: [{ group: "app", count: 2, config: { "session.timeout.ms": 6000 } }],
+      faults: [{ kill: "c2", at: "3s", for: "11s" }, ...faults],
+    });
+  const moved = await run({ stop: "coordinator(app)", at: "6s", for: "7s" });
+  expect(rowOf("Outage", moved), moved).toContain("a new coordinator restarts that timer");
+  expect(await run()).not.toContain("a new coordinator");
+});
+
+test("a shutdown that hangs, and a partition in a failed directory, say so", async () => {
+  const hung = await screenOf({
+    kafka: "4.4",
+    faults: [
+      { kill: "ctl1, ctl2", at: "1s", for: "10s" },
+      { stop: "b1", at: "3s", for: "3s" },
+    ],
+  });
+  expect(rowOf("Story", hung), hung).toContain("b1 is killed before its shutdown has finished");
+  const failed = await screenOf({
+    cluster: { config: { "log.dirs": "/a,/b" } },
+    topics: [{ name: "orders", replicas: [[2], [2]] }],
+    faults: [{ "io-error": "b2", directory: "/b", at: "2s", for: "8s" }],
+  });
+  expect(rowOf("Outage", failed), failed).toContain("b2, which has an offline log directory");
 });
 
 test("an outage has the min.insync.replicas of its time, and not a lower one from later", async () => {

@@ -122,7 +122,7 @@ export class Ending {
     this.#awaitTruncations();
     this.#awaitReaders();
     this.#liftLimits();
-    this.#parts.health.end();
+    if (this.#hasConverged) this.#parts.health.end();
     if (scenario.checkReplicas === true && this.#hasConverged && !reporter.stopped) {
       // The restarts would repair stale metadata, so it is checked before them too.
       this.#awaitMetadata();

@@ -164,11 +164,16 @@ class ClusterReader {
       (last !== undefined && stopsGracefully(effectsOf(last))) ||
       world.nodeNamed(node)?.group === "client";
     const isExit = entry.event.kind === "NodeExited";
+    const isCutShort =
+      entry.event.kind === "NodeKilled" && last?.end === at && stopsGracefully(effectsOf(last));
     const reason = isExit ? this.#reasonForExit(entry) : undefined;
     if (reason !== undefined) {
       const place = Math.min(this.#failedNodes.add(node).size, EXITS_TOLD);
       const occurrence = { node, at, marks: { symptom: `exit ${place}: ${reason}` } };
       this.#tell(occurrence, "node", major, `# exits: ${reason}`, `# exit: ${reason}`);
+    } else if (isCutShort) {
+      const occurrence = { node, at, marks: { symptom: "unfinished shutdown" } };
+      this.#tell(occurrence, "node", major, "# is killed before its shutdown has finished");
     } else if (last?.at !== at)
       this.#tell(entry, "node", isPlanned && isExit ? minor : major, ...wording);
     const { voters, running } = this.#votersAt(at);

@@ -418,18 +418,22 @@ export class ClusterWatch {
    * are.
    */
   offlineLogSpans(partition: string, broker: number): Span[] {
-    const name = brokerName(broker);
-    return (this.#directoryFailures.get(name) ?? []).flatMap((from) => {
-      const to =
-        this.stopsOf(name).find(({ state, at }) => state === "down" && at >= from)?.at ?? Infinity;
-      const isAffected = this.rejectionsOf(partition).some((run) => {
+    return this.offlineDirectorySpans(brokerName(broker)).filter(({ from, to }) =>
+      this.rejectionsOf(partition).some((run) => {
         const at = Math.max(from, run.from);
         const { leader } = this.statesOf(partition).findLast((state) => state.at <= at) ?? {};
         return (
           run.error === "KAFKA_STORAGE_ERROR" && at <= Math.min(to, run.to) && leader === broker
         );
-      });
-      return isAffected ? { from, to } : [];
+      }),
+    );
+  }
+
+  /** A directory that has failed stays offline until its broker stops. */
+  offlineDirectorySpans(broker: string): Span[] {
+    return (this.#directoryFailures.get(broker) ?? []).map((from) => {
+      const stop = this.stopsOf(broker).find(({ state, at }) => state === "down" && at >= from);
+      return { from, to: stop?.at ?? Infinity };
     });
   }
 

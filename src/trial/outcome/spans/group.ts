@@ -1,6 +1,7 @@
 /** The blocking states of a consumer group in which no running member reads the partition. */
 import { OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
+import type { Micros } from "../../../sim/index.ts";
 import type { Claim } from "../outages/group-readers.ts";
 import { coordinatorKeyOf } from "../traffic/frames.ts";
 import { boundsOfGroup, type GroupPlace, isUnnoticed } from "../waits/groups.ts";
@@ -33,7 +34,7 @@ export function unassigned(now: Instant, place: GroupPlace, last: Claim | undefi
   // The internal topic is not created until a member's request for its coordinator arrives.
   const awaitsRequest = !home.exists && ofCoordinator?.state === "no-leader";
   if (ofCoordinator !== null && !awaitsRequest) return ofCoordinator;
-  const ofOwner = absentMember(now, place, last);
+  const ofOwner = absentMember(now, place, last, home);
   if (ofOwner !== null) return blocked(ofOwner);
   const ofRequests = firstOf(
     running,
@@ -81,6 +82,7 @@ function absentMember(
   now: Instant,
   { group, partition }: GroupPlace,
   last: Claim | undefined,
+  home: PartitionAt,
 ): string | null {
   const { watch, at } = now;
   const { groups } = watch;
@@ -89,17 +91,29 @@ function absentMember(
   if (expiry !== null && now.isBefore(expiry.at) && expiry.at <= (next?.at ?? Infinity)) {
     const { member, joinedAt } = expiry;
     const since = Math.min(joinedAt, last?.member === member ? last.at : joinedAt);
-    const hasExited = watch
+    const exit = watch
       .stopsOf(member)
-      .some((stop) => stop.state === "down" && since <= stop.at && stop.at <= at);
+      .findLast((stop) => stop.state === "down" && since <= stop.at && stop.at <= at);
     const setting = `${groups.usesConsumerProtocol(group, at) ? "group.consumer." : ""}session.timeout.ms`;
-    if (hasExited || watch.machineAt(member, at) === "paused")
-      return `${group} waits for the session of ${member} to expire (${setting})`;
+    const again =
+      exit && hasMoved(now, home, exit.at, expiry.at)
+        ? "; a new coordinator restarts that timer"
+        : "";
+    if (exit !== undefined || watch.machineAt(member, at) === "paused")
+      return `${group} waits for the session of ${member} to expire (${setting})${again}`;
   }
   if (last === undefined || !now.isBefore(groups.removalOf(group, last)?.at ?? Infinity))
     return null;
   const stop = stopOf(now, last.member);
   return stop && `the partition's last owner ${last.member} ${stop}`;
+}
+
+/** True if a broker was elected to lead the coordinator's partition between these times. */
+function hasMoved({ watch }: Instant, home: PartitionAt, from: Micros, to: Micros): boolean {
+  const states = watch.statesOf(home.name);
+  return states.some(
+    ({ at, leader }, i) => from < at && at < to && leader >= 0 && leader !== states[i - 1]?.leader,
+  );
 }
 
 function ordinaryWait(

@@ -116,15 +116,22 @@ function ofWriter(now: Instant, stall: Stall, partition: PartitionAt): Blockage 
       : null) ??
     ofClient(now, client, partition) ??
     client.behindEarlierBatch() ??
-    lookingUpOrBuffering(client) ??
+    lookingUpOrBlocked(now, client) ??
     client.unexplained()
   );
 }
 
-/** A producer that knows the leader does not wait for its lookups, which go on while its buffer is full. */
-function lookingUpOrBuffering(client: ClientAt): Blockage | null {
+/**
+ * A producer that knows the leader does not wait for its lookups. They go on while it is blocked by a full
+ * buffer, or by a send to another partition that no longer exists.
+ */
+function lookingUpOrBlocked(now: Instant, client: ClientAt): Blockage | null {
   const lookup = client.lookingUp();
-  return lookup && (client.behindFullBuffer() ?? lookup);
+  if (lookup === null) return null;
+  const deleted = firstOf(writtenBy(now, client.node), (name) =>
+    new PartitionAt(now, name).deleted(),
+  );
+  return client.behindFullBuffer() ?? client.alsoNeeds(deleted) ?? lookup;
 }
 
 function ofReader(

@@ -24,7 +24,7 @@ import {
   throttleOf,
   withCondition,
 } from "./conditions.ts";
-import { isCutFromQuorum, unrepaired, withoutControlPlane } from "./control-plane.ts";
+import { isCutFromQuorum, lostQuorum, unrepaired, withoutControlPlane } from "./control-plane.ts";
 import { slowRestartOf, syncOf } from "./disks.ts";
 import { type Blockage, firstOf, type Instant } from "./instant.ts";
 
@@ -79,13 +79,22 @@ export class PartitionAt {
     return this.#followers.includes(broker);
   }
 
+  /** Returns null unless the partition has been deleted. */
+  deleted(): Blockage | null {
+    const { watch, at } = this.#now;
+    return watch.isDeleted(this.name, at)
+      ? this.blocked("no-leader", describeDeleted(this.name))
+      : null;
+  }
+
   /** Returns null if a running broker leads the partition, and knows that. */
   unled(): Blockage | null {
     const now = this.#now;
     const state = this.#state;
     const { watch, at } = now;
     const { name, leader } = this;
-    if (watch.isDeleted(name, at)) return this.blocked("no-leader", describeDeleted(name));
+    const deleted = this.deleted();
+    if (deleted !== null) return deleted;
     if (state === undefined || state.replicas.length === 0) {
       const isLost = state !== undefined && watch.lostCommits.some((time) => !now.isBefore(time));
       // The controller creates an internal topic when a client first needs it.
@@ -117,8 +126,10 @@ export class PartitionAt {
       return { ...stopped, description: `${stopped.description}${rest}` };
     }
     if (now.isDuring(watch.offlineLogSpans(name, state.leader))) {
-      const trouble = fullDiskOf(now, leader) ?? "has an offline log directory";
-      const offline = this.blocked("leader-stopped", `${this.#title} ${trouble}`);
+      const offline = this.blocked(
+        "leader-stopped",
+        `${this.#title} ${this.#diskTroubleOf(leader)}`,
+      );
       return unrepaired(now, offline, [], this.#followers);
     }
     if (watch.knowsItLeads(name, state, at)) return null;
@@ -132,6 +143,12 @@ export class PartitionAt {
     return this.#syncing(["takeover", "roll"]);
   }
 
+  #diskTroubleOf(broker: string): string | null {
+    const now = this.#now;
+    const isOffline = now.isDuring(now.watch.offlineDirectorySpans(broker));
+    return fullDiskOf(now, broker) ?? (isOffline ? "has an offline log directory" : null);
+  }
+
   #syncing(tasks: readonly DiskTask[]): Blockage | null {
     const sync = this.leader && syncOf(this.#now, this.leader, tasks, this.name);
     return sync ? this.blocked("disk", `${this.#title} ${sync}`) : null;
@@ -140,6 +157,8 @@ export class PartitionAt {
   /** The successor can be a replica outside the ISR, or one that has yet to restart. */
   #failsOverOnExpiry(state: RecordedState): boolean {
     const { watch, at } = this.#now;
+    // No session can expire without a quorum.
+    if (lostQuorum(this.#now) !== null) return false;
     const stopped = brokerName(state.leader);
     const election = watch
       .statesOf(this.name)
@@ -158,7 +177,7 @@ export class PartitionAt {
     const running = candidates.filter((broker) => stopOf(now, broker) === null);
     const awaited = withCondition(
       running.length > 0 && electable.length > 0 ? running : candidates,
-      (broker) => stopOf(now, broker) ?? fullDiskOf(now, broker) ?? absenceOf(now, broker),
+      (broker) => stopOf(now, broker) ?? this.#diskTroubleOf(broker) ?? absenceOf(now, broker),
     );
     const description = `${this.name} has no leader${awaited === null ? "" : `, and waits for ${awaited}`}`;
     return unrepaired(now, this.blocked("no-leader", description), [], running);
@@ -190,7 +209,8 @@ export class PartitionAt {
       (broker) => (stopOf(now, broker) ?? cutOf(now, broker, leader)) === null,
     );
     const full = withCondition(missing, (broker) => fullDiskOf(now, broker));
-    if (full !== null)
+    const withSpace = missing.filter((broker) => fullDiskOf(now, broker) === null);
+    if (full !== null && isr.length + withSpace.length < required)
       return { ...blockage, description: `${blockage.description}; it waits for ${full}` };
     if (able.length === 0) return blockage;
     const disk =

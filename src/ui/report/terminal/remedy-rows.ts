@@ -260,10 +260,14 @@ function formatChanges(remedies: readonly Remedy[], others: readonly Remedy[] = 
   const [only] = remedies;
   if (only !== undefined && remedies.length === 1) return formatSettings(only, BRIEF.names);
   const elsewhere = others.flatMap(({ settings }) => settings.map(({ setting }) => setting));
+  // A combination without a gain can contain a change that helps by itself.
+  const helpful = others.flatMap(({ settings }) => settings.map(formatValue));
   const names = remedies
     .flatMap(({ settings }) => settings)
+    .filter((one) => !helpful.includes(formatValue(one)))
     .map((one) => (elsewhere.includes(one.setting) ? formatValue(one) : one.setting));
-  return `${plural(remedies.length, "change")}, with ${[...new Set(names)].join(", ")}`;
+  const list = [...new Set(names)].join(", ") || "only the settings above";
+  return `${plural(remedies.length, "change")}, with ${list}`;
 }
 
 /** Takes the changes that have the same objection, the best first. */
@@ -273,7 +277,7 @@ function formatDoubtful(remedies: readonly [Remedy, ...Remedy[]]): string {
   return `${formatChanges(remedies)}: ${harm}, but ${formatObjection(best)}`;
 }
 
-const AMOUNTS = { records: "records harmed", microseconds: "outage", latency: "latency" };
+const AMOUNTS = { records: "records harmed", microseconds: "this outage", latency: "latency" };
 
 type Figure = { readonly name: string; readonly before: string; readonly after: string };
 
