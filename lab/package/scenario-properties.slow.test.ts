@@ -198,7 +198,7 @@ describe("a pass", () => {
       1,
     );
     expect(text).toMatch(/Runs with .*1 broker down 1, consumer group 1.*coordinator move 1/);
-    expect(text).toMatch(/No run with .*1 zone down.* transaction Lost data/);
+    expect(text).toMatch(/No run with .*1 zone down.* transaction Disk damage/);
     expect(text).toContain("Left out faults, nemesis of zones.yaml");
   });
 

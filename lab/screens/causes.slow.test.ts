@@ -285,6 +285,23 @@ test("a shutdown that hangs, and a partition in a failed directory, say so", asy
   expect(rowOf("Outage", failed), failed).toContain("b2, which has an offline log directory");
 });
 
+test.each([
+  ["3.9", "p1"],
+  ["4.4", "p2"],
+])(
+  "on Kafka %s, the old leader acknowledged what %s lost behind a partition",
+  async (kafka, cut) => {
+    const screen = await screenOf({
+      kafka,
+      topics: [{ name: "orders", replicas: [[1, 2, 3]] }],
+      producers: [6, 5].map((rate) => ({ rate, config: { acks: 1 } })),
+      faults: [{ partition: `b1, ${cut}`, at: "1s", for: "12s" }],
+    });
+    expect(rowOf("Story", screen), screen).toMatch(/b1 acknowledges/);
+    expect(rowOf("Story", screen), screen).not.toMatch(/b[23] (still )?acknowledges/);
+  },
+);
+
 test("an outage has the min.insync.replicas of its time, and not a lower one from later", async () => {
   const screen = await screenOf({
     faults: [{ stop: "b2, b3", at: "1s", for: "12s" }],

@@ -72,7 +72,8 @@ export function procedureStepsOf(
       : [];
   });
   const crashes = restarts.filter(({ entry }) => !isGraceful(entry));
-  const isRoll = areInTurn(crashes.flatMap(({ applied }) => applied));
+  // The crashes in a shrunk failure may be what is left of a nemesis.
+  const isRoll = written !== undefined && areInTurn(crashes.flatMap(({ applied }) => applied));
   const faults = restarts
     .filter(({ entry }) => isGraceful(entry) || isRoll)
     .map(({ entry, applied, ...place }): ProcedureStep => {

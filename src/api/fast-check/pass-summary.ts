@@ -121,7 +121,7 @@ export class PassSummary {
       { label: "Known bugs", lines: bugs },
       { label: "Runs with", lines: [this.#labels.format([...events, ...DAMAGE_LABELS])] },
       { label: "No run with", lines: [missed.join(", ")] },
-      { label: "Lost data", lines: [this.#lossLine()] },
+      { label: "Disk damage", lines: [this.#lossLine()] },
       { label: "Never fired", lines: [unused.join(", ")] },
       { label: "No effect", lines: [ineffective.sort().join(", ")] },
       { label: "Left out", lines: [this.#replaced] },

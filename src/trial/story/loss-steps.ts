@@ -33,19 +33,9 @@ export function lossSteps(lost: readonly LostWrite[], past: PartitionPast): Step
   const runs = watch.logs.acceptedIn(topicOfKey(past.name), partitionOfKey(past.name));
   const occasions: Occasion[] = [];
   for (const write of lost.toSorted((a, b) => a.acknowledgedAt - b.acknowledgedAt)) {
-    const { offset = -1, acknowledgedAt, producer } = write;
-    const isUnconfirmed = facts.producers.find(({ name }) => name === producer)?.acks === 0;
-    const run = runs.findLast(
-      (one) => one.from <= acknowledgedAt && one.firstOffset <= offset && offset <= one.lastOffset,
-    );
-    const accepted = isUnconfirmed ? undefined : run;
-    const removal = past.logs.find(
-      (one) =>
-        one.broker === accepted?.broker &&
-        one.at >= respondedAt(accepted, write) &&
-        one.end <= offset &&
-        one.kind !== "leads",
-    );
+    const isUnconfirmed = facts.producers.find(({ name }) => name === write.producer)?.acks === 0;
+    const accepted = isUnconfirmed ? undefined : acceptorOf(write, runs, past);
+    const removal = accepted && removalOf(write, accepted, past);
     const restart = removal?.kind === "truncated" ? undefined : removal;
     const known = occasions.find((one) => one.run === accepted && one.restart === restart);
     if (known === undefined) occasions.push({ run: accepted, restart, writes: [write] });
@@ -63,6 +53,39 @@ export function lossSteps(lost: readonly LostWrite[], past: PartitionPast): Step
   });
   const steps = run === undefined ? unconfirmed(writes, past) : acknowledged(writes, run, past);
   return [...steps, ...others.slice(-1)];
+}
+
+/** Two leaders can each accept a record at the same offset. The lost one was answered while it was in flight. */
+function acceptorOf(
+  write: LostWrite,
+  runs: readonly AcceptedWrites[],
+  past: PartitionPast,
+): AcceptedWrites | undefined {
+  const { offset = -1, sentAt, acknowledgedAt } = write;
+  const possible = runs.filter(
+    (one) => one.from <= acknowledgedAt && one.firstOffset <= offset && offset <= one.lastOffset,
+  );
+  if (possible.length < 2) return possible[0];
+  const timely = possible.filter(({ responses: { times, lastOffsets } }) => {
+    const at = times[lastOffsets.findIndex((last) => last >= offset)] as Micros;
+    return sentAt <= at && at <= acknowledgedAt;
+  });
+  return timely.findLast((one) => removalOf(write, one, past)) ?? timely.at(-1) ?? possible.at(-1);
+}
+
+/** Returns the truncation or restart after which the broker that accepted a write no longer had it. */
+function removalOf(
+  write: LostWrite,
+  run: AcceptedWrites,
+  past: PartitionPast,
+): LogEvent | undefined {
+  return past.logs.find(
+    (one) =>
+      one.broker === run.broker &&
+      one.at >= respondedAt(run, write) &&
+      one.end <= (write.offset ?? -1) &&
+      one.kind !== "leads",
+  );
 }
 
 function ends(writes: readonly LostWrite[]): [first: LostWrite, last: LostWrite] {
