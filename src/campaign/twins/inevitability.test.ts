@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { traceCurve } from "./inevitability.ts";
+import { traceCheaply, traceCurve } from "./inevitability.ts";
 
 /** `isHarmed` gets the time from which a timing differs, and its number. */
 async function trace(isHarmed: (from: number, timing: number) => boolean) {
@@ -31,3 +31,19 @@ test("a harm that is decided in two steps keeps both", async () => {
     [700, 720],
   ]);
 });
+
+test.each([
+  [600, [600, 601]],
+  [333, [333, 334]],
+])(
+  "with a part of the load, a harm that the whole has from %i on is dated by the whole",
+  async (at, jump) => {
+    const run = async (twins) =>
+      twins.map(({ isPart, timing }) => ({ isHarmed: timing.from > (isPart ? 600 : at) }));
+    const curve = { faults: "continue", points: [], jumps: [] };
+    const course = { events: [{ at: 333 }, { at: 600 }], until: 1_000, healedAt: 900 };
+    const [whole, part] = [{}, { isPart: true }].map((twin) => ({ twin, from: 0 }));
+    await traceCheaply({ run }, whole, part, course, curve);
+    expect(curve.jumps.map(({ before, after }) => [before.at, after.at])).toEqual([jump]);
+  },
+);

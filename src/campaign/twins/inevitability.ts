@@ -33,6 +33,38 @@ interface Course {
 /** A harm can also become inevitable while nothing happens, so this many evenly spaced times are added. */
 const GRID = 50;
 
+/** Returns the arm that repeats `base` until `from`, and goes on as the curve says. */
+function continued(base: Arm, from: Micros, { faults }: Curve, healedAt: Micros): Arm {
+  if (faults === "continue" || from > healedAt) return { ...base, from };
+  // At the start of the load, the faults have not been scheduled yet, so there is nothing to heal.
+  const change =
+    from === base.from
+      ? { scenario: { ...base.twin.scenario, faults: [] } }
+      : { faultsEndAt: from };
+  return { twin: { ...base.twin, ...change }, from };
+}
+
+/**
+ * Traces the curve with a part of the load. The rest can suffer the same harm earlier, so the whole load must
+ * confirm that the harm was as rare before each jump. Otherwise the curve is traced with the whole load.
+ */
+export async function traceCheaply(
+  runner: Runner,
+  base: Arm,
+  cheap: Arm,
+  course: Course,
+  curve: Curve,
+): Promise<void> {
+  const draft: Curve = { faults: curve.faults, points: [], jumps: [] };
+  await traceCurve(runner, cheap, course, draft);
+  for (const { before } of draft.jumps) {
+    const arm = continued(base, before.at, curve, course.healedAt);
+    const whole = await countHarm(runner, arm, before.timings + before.inconclusive);
+    if (whole.harmed > before.harmed) return traceCurve(runner, base, course, curve);
+  }
+  Object.assign(curve, draft);
+}
+
 /** Bisects the times just before and just after each event, from the start of the load to `until`. */
 export async function traceCurve(
   runner: Runner,
@@ -46,15 +78,7 @@ export async function traceCurve(
   const gap = Math.ceil((until - base.from) / GRID);
   for (let at = base.from + gap; at < until; at += gap) inner.push(at);
   const times = [...new Set([base.from, ...inner, until])].sort((a, b) => a - b);
-  const armAt = (from: Micros): Arm => {
-    if (curve.faults === "continue" || from > healedAt) return { ...base, from };
-    // At the start of the load, the faults have not been scheduled yet, so there is nothing to heal.
-    const change =
-      from === base.from
-        ? { scenario: { ...base.twin.scenario, faults: [] } }
-        : { faultsEndAt: from };
-    return { twin: { ...base.twin, ...change }, from };
-  };
+  const armAt = (from: Micros): Arm => continued(base, from, curve, healedAt);
   /** Returns whether the harm becomes more likely between these two positions in `times`. */
   const search = async (first: number, last: number): Promise<boolean> => {
     const [from, to] = [times[first] as Micros, times[last] as Micros];
