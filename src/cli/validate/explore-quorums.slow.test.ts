@@ -153,7 +153,7 @@ describe("a change to a quorum", { timeout: 300_000 }, () => {
 
 describe("a scenario without topics", { timeout: 300_000 }, () => {
   it("has its ensemble searched past a known bug", async () => {
-    const { code, screen, answers } = await explore("zookeeper-search --faults 2");
+    const { code, screen, answers } = await explore("zookeeper-search --faults 2 --verbose");
     const [{ exhausted, counterexamples }] = answers[0].rows;
     expect([code, exhausted]).toEqual([1, 2]);
     expect(counterexamples).toMatchObject([{ cause: "zookeeper-kept-uncommitted", faults: 2 }]);
