@@ -135,6 +135,8 @@ export class Statements {
         /\S+ waits for the session of (\S+) to expire/,
         (member) => dueExpiries.add(member).has(member),
       ],
+      // The coordinator may move after this moment, which a witness cannot know yet.
+      [/a new coordinator restarts that timer/, () => dueExpiries.size > 0],
       [/the partition's last owner ((\S+) .*)/, (rest) => this.#isTrue(rest)],
       [
         /(\w+\d(?: and \w+\d)*) (.*)/,
@@ -163,8 +165,13 @@ export class Statements {
           actsLike(kind, ...(FAULT_OF[condition] ?? [])) &&
           (targets.includes(node) || targets.includes(peer)),
       );
+    const hadFault = (...kinds: string[]): boolean =>
+      trial.injector.applied.some(
+        ({ kind, targets }) => actsLike(kind, ...kinds) && targets.includes(node),
+      );
     return [
       [/is down/, () => !running],
+      [/is down with a (\w+ disk)/, (disk) => !running && hadFault(...(FAULT_OF[disk] ?? []))],
       [/is paused/, () => running && paused],
       [/has restarted(?: since the connection was opened)?/, () => running && incarnation > 1],
       [
@@ -199,12 +206,7 @@ export class Statements {
       ],
       [
         /was killed while a (\w+ disk) held up its shutdown/,
-        (disk) =>
-          incarnation > 1 &&
-          trial.injector.applied.some(
-            ({ kind, targets }) =>
-              actsLike(kind, ...(FAULT_OF[disk] ?? [])) && targets.includes(node),
-          ),
+        (disk) => incarnation > 1 && hadFault(...(FAULT_OF[disk] ?? [])),
       ],
     ];
   }
