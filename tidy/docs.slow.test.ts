@@ -165,9 +165,12 @@ describe("TypeScript in the documents", () => {
   );
 
   // The README's first property needs the reader's scenario, so installed-package.slow.test.ts runs it.
-  it.each(typescript.slice(1))("an example of $file is a file of examples/, which is run", ({ text }) => {
-    expect([...examples, ...sourcesIn("examples/variants")]).toContain(text);
-  });
+  it.each(typescript.slice(1))(
+    "an example of $file is a file of examples/, which is run",
+    ({ text }) => {
+      expect([...examples, ...sourcesIn("examples/variants")]).toContain(text);
+    },
+  );
 
   it("shows every example of the library", () => {
     for (const example of ofLibrary) expect(typescript.map(({ text }) => text)).toContain(example);

@@ -165,7 +165,7 @@ export class Statements {
           actsLike(kind, ...(FAULT_OF[condition] ?? [])) &&
           (targets.includes(node) || targets.includes(peer)),
       );
-    const hadFault = (...kinds: string[]): boolean =>
+    const hadFault = (...kinds: FaultKind[]): boolean =>
       trial.injector.applied.some(
         ({ kind, targets }) => actsLike(kind, ...kinds) && targets.includes(node),
       );

@@ -44,7 +44,10 @@ export interface NarratedEvent extends StoryLine {
   readonly isWritten?: true;
   /** Set for a step of the harm that the story is about, and for a fault that it blames. */
   readonly isEssential?: true;
-  /** Set for a further event that a short story shows, such as a written fault, its election or a lasting error. */
+  /**
+   * Set for a further event that a short story shows, such as a written fault, its election or a lasting
+   * error.
+   */
   readonly isRelevant?: true;
   /** Replaces the description in a short story. It is empty if another event's `brief` includes this one. */
   readonly brief?: string;

@@ -55,6 +55,7 @@ export async function traceCheaply(
   course: Course,
   curve: Curve,
 ): Promise<void> {
+  if (cheap === base) return traceCurve(runner, base, course, curve);
   const draft: Curve = { faults: curve.faults, points: [], jumps: [] };
   await traceCurve(runner, cheap, course, draft);
   for (const { before } of draft.jumps) {

@@ -1,4 +1,7 @@
-/** Connects faults with the first changes that they brought about, so that a short story tells them together. */
+/**
+ * Connects faults with the first changes that they brought about, so that a short story tells them
+ * together.
+ */
 import { isInternal, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { Micros } from "../../sim/index.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";

@@ -109,7 +109,10 @@ function formatLater(strikes: readonly Strike[], sources: StorySources): string 
   return `; ${strikes.length} more follow on ${names}, the last at ${formatTime(last)}`;
 }
 
-/** Shortens a long list of nodes for each kind of node, so that none hides the others. Null for a short list. */
+/**
+ * Shortens a long list of nodes for each kind of node, so that none hides the others. Null for a short
+ * list.
+ */
 function fewTargets(targets: readonly string[], { world }: StorySources): string | null {
   if (fewNames(targets) === null) return null;
   const kinds = groupBy(targets, (node) => world.nodeNamed(node)?.group);

@@ -6,7 +6,10 @@ import type { TrialPhase } from "../result.ts";
 import type { LogEntry } from "./event-log.ts";
 import { PRIORITY, type Sentence } from "./sentence.ts";
 
-/** A member that fails and returns causes two rebalances, and members that start together cause a quick series. */
+/**
+ * A member that fails and returns causes two rebalances, and members that start together cause a quick
+ * series.
+ */
 const KEPT_REBALANCING = { times: 3, lasting: 5 * SECOND };
 
 /** The members leave for the final reads, so later rebalances do not count. */

@@ -55,7 +55,10 @@ export function lossSteps(lost: readonly LostWrite[], past: PartitionPast): Step
   return [...steps, ...others.slice(-1)];
 }
 
-/** Two leaders can each accept a record at the same offset. The lost one was answered while it was in flight. */
+/**
+ * Two leaders can each accept a record at the same offset. The lost one was answered while it was in
+ * flight.
+ */
 function acceptorOf(
   write: LostWrite,
   runs: readonly AcceptedWrites[],

@@ -177,18 +177,28 @@ export function partitionSentence({ event, node, at }: LogEntry): Sentence[] {
         useful,
         `${node} finds ${partition} truncated below its position ${event.position}`,
       );
+    case "Described":
+      return tell("client", useful, event.description);
+    default:
+      return coordinationSentence({ event, node, at });
+  }
+}
+
+function coordinationSentence({ event, node, at }: LogEntry): Sentence[] {
+  const tell = (priority: number, description: string): Sentence[] => [
+    { at, kind: "client", priority, description, partition: partitionOf(event) },
+  ];
+  switch (event.kind) {
     case "PollIntervalExceeded":
-      return tell("client", major, `${event.consumer} exceeds max.poll.interval.ms`);
+      return tell(major, `${event.consumer} exceeds max.poll.interval.ms`);
     case "TransactionTimeoutChecked":
       return tell(
-        "client",
         major,
         `${node} aborts ${event.transactionalId}'s transaction (transaction.timeout.ms)`,
       ).map((sentence) => ({ ...sentence, symptom: "transaction timeout" }));
     case "MemberRemoved": {
       const priority = event.reason === "left" ? useful : major;
       return tell(
-        "client",
         priority,
         `${event.member.clientId} is removed from group ${event.group} (${event.reason})`,
       ).map((sentence) => ({ ...sentence, displaced: [event.member.clientId] }));
@@ -200,10 +210,8 @@ export function partitionSentence({ event, node, at }: LogEntry): Sentence[] {
           .sort()
           .join(", ") || "no members";
       const priority = event.generation > 1 ? useful : PRIORITY.minor;
-      return tell("client", priority, `group ${event.group} has rebalanced, with ${members}`);
+      return tell(priority, `group ${event.group} has rebalanced, with ${members}`);
     }
-    case "Described":
-      return tell("client", useful, event.description);
     default:
       return [];
   }

@@ -6,8 +6,8 @@ import type { TrialResult } from "../result.ts";
 import type { StorySources } from "./subject.ts";
 
 /**
- * Returns what was injected for each written fault. A procedure or a repeated trigger injects several. A replay
- * has only the recorded plan, in which the kind and the time tell them apart.
+ * Returns what was injected for each written fault. A procedure or a repeated trigger injects several.
+ * A replay has only the recorded plan, in which the kind and the time tell them apart.
  */
 export function writtenFaults(
   fired: readonly AppliedFault[],

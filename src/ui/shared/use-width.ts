@@ -1,4 +1,7 @@
-/** Measures an element, so that a plot or a timeline can be drawn at its real size and its text stays legible. */
+/**
+ * Measures an element, so that a plot or a timeline can be drawn at its real size and its text stays
+ * legible.
+ */
 import type { RefObject } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 

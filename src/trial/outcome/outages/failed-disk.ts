@@ -1,8 +1,8 @@
 /** Finds the disk that made a server's process exit. */
+import type { AppliedFault } from "../../../faults/injector.ts";
 import { effectsOf } from "../../../faults/plan.ts";
-import type { MachineChange } from "../health/cluster-watch.ts";
+import type { ClusterWatch, MachineChange } from "../health/cluster-watch.ts";
 import { faultsOfStop } from "./blame.ts";
-import type { Recorded } from "./past-state.ts";
 
 export interface FailedDisk {
   /** For example `disk`, or `disk data2` if a broker has several. */
@@ -12,7 +12,7 @@ export interface FailedDisk {
 
 /** Returns null if the node stopped for another reason. */
 export function diskBehindStop(
-  { watch, faults }: Pick<Recorded, "watch" | "faults">,
+  { watch, faults }: { readonly watch: ClusterWatch; readonly faults: readonly AppliedFault[] },
   node: string,
   stop: MachineChange,
 ): FailedDisk | null {
