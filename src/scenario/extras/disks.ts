@@ -1,6 +1,9 @@
 /** Small disks, which may fill, and slow ones. */
 import type { Extras, Host } from "./extra.ts";
 
+/** On a slower disk, fetches of a megabyte time out, and followers never catch up. */
+const RATE_FOR_FULL_FETCHES = 4_000_000;
+
 /** An upper bound for KRaft's metadata log when the load starts. */
 function bytesAtStart({ isKRaft, scenario: { cluster, topics } }: Host): number {
   const records = topics.reduce(
@@ -15,7 +18,12 @@ function limitDisks(trial: Host): void {
   const [broker = "brokers"] = trial.oneIn(2) ? [`b${trial.pick(...trial.brokerIds)}`] : [];
   const size = trial.oneIn(3) ? undefined : bytesAtStart(trial) + trial.pick(1_000, 4_000, 20_000);
   const hasRate = size === undefined || trial.oneIn(2);
-  const speed = hasRate && { rate: trial.pick(5_000, 20_000), cache: trial.pick(2_000, 20_000) };
+  const hasLargeRecords = scenario.producers.some(({ throughput }) => throughput !== undefined);
+  const leastRate = hasLargeRecords ? RATE_FOR_FULL_FETCHES : 0;
+  const speed = hasRate && {
+    rate: Math.max(leastRate, trial.pick(5_000, 20_000)),
+    cache: trial.pick(2_000, 20_000),
+  };
   const disk = { ...(size && { size }), ...speed };
   scenario.capacity = { ...scenario.capacity, [broker]: { ...scenario.capacity?.[broker], disk } };
   if (hasRate && trial.oneIn(2)) {
