@@ -169,7 +169,7 @@ test("a trial's headline, rows, JSON and page agree", async () => {
       ];
       expect(sum(lostInRows.map(([, count]) => toNumber(count)))).toBe(outcome.lost);
       const [, lost, of] =
-        /(\d[\d,]*) of ([\d,]+) acknowledged records? w\w+ lost/.exec(headline) ?? [];
+        /(\d[\d,]*) of ([\d,]+) (?:acknowledged|sent) records? w\w+ lost/.exec(headline) ?? [];
       if (lost !== undefined)
         expect([lost, of].map(toNumber)).toEqual([outcome.lost, outcome.acknowledged]);
       if (/none lost|no records were lost/.test(headline)) expect(outcome.lost).toBe(0);
@@ -194,7 +194,8 @@ test("a trial's headline, rows, JSON and page agree", async () => {
         expect(rows["Outage"]).toMatch(new RegExp(`(for|up to) ${outage}s`));
         expect(Number(outage)).toBeCloseTo(outcome.longestOutage / 1e6, 0);
       }
-      expect(rows["Outage"] === undefined).toBe(outcome.longestOutage === 0);
+      const hasOutage = outcome.longestOutage > 0 || outcome.memberOutages !== undefined;
+      expect(rows["Outage"] !== undefined).toBe(hasOutage);
       if (status === "known-bug") expect(rows["Bug report"]).toBeDefined();
       if (status === "passed") expect(rows["Cause"]).toBeUndefined();
     },
@@ -251,13 +252,13 @@ test("a campaign is the sum of its trials, on its screen and page, and after a m
     );
     for (const [count, phrase] of Object.entries({
       ...DAMAGE,
-      acknowledged: "acknowledged",
+      acknowledged: "(?:acknowledged|sent)",
       lost: "lost",
     })) {
       expect(before(phrase, records), count).toBe(total.outcome[count]);
     }
     if (status === "expected")
-      expect(before("acknowledged records? lost", headline)).toBe(total.outcome.lost);
+      expect(before("(?:acknowledged|sent) records? lost", headline)).toBe(total.outcome.lost);
     expectSameSends(rows, total.outcome);
     // The screen gives the failed sends their causes.
     const shown = outcome.rows.filter(({ label }) => label !== "Failed sends");

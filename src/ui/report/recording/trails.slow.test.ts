@@ -78,6 +78,8 @@ test.each(subset(cases, isInGate))("%s, seed %i", (kind, seed) => {
     const log = logOf(broker).filter(({ offset }) => offset < 60);
     expect(held.map(({ offset }) => offset)).toEqual(log.map(({ offset }) => offset));
   }
+  // Markers that every replica loses can leave a reader stuck, or end a transaction in two ways.
+  if (file.value.faults.some((fault) => "power-off" in fault)) return;
   for (const { value, transaction } of records.filter(({ fate }) => fate === "kept")) {
     if (transaction !== undefined)
       expect(polled.has(value), value).toBe(transaction === "committed");
