@@ -75,7 +75,7 @@ export class Statements {
   }
 
   #isTrue(clause: string): boolean {
-    const { monitor, world, transactions, rebalancing, dueExpiries } = this.#witness;
+    const { monitor, world, rebalancing, dueExpiries } = this.#witness;
     const { isr = [], replicas = 0, topic = "" } = this.#partition ?? {};
     const consumers = world.nodes
       .map(({ name }) => name)
@@ -115,7 +115,7 @@ export class Statements {
             replicas - isr.length &&
           Number(required) === Math.min(replicas, monitor.minIsrOf(topic)),
       ],
-      [/a transaction of \S+ is still open/, () => (transactions.get(this.#name)?.size ?? 0) > 0],
+      [/a transaction of \S+ is still open/, () => this.#witness.hasOpenTransaction(this.#name)],
       [
         /([a-z]+) gets no coordinator/,
         (group) =>

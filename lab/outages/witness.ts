@@ -2,10 +2,13 @@
  * Looks at a trial while it runs. It reads the simulated machines and links, the messages on the wire and raw
  * observations, and nothing that the product derives from them.
  */
+
 import type { RequestFrame, ResponseFrame } from "../../src/model/protocol/frame.ts";
 import { errorName } from "../../src/protocol/errors.ts";
+import type { RecordBatch } from "../../src/protocol/records.ts";
 import type { ConnectionWatcher, Micros, SimNode, World } from "../../src/sim/index.ts";
 import type { Trial } from "../../src/trial/trial.ts";
+import { listOf } from "../../src/util/maps.ts";
 import { Monitor } from "../recount/health.ts";
 
 export interface Connection {
@@ -52,8 +55,8 @@ export class Witness {
   readonly backoffs = new Map<string, Micros>();
   /** When the last hindered message arrives, by the two ends of its connection. */
   readonly arrivals = new Map<string, Micros>();
-  /** The producer IDs with an open transaction, by partition. */
-  readonly transactions = new Map<string, Set<number>>();
+  /** The transactional batches in each partition's leader's log. */
+  readonly #transactional = new Map<string, RecordBatch[]>();
   /** When a client last got an error, by client, error and API. */
   readonly errors = new Map<string, Micros>();
   readonly rebalancing = new Set<string>();
@@ -127,13 +130,22 @@ export class Witness {
       (log, node) => void this.process(node).highWatermarks.set(nameOf(log), log.to),
     );
     observers.on("LogAppended", (log, node) => {
-      const { baseOffset, lastOffsetDelta, isTransactional, isControl, producerId } = log.batch;
+      const { baseOffset, lastOffsetDelta, isTransactional } = log.batch;
       this.process(node).logEnds.set(nameOf(log), baseOffset + lastOffsetDelta + 1);
-      if (!isTransactional || !log.asLeader) return;
-      const open = this.transactions.get(nameOf(log)) ?? new Set();
-      open[isControl ? "delete" : "add"](producerId);
-      this.transactions.set(nameOf(log), open);
+      if (isTransactional && log.asLeader) listOf(this.#transactional, nameOf(log)).push(log.batch);
     });
+    // A transaction is open again if its marker is lost.
+    observers.on("BecameLeader", (log) => {
+      const batches = listOf(this.#transactional, nameOf(log));
+      const kept = batches.filter(({ baseOffset }) => baseOffset < log.logEndOffset);
+      this.#transactional.set(nameOf(log), kept);
+    });
+  }
+
+  hasOpenTransaction(partition: string): boolean {
+    const batches = listOf(this.#transactional, partition);
+    const lastOfEach = new Map(batches.map((batch) => [batch.producerId, batch]));
+    return [...lastOfEach.values()].some(({ isControl }) => !isControl);
   }
 
   #watchClients(): void {
