@@ -35,6 +35,7 @@ test("a harm that is decided in two steps keeps both", async () => {
 test.each([
   [600, [600, 601]],
   [333, [333, 334]],
+  [800, [800, 820]],
 ])(
   "with a part of the load, a harm that the whole has from %i on is dated by the whole",
   async (at, jump) => {

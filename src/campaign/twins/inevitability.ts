@@ -45,8 +45,8 @@ function continued(base: Arm, from: Micros, { faults }: Curve, healedAt: Micros)
 }
 
 /**
- * Traces the curve with a part of the load. The rest can suffer the same harm earlier, so the whole load must
- * confirm that the harm was as rare before each jump. Otherwise the curve is traced with the whole load.
+ * Traces the curve with a part of the load. The rest can suffer the same harm earlier or prevent it, so the
+ * whole load must have the same counts around each jump. Otherwise the curve is traced with the whole load.
  */
 export async function traceCheaply(
   runner: Runner,
@@ -58,10 +58,11 @@ export async function traceCheaply(
   if (cheap === base) return traceCurve(runner, base, course, curve);
   const draft: Curve = { faults: curve.faults, points: [], jumps: [] };
   await traceCurve(runner, cheap, course, draft);
-  for (const { before } of draft.jumps) {
-    const arm = continued(base, before.at, curve, course.healedAt);
-    const whole = await countHarm(runner, arm, before.timings + before.inconclusive);
-    if (whole.harmed > before.harmed) return traceCurve(runner, base, course, curve);
+  const ends = draft.jumps.flatMap(({ before, after }) => [before, after]);
+  for (const point of ends.length > 0 ? ends : draft.points.slice(0, 1)) {
+    const arm = continued(base, point.at, curve, course.healedAt);
+    const whole = await countHarm(runner, arm, point.timings + point.inconclusive);
+    if (whole.harmed !== point.harmed) return traceCurve(runner, base, course, curve);
   }
   Object.assign(curve, draft);
 }

@@ -31,7 +31,7 @@ export interface NeededFaults {
 /** More alternatives than this would not help a reader. */
 const MOST_SETS = 3;
 
-/** `cheap` looks for the sets that are enough. That a fault is needed is always shown on `base`. */
+/** `cheap` only proposes sets of faults. Whatever is reported has been shown on `base`. */
 export async function findNeededFaults(
   runner: Runner,
   base: Arm,
@@ -40,22 +40,24 @@ export async function findNeededFaults(
   found: NeededFaults,
 ): Promise<void> {
   const all = disturbances.map((_, i) => i);
-  const armOf = (kept: readonly number[], { twin, from }: Arm = cheap): Arm => {
+  const armOf = (kept: readonly number[], { twin, from }: Arm): Arm => {
     const chosen = disturbances.filter((_, i) => kept.includes(i));
     return { twin: { ...twin, scenario: withDisturbances(twin.scenario, chosen) }, from };
   };
   const usual = await countHarm(runner, base);
   // A rare harm can only be followed in the trial's own timing.
   const isRare = usual.harmed * 2 <= usual.timings;
-  const isEnough = async (kept: readonly number[]): Promise<boolean> => {
-    if (isRare) return (await runner.run([armOf(kept).twin]))[0]?.isHarmed === true;
-    return recursIn(runner, armOf(kept), usual.harmed - 1);
+  const isEnough = async (kept: readonly number[], arm = base): Promise<boolean> => {
+    if (isRare) return (await runner.run([armOf(kept, arm).twin]))[0]?.isHarmed === true;
+    return recursIn(runner, armOf(kept, arm), usual.harmed - 1);
   };
   const suspects = new Set<number>();
   const addSet = async (from: readonly number[]): Promise<void> => {
     if (found.enough.length >= MOST_SETS || !(await isEnough(from))) return;
-    const faults = await minimize(from, isEnough);
-    found.enough.push({ faults, count: await countHarm(runner, armOf(faults)) });
+    const proposed = await minimize(from, (kept) => isEnough(kept, cheap));
+    // The rest of the load can prevent a harm, for example by waking up a fetch.
+    const faults = (await isEnough(proposed)) ? proposed : await minimize(from, isEnough);
+    found.enough.push({ faults, count: await countHarm(runner, armOf(faults, base)) });
     for (const fault of faults.toReversed()) suspects.add(fault);
   };
   await addSet(all);
