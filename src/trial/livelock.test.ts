@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
+import { ExistingDataView } from "../observe/state/existing-data.ts";
 import { LimitReached, SECOND, World } from "../sim/index.ts";
 import { LivelockGuard } from "./livelock.ts";
 
 test("a stalled cluster runs for three more seconds, and the result says why it ends", () => {
   const world = new World({ seed: "1" });
-  const guard = new LivelockGuard(world, () => 0);
+  const guard = new LivelockGuard(world, () => 0, new ExistingDataView(world.observers));
   world.runUntil(10 * SECOND);
   guard.stalled();
   expect(() => world.runUntil(500 * SECOND)).toThrow(LimitReached);
@@ -40,7 +41,11 @@ function recover(
     };
     context.after(SECOND, send);
   });
-  const guard = new LivelockGuard(world, () => world.events * operationsPerEvent);
+  const guard = new LivelockGuard(
+    world,
+    () => world.events * operationsPerEvent,
+    new ExistingDataView(world.observers),
+  );
   guard.watchRecovery(() => bug && `after the bug ${bug}`);
   world.runUntil(messages * interval);
   return guard;

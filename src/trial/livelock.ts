@@ -4,6 +4,7 @@
  * seed is cut short at the same point on every machine.
  */
 import { PRODUCER_DEFAULTS } from "../model/clients/config.ts";
+import type { ExistingDataView } from "../observe/state/existing-data.ts";
 import {
   formatTime,
   LimitReached,
@@ -12,10 +13,11 @@ import {
   SECOND,
   type World,
 } from "../sim/index.ts";
+import { onAdvancingFetch } from "./advancing-fetches.ts";
 import { type Loop, Repetitions, type Route } from "./repetitions.ts";
 
 /**
- * A token bucket of events, which fills as time passes and as clients make progress. An ordinary trial
+ * A token bucket of events, which fills as time passes and as clients and copies make progress. An ordinary trial
  * that has a violation never empties it, and runs to its end.
  */
 const BURST = 20_000;
@@ -49,11 +51,13 @@ export class LivelockGuard {
   readonly notes: string[] = [];
   readonly #world: World;
   readonly #operations: () => number;
+  readonly #existing: ExistingDataView;
   readonly #slowed = new Set<string>();
   #isArmed = false;
 
   /** `operations` returns the length of the clients' history. */
-  constructor(world: World, operations: () => number) {
+  constructor(world: World, operations: () => number, existing: ExistingDataView) {
+    this.#existing = existing;
     this.#world = world;
     this.#operations = operations;
   }
@@ -75,6 +79,10 @@ export class LivelockGuard {
     onRepeatedTruncation(world, (action, records) => {
       tokens -= Math.min(records, MAX_TRUNCATION_COST);
       recent?.truncations.count(action);
+    });
+    onAdvancingFetch(world, this.#existing, (node) => {
+      tokens += EVENTS_PER_OPERATION;
+      recent?.messages.excuseFetch(node);
     });
     this.#afterEachEvent(() => {
       const ofClients = EVENTS_PER_OPERATION * (this.#operations() - operations);
@@ -112,6 +120,7 @@ export class LivelockGuard {
     let messages: Repetitions | null = null;
     let operations = 0;
     let wasSpinning = false;
+    onAdvancingFetch(world, this.#existing, (node) => messages?.excuseFetch(node));
     this.#afterEachEvent(() => {
       messages?.countMessage(world.now < sendsExpireAt ? "Produce.request" : null);
       if (world.events < windowEnd) return;

@@ -24,6 +24,8 @@ export class Repetitions {
   readonly #since: Micros;
   readonly #counts = new Map<string, number>();
   readonly #routes = new Map<string, Route>();
+  /** By node: how many fetches are not to be counted. */
+  readonly #excused = new Map<number, number>();
 
   constructor(world: World) {
     this.#world = world;
@@ -32,6 +34,17 @@ export class Repetitions {
 
   count(action: string): void {
     this.#counts.set(action, (this.#counts.get(action) ?? 0) + 1);
+  }
+
+  /** Leaves out the next fetch of a follower, or the next one that a broker gets from a client. */
+  excuseFetch(broker: number): void {
+    this.#excused.set(broker, (this.#excused.get(broker) ?? 0) + 1);
+  }
+
+  #takeExcuse(broker: number): boolean {
+    const left = this.#excused.get(broker) ?? 0;
+    if (left > 0) this.#excused.set(broker, left - 1);
+    return left > 0;
   }
 
   /** Counts the last event if it delivered a request, or a message between ZooKeeper servers. */
@@ -45,6 +58,8 @@ export class Repetitions {
     // Plain bytes, such as an application's queries, may differ each time.
     if (type.endsWith(".response") || type.startsWith("TCP.")) return;
     const [from, to] = [world.node(peerNode), world.node(node)];
+    if (type === "Fetch.request" && this.#takeExcuse(from.group === "broker" ? from.id : to.id))
+      return;
     const action = `${from.name} sent ${type} to ${to.name}`;
     this.count(action);
     this.#routes.set(action, { from, to });

@@ -40,7 +40,11 @@ export class Reporter {
     this.#variant = variant;
     this.#options = options;
     this.#cluster = cluster;
-    this.livelock = new LivelockGuard(cluster.world, () => recorder.ops.length);
+    this.livelock = new LivelockGuard(
+      cluster.world,
+      () => recorder.ops.length,
+      cluster.view.existing,
+    );
   }
 
   /** Runs part of the trial. A limit makes it inconclusive, and a failed assertion is a violation. */
