@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { SECOND } from "../../src/sim/index.ts";
 import { seeds } from "../../src/util/testing/samples.ts";
-import { copying, filling } from "./disk-arithmetic.ts";
+import { copying, filling, recovering } from "./disk-arithmetic.ts";
 import { runFields } from "./scenarios.ts";
 
 function expectNear(what, micros, seconds) {
@@ -27,3 +27,14 @@ it.each(seeds(2, 20))("a copy takes the time that the slowest disk needs (seed %
   expect(outcome.saturatedDisks.map(({ node }) => node)).toEqual([seed % 2 === 0 ? "b1" : "b4"]);
   expectNear("copying", actions[0].to - actions[0].from, seconds);
 });
+
+it.each(seeds(1, 20))(
+  "a recovery reads the active segments at the disks' rate (seed %i)",
+  (seed) => {
+    const { fields, seconds } = recovering(seed);
+    const { status, outcome } = runFields(fields, `${seed}`);
+    expect(status).toBe("passed");
+    expectNear("recovering", outcome.resync.recovery, seconds);
+    expect(outcome.resync.time).toBeGreaterThan(outcome.resync.recovery);
+  },
+);

@@ -73,3 +73,31 @@ export function copying(seed: number): Prediction {
   };
   return { fields, seconds };
 }
+
+/**
+ * b2 stops uncleanly, and reads the active segment of each partition. The partitions are spread evenly over its
+ * disks, which read at the same time. The data spans less than `segment.ms`, so only its size ends a segment.
+ */
+export function recovering(seed: number): Prediction {
+  const random = streamOf(seed);
+  const disks = random.between(1, 3);
+  const partitions = disks * random.between(1, 4);
+  const segment = random.between(100, 1_000) * 1_000_000;
+  const active = (segment * random.between(20, 80)) / 100;
+  const size = partitions * (active + segment * random.between(0, 3));
+  const seconds = random.between(20, 90);
+  const rate = Math.round((active * partitions) / disks / seconds);
+  const directories = Array.from({ length: disks }, (_, i) => `data${i}`).join();
+  const config = { "segment.bytes": segment, "retention.ms": 86_400_000 };
+  const fields = {
+    ...random.pick(RELEASES),
+    duration: "30s",
+    cluster: { config: { "log.dirs": directories } },
+    topics: [{ name: "orders", partitions, size, config }],
+    producers: [{ rate: 1 }],
+    consumers: [],
+    capacity: { b2: { disk: { rate } } },
+    faults: [{ [random.pick(["kill", "power-off"])]: "b2", at: "2s", for: "25s" }],
+  };
+  return { fields, seconds };
+}

@@ -1,5 +1,6 @@
 /** How a process waits for a disk that hangs, or whose files take long to recover. */
 import type { Acceptor, ConnectionEnd, Service } from "./connection.ts";
+import type { DiskQueue } from "./disk-queue.ts";
 import { Completion, type Flow, type FlowRun } from "./flow.ts";
 import type { Task } from "./kernel.ts";
 import { type Process, ProcessContext, type ProcessFactory } from "./process.ts";
@@ -24,12 +25,36 @@ export function startingFromDisk(factory: ProcessFactory): ProcessFactory {
   };
 }
 
-/** Starts the recovery after an unclean stop. It takes no time unless a fault slows it down. */
-export function recoverFiles(context: ProcessContext): Completion<void> {
+/** A scan asks for a tenth of a second's worth at a time, so it stops with its process. */
+const READS_PER_SECOND = 10;
+
+function scan(context: ProcessContext, queue: DiskQueue, bytes: number): Completion<void> {
+  const scanned = new Completion<void>();
+  const readOn = (left: number): void => {
+    const part = Math.min(left, Math.ceil(queue.bytesPerSecond / READS_PER_SECOND));
+    if (left === 0) scanned.resolve();
+    else whenDiskResponds(context, () => queue.awaitRead(context, part, () => readOn(left - part)));
+  };
+  readOn(bytes);
+  return scanned;
+}
+
+/**
+ * Starts the recovery after an unclean stop. It takes no time unless a fault slows it down, or `reads` has
+ * bytes for disks with a rate, which read at the same time.
+ */
+export function recoverFiles(
+  context: ProcessContext,
+  reads: ReadonlyMap<DiskQueue, number> = new Map(),
+): Completion<void> {
   const recovered = new Completion<void>();
-  const delays = [...context.disk.recoveryDelays].map((start) => start());
+  const delays = [
+    ...[...context.disk.recoveryDelays].map((start) => start()),
+    ...[...reads].map(([queue, bytes]) => scan(context, queue, bytes)),
+  ];
+  const bytes = [...reads.values()].reduce((sum, own) => sum + own, 0);
   if (delays.length === 0) recovered.resolve();
-  else context.observe({ kind: "NodeRecovering" });
+  else context.observe({ kind: "NodeRecovering", ...(bytes > 0 && { bytes }) });
   let left = delays.length;
   const passed = (): void => {
     if (--left > 0) return;

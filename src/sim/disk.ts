@@ -143,6 +143,11 @@ export class AppendFile<T> {
     return appendedAt !== undefined && this.#disk.volumes?.isCached(appendedAt) === true;
   }
 
+  /** The bytes that a scan of the whole file takes from a disk with a rate. */
+  get uncachedBytes(): number {
+    return this.#sizes.reduce((sum, size, index) => (this.isCached(index) ? sum : sum + size), 0);
+  }
+
   get(index: number): T {
     const entry = this.#entries[index];
     if (entry === undefined) throw new RangeError(`${this.path}: no entry ${index}`);

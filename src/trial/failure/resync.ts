@@ -11,10 +11,20 @@ export function exceededResync(resync: Resync | undefined, limit: Micros): strin
   if (resync === undefined) return null;
   const { broker, time, state } = resync;
   if (time <= limit) return null;
-  return `${broker} took ${state === "unknown" ? "at least " : ""}${briefly(time)} to be in sync after its restart`;
+  return `${broker} took ${state === "unknown" ? "at least " : ""}${briefly(time)} to be in sync after its restart${formatRecovery(resync)}`;
 }
 
-export function formatResync({ broker, time, state, brokers, afterLoad }: Resync): string {
+/** Recovery reads the active segments whole, so smaller ones shorten it. */
+function formatRecovery({ recovery = 0 }: Resync): string {
+  if (recovery < SECOND) return "";
+  return `, including ${briefly(recovery)} to recover its logs (lower segment.bytes or segment.ms)`;
+}
+
+export function formatResync(resync: Resync): string {
+  return formatTimeToSync(resync) + formatRecovery(resync);
+}
+
+function formatTimeToSync({ broker, time, state, brokers, afterLoad }: Resync): string {
   if (state === "unknown") return `${broker} not yet in sync ${briefly(time)} after its restart`;
   const slowest = brokers > 1 ? ` (slowest of ${brokers})` : "";
   const caveat = afterLoad === broker && time >= LONG_COPY ? ", once the load had ended" : "";

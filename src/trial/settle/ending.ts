@@ -170,7 +170,7 @@ export class Ending {
       // A producer retries an overtaken batch for `delivery.timeout.ms`, which may exceed the limit.
       const isRetrying =
         finding?.detail === "sends" && cluster.waivers?.hasRejectedOvertakenBatch(from);
-      const isCopying = finding !== null && runningCopy(world, cluster.view, scenario) !== null;
+      const isCopying = finding !== null && runningCopy(this.#parts) !== null;
       return (isRetrying || isCopying) && world.now < until && !isInterrupted()
         ? wait(until)
         : finding;
@@ -254,11 +254,9 @@ export class Ending {
   }
 
   #reportStall(finding: Finding): void {
-    const { world, view, scenario, cluster, reporter } = this.#parts;
+    const { cluster, reporter } = this.#parts;
     const setting =
-      this.#blockingSetting(finding) ??
-      saturatedCluster(this.#parts) ??
-      runningCopy(world, view, scenario);
+      this.#blockingSetting(finding) ?? saturatedCluster(this.#parts) ?? runningCopy(this.#parts);
     if (setting === null || cluster.waivers?.outside(finding)) reporter.report(finding);
     else this.#reportBlocked(setting, finding);
   }

@@ -72,13 +72,11 @@ function timeoutsWithoutFaults(parts: Parts): TimedOutFetch[] {
 }
 
 function formatBacklog(parts: Parts, { port, node }: SaturatedSpan): string {
-  const { world, view, scenario } = parts;
+  const { world, scenario } = parts;
   const fetches = timeoutsWithoutFaults(parts).filter(
     ({ fetcher, source }) => fetcher.name === node || source === node,
   );
-  const longer = runningCopy(world, view, scenario)
-    ? convergeAboveLongestWait(scenario)
-    : "a longer converge";
+  const longer = runningCopy(parts) ? convergeAboveLongestWait(scenario) : "a longer converge";
   return (
     formatFetchTimeouts(world, scenario, fetches) ??
     `${port} was still saturated, so the trial needs ${longer} or more capacity`

@@ -22,6 +22,7 @@ import { TransactionCoordinator } from "../coordinator/transaction/transaction-c
 import type { KafkaDecisions } from "../decisions.ts";
 import type { DutyStep } from "../duty-steps.ts";
 import { LogManager } from "../log/log-manager.ts";
+import { diskReadsOf, scannedFiles } from "../log/recovery-reads.ts";
 import { InterBrokerChannel } from "../network/broker-channel.ts";
 import type { KafkaObservation } from "../observations.ts";
 import { kafkaDecisions } from "../releases.ts";
@@ -160,7 +161,7 @@ class Broker implements Process {
   *#recover(logs: LogManager): Flow<void> {
     if (logs.clean) return;
     this.#isRecovering = true;
-    yield* recoverFiles(this.#context).wait();
+    yield* recoverFiles(this.#context, diskReadsOf(scannedFiles(logs.directories))).wait();
     // Each recovered log gets a new producer snapshot.
     yield* awaitStartupSyncs(this.#context, logs.logs.length);
     this.#isRecovering = false;

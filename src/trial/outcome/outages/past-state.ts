@@ -183,16 +183,23 @@ export class PastState {
     const last = watch.recoveries.findLast((one) => one.node === node && one.from <= this.at);
     if (last === undefined) return null;
     const isOver = last.to <= this.#now;
-    const behind = faults.filter(
-      (one) =>
-        effectsOf(one).node?.slowsRecovery &&
-        one.targets.includes(node) &&
-        isActive(one, last.loadsFrom),
-    );
-    return {
+    const slowing = faults.filter((one) => {
+      if (!one.targets.includes(node)) return false;
+      const effects = effectsOf(one);
+      if (effects.node?.slowsRecovery) return isActive(one, last.loadsFrom);
+      const lowersRate = last.readsDisk && effects.disk?.rate !== undefined;
+      return lowersRate && isActive(one, last.loadsFrom, Math.min(last.to, this.at));
+    });
+    const slowed = {
       ...recoveringNodes([node], isOver),
+      faults: slowing.map((one) => blame(one, faults)),
+    };
+    // The unclean stop is why there is anything to read.
+    const stop = last.readsDisk ? this.stopOf(node, last.from) : null;
+    return {
+      ...slowed,
       ...(isOver && { endedAt: last.to }),
-      faults: behind.map((fault) => blame(fault, faults)),
+      faults: faultsOf([stop, slowed]),
     };
   }
 

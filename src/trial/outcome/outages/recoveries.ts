@@ -8,6 +8,8 @@ export interface Recovery {
   /** When loading started. */
   readonly loadsFrom: Micros;
   to: Micros;
+  /** False if only a fault made it slow. */
+  readonly readsDisk: boolean;
 }
 
 export function watchRecoveries(world: World): readonly Recovery[] {
@@ -15,9 +17,15 @@ export function watchRecoveries(world: World): readonly Recovery[] {
   const recoveries: Recovery[] = [];
   const starts = new Map<number, Micros>();
   observers.on("NodeStarted", (_, id, at) => void starts.set(id, at));
-  observers.on("NodeRecovering", (_, id, at) => {
+  observers.on("NodeRecovering", ({ bytes = 0 }, id, at) => {
     const from = starts.get(id) ?? at;
-    recoveries.push({ node: world.node(id).name, from, loadsFrom: at, to: Infinity });
+    recoveries.push({
+      node: world.node(id).name,
+      from,
+      loadsFrom: at,
+      to: Infinity,
+      readsDisk: bytes > 0,
+    });
   });
   for (const kind of ["NodeRecovered", "NodeKilled", "NodeExited", "NodePoweredOff"] as const) {
     observers.on(kind, (_, id, at) => {

@@ -1,0 +1,33 @@
+/**
+ * What a broker reads after an unclean stop [LOG-30]: each segment from the one that holds the recovery point,
+ * and from its first byte, even if all of it was synced.
+ *
+ * Each log directory has its own recovery threads. They share its disk's rate, so their number changes nothing.
+ */
+import type { AppendFile, DiskQueue } from "../../../sim/index.ts";
+import type { Log } from "./log.ts";
+import type { LogDirectory } from "./log-directory.ts";
+
+/** Call it before the logs are used. Loading has already removed what follows a corrupt batch. */
+export function scannedFiles(directories: readonly LogDirectory[]): AppendFile<unknown>[] {
+  return directories
+    .filter(({ clean, offline }) => !clean && !offline)
+    .flatMap(({ logs }) => logs.flatMap(unflushedFiles));
+}
+
+function unflushedFiles({ segments, flusher }: Log): AppendFile<unknown>[] {
+  const first = segments.findLastIndex(({ baseOffset }) => baseOffset <= flusher.recoveryPoint);
+  return segments.slice(Math.max(0, first)).map(({ file }) => file);
+}
+
+/** Returns the bytes that miss the page cache, for each disk with a rate that has any. */
+export function diskReadsOf(files: readonly AppendFile<unknown>[]): Map<DiskQueue, number> {
+  const reads = new Map<DiskQueue, number>();
+  for (const file of files) {
+    const queue = file.volume?.queue;
+    if (!queue) continue;
+    const bytes = file.uncachedBytes;
+    if (bytes > 0) reads.set(queue, (reads.get(queue) ?? 0) + bytes);
+  }
+  return reads;
+}

@@ -1,0 +1,60 @@
+import { expect, test } from "vitest";
+import { resolveScenario } from "../scenario/scenario.ts";
+import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { SECOND } from "../sim/index.ts";
+import { formatResync } from "./failure/resync.ts";
+import { runTrial } from "./trial.ts";
+
+const EXISTING = { size: "100MB", config: { "retention.ms": 86_400_000 } };
+
+function run(faults, { topic = EXISTING, ...fields } = {}) {
+  const text = JSON.stringify({
+    kafka: "4.4",
+    timeouts: "fast",
+    duration: "30s",
+    cluster: { controllers: 1 },
+    topics: [{ name: "orders", replicas: [[1, 2]], ...topic }],
+    producers: [{ rate: 2 }],
+    consumers: [],
+    capacity: { brokers: { disk: { rate: "10MB/s" } } },
+    faults,
+    ...fields,
+  });
+  const scenario = resolveScenario(parseScenarioFile(text, "recovery.yaml"), "1");
+  return runTrial({ scenario, seed: "1" });
+}
+
+const down = (kind, at = "5s") => ({ [kind]: "b2", at, for: "4s" });
+const secondsOf = ({ outcome }) => Math.round((outcome.resync.recovery ?? 0) / SECOND);
+
+test("a partition that needs the broker takes no writes during its recovery, and the crash is blamed", () => {
+  const topic = { ...EXISTING, config: { ...EXISTING.config, "min.insync.replicas": 2 } };
+  const { status, outcome } = run([down("kill")], { topic });
+  expect(status).toBe("passed");
+  expect(formatResync(outcome.resync)).toMatch(/10\.0s to recover its logs \(lower segment.bytes/);
+  const [outage] = outcome.outages;
+  expect(outage.to - outage.from).toBeGreaterThan(13 * SECOND);
+  expect(JSON.stringify(outage)).toMatch(/to recover its logs.*kill/);
+});
+
+test("a clean stop and a disk without a rate take no time", () => {
+  expect(secondsOf(run([down("stop")]))).toBe(0);
+  expect(secondsOf(run([down("kill")], { capacity: {} }))).toBe(0);
+});
+
+test("the page cache survives a kill, but not a power loss", () => {
+  const load = { topic: { config: { "flush.messages": 1 } }, producers: [{ throughput: "2MB/s" }] };
+  expect(secondsOf(run([down("kill", "15s")], load))).toBe(0);
+  expect(secondsOf(run([down("power-off", "15s")], load))).toBe(3);
+});
+
+test("a recovery that is killed starts over, and leaves the disk no work", () => {
+  expect(secondsOf(run([down("kill"), { kill: "b2", at: "12s", for: "100ms" }]))).toBe(13);
+});
+
+test("a recovery may outlast converge, and is inconclusive after ten minutes", () => {
+  const at = (rate) => ({ converge: "20s", duration: "10s", capacity: { b2: { disk: { rate } } } });
+  expect(run([down("kill")], at("1MB/s")).status).toBe("passed");
+  const { verdict, why } = run([down("kill")], at("100KB/s"));
+  expect([verdict, why]).toEqual(["unknown", expect.stringContaining("a converge above 10m")]);
+});
