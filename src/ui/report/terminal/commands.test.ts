@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { newestCommands, overrideArguments } from "./commands.ts";
+import { newestCommands, overrideArguments, trialCommands } from "./commands.ts";
 
 test.each([
   ["kafka=4.1 mode=kraft kafka=4.1", "--mode kraft --kafka 4.1"],
@@ -25,4 +25,17 @@ test.each([
   expect(newestCommands(result, "f.json", changes).map(([, command]) => command)).toEqual(
     flags.map((one) => `npx --no -- trial replay f.json ${one} --variations 0`),
   );
+});
+
+test.each([
+  ["real=", ""],
+  ["real= kafka=3.9", " --kafka 3.9"],
+  ["mode=kraft real= cold=", " --mode kraft"],
+])("after a run with %s, the model gets the same cluster", (given, flags) => {
+  const overrides = given
+    .split(" ")
+    .map((one) => one.split("="))
+    .map(([key, value]) => ({ key, value }));
+  const commands = trialCommands({ scenario: "a.yaml", seed: "1", variant: null, overrides }, null);
+  expect(commands.find(([label]) => label === "Model")[1].split("--seed 1")[1]).toBe(flags);
 });

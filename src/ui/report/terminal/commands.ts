@@ -10,7 +10,6 @@ import { hasLostExisting } from "../../../trial/outcome/existing-outcome.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
-import { isOlder } from "../../../util/versions.ts";
 import { INDENT } from "./fields.ts";
 
 export interface TrialName {
@@ -172,18 +171,9 @@ export function screenCommands(commands: Commands, hasRoom: boolean): Commands {
   return offered.filter((command) => command === repeat || others.includes(command));
 }
 
-/** Returns the equivalent trial on the model. */
+/** Returns the equivalent trial on the model, which chooses its release and control plane as `--real` does. */
 function inModel(trial: TrialName): TrialName {
-  const own = trial.overrides.filter(({ key }) => !REAL_FLAGS.includes(key));
-  const hasZooKeeper = own.some(
-    ({ key, value }) =>
-      (key === "mode" && value === "zookeeper") || (key === "kafka" && isOlder(value, "3.9")),
-  );
-  const like = [
-    { key: "kafka", value: hasZooKeeper ? "3.9" : "4.4" },
-    { key: "mode", value: hasZooKeeper ? "zookeeper" : "kraft" },
-  ].filter(({ key }) => !own.some((one) => one.key === key));
-  return { ...trial, overrides: [...like, ...own] };
+  return { ...trial, overrides: trial.overrides.filter(({ key }) => !REAL_FLAGS.includes(key)) };
 }
 
 /** What `trial replay` runs in place of what a failure file has recorded. */
