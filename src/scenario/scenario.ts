@@ -66,6 +66,7 @@ import {
 } from "./settings/precedence.ts";
 import { formatPlace, remark, type SettingNote } from "./settings/read-settings.ts";
 import { withRemovedClass } from "./settings/removed-classes.ts";
+import { rejectedSegmentSizes } from "./settings/segment-sizes.ts";
 import { unappliedNotes } from "./unapplied/index.ts";
 import { contradictions } from "./validation/contradictions.ts";
 import { type WrittenInput, writtenInput } from "./written-input.ts";
@@ -233,7 +234,7 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
     locate: (path) => locate(settled.written(path)),
     fitsReal: isReal,
   });
-  left.push(...unapplied);
+  left.push(...unapplied, ...rejectedSegmentSizes(whole, changes));
   const isWritten = (key: string): boolean =>
     isUsers || overrideAt(["cluster", "config", key], changes) !== null;
   const origin = { written: value as Fields, focus: rounds?.name, changes, isReal };

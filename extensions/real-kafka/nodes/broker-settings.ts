@@ -7,6 +7,7 @@ import {
   isThrottledRate,
   NO_LIMIT,
 } from "../../../src/model/kafka/config.ts";
+import { SMALLEST_SEGMENT_SINCE_4 } from "../../../src/model/kafka/topic-settings.ts";
 import { controllerId, controllerName } from "../../../src/observe/state/roles.ts";
 import { TIMEOUTS } from "../../../src/scenario/cluster/timeouts.ts";
 import { PROTOCOL_VERSION } from "../../../src/scenario/rollout/files.ts";
@@ -37,11 +38,6 @@ const NOT_BROKER_SETTINGS =
 const REMOVED_BY_MIGRATION = [PROTOCOL_VERSION, "log.message.format.version"];
 const LONGEST = "9223372036854775807";
 
-/**
- * The minimum since Kafka 4.0. Smaller segments can only be requested per topic, as Kafka's tests
- * do.
- */
-const SMALLEST_SEGMENT = 1_048_576;
 const SEGMENT_BYTES = "log.segment.bytes";
 
 /**
@@ -50,7 +46,7 @@ const SEGMENT_BYTES = "log.segment.bytes";
  */
 export function smallSegments(version: string, config: BrokerConfig): number | null {
   const bytes = config[SEGMENT_BYTES];
-  return isBeforeKafka4(version) || bytes >= SMALLEST_SEGMENT ? null : bytes;
+  return isBeforeKafka4(version) || bytes >= SMALLEST_SEGMENT_SINCE_4 ? null : bytes;
 }
 
 /** The topic setting that accepts a small segment size. The public one has a minimum since 4.1. */
@@ -67,7 +63,7 @@ export function topicSettings(
   if (isBeforeKafka4(version)) return configs;
   const own = configs.find(({ name }) => name === "segment.bytes");
   const bytes = own === undefined ? segments : Number(own.value);
-  if (bytes === null || bytes >= SMALLEST_SEGMENT) return configs;
+  if (bytes === null || bytes >= SMALLEST_SEGMENT_SINCE_4) return configs;
   const small = { name: smallSegmentKey(version), value: String(bytes) };
   return [...configs.filter((one) => one !== own), small];
 }

@@ -131,10 +131,12 @@ export const REMOVED_IN_4 = [
   "message.timestamp.difference.max.ms",
 ];
 
+export const SMALLEST_SEGMENT_SINCE_4 = 1_048_576;
+
 /** Returns the validation error for a value that only Kafka 4 rejects (KIP-1030), or null. */
 export function wrongSince4(name: string, value: string): string | null {
   if (REMOVED_IN_4.includes(name)) return wrongSetting(undefined, name, value);
-  return name === "segment.bytes" ? wrongSetting(int(1_048_576), name, value) : null;
+  return name === "segment.bytes" ? wrongSetting(int(SMALLEST_SEGMENT_SINCE_4), name, value) : null;
 }
 
 function wrongSetting(setting: TopicSetting | undefined, name: string, value: string) {
