@@ -9,13 +9,19 @@ export interface Wait {
   /** It waits for the end of the entry above it in the same list. */
   readonly followsPrevious: boolean;
   readonly needsSync: boolean;
+  /** The partitions need only be able to spare the next broker of a series. */
+  readonly allowsLag?: true;
 }
 
 export const IN_SYNC = "in sync";
 export const AFTER_PREVIOUS_IN_SYNC = "previous ends and in sync";
 export const WAIT_FORMS = [IN_SYNC, "previous ends", AFTER_PREVIOUS_IN_SYNC] as const;
 
-export const WAITS: { readonly [Form in (typeof WAIT_FORMS)[number]]: Wait } = {
+/** Only a fault that restarts one node after another can have it. */
+export const MIN_ISR = "min isr";
+export const FAULT_WAIT_FORMS = [...WAIT_FORMS, MIN_ISR] as const;
+
+export const WAITS: { readonly [Form in (typeof FAULT_WAIT_FORMS)[number]]: Wait } = {
   [IN_SYNC]: {
     description:
       "Every partition is in sync, at the time in `at` or later. A `rolling-restart` waits for that before and after each node",
@@ -32,6 +38,13 @@ export const WAITS: { readonly [Form in (typeof WAIT_FORMS)[number]]: Wait } = {
     followsPrevious: true,
     needsSync: true,
   },
+  [MIN_ISR]: {
+    description:
+      "Only for a `rolling-restart`: the previous node is ready, and no partition needs the next one for its `min.insync.replicas`",
+    followsPrevious: false,
+    needsSync: true,
+    allowsLag: true,
+  },
 };
 
 export const PATIENCE_DESCRIPTION =
@@ -41,7 +54,7 @@ export const NEEDS_START = `"${IN_SYNC}" needs the time from which it waits. To 
 
 /** Returns null for a trigger, and for anything else that is not a wait. */
 export function waitNamed(text: unknown): Wait | null {
-  const form = WAIT_FORMS.find((known) => known === text);
+  const form = FAULT_WAIT_FORMS.find((known) => known === text);
   return form === undefined ? null : WAITS[form];
 }
 

@@ -19,6 +19,8 @@ test.each([
   ["faults: [{ kill: b1, at: 1s, when: in sync, repeat: 2 }]", /no field "repeat"/],
   ["faults: [{ kill: b1, at: 1s, patience: 1s }]", /needs when: in sync/],
   ["faults: [{ kill: b1, at: 1s, when: in sync, patience: 0s }]", /patience.*above zero/s],
+  ["faults: [{ stop: b1, at: 1s, when: min isr }]", /only a rolling-restart can wait/],
+  ["admin: [{ elect: preferred, at: 1s, when: min isr }]", /admin\[0\]\.when/],
   ["admin: [{ elect: preferred }]", /admin\[0\]\.at.*missing/s],
   ["admin: [{ elect: preferred, when: in sync }]", /needs the time from which/],
   ["admin: [{ elect: preferred, when: previous ends }]", /admin\[0\]\.when.*the first/s],

@@ -1,6 +1,6 @@
 /** Finds the faults and actions that wait, and those whose wait could never end. */
 import { type Fault, KINDS } from "../../faults/plan.ts";
-import { type Wait, waitNamed, waitOf } from "../../faults/waits.ts";
+import { IN_SYNC, MIN_ISR, type Wait, waitNamed, waitOf } from "../../faults/waits.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import type { Complaint } from "../schema/schema-message.ts";
 
@@ -20,8 +20,15 @@ export function waitComplaints(scenario: ParsedScenario): Complaint[] {
   };
   return [
     ...faults.flatMap((fault, i) => complain("faults", i, waitOf(fault), faults[i - 1])),
+    ...faults.flatMap(misplacedMinIsr),
     ...admin.flatMap(({ when }, i) => complain("admin", i, waitNamed(when))),
   ];
+}
+
+function misplacedMinIsr(fault: Fault, i: number): Complaint[] {
+  if (!waitOf(fault)?.allowsLag || KINDS[fault.kind].pauseAfterStep !== undefined) return [];
+  const message = `only a rolling-restart can wait for "${MIN_ISR}": expected "${IN_SYNC}" for ${fault.kind}`;
+  return [{ path: ["faults", i, "when"], message }];
 }
 
 function whyEndless(list: string, index: number, previous: Fault | undefined): string | null {

@@ -22,6 +22,8 @@ export interface Scene {
   readonly world: World;
   readonly loadFrom: Micros;
   outOfSync(): Obstacle | null;
+  /** What keeps a restart that waits for `min isr` from its next node, or without one from its end. */
+  holdsBack(next: string | null): Obstacle | null;
 }
 
 export interface Timing extends Wait {

@@ -17,6 +17,7 @@ import { type Micros, parseDuration, type World } from "../../sim/index.ts";
 import type { AdminOperation } from "../../workloads/admin.ts";
 import { Agenda } from "../../workloads/agenda.ts";
 import type { Obstacle, Procedure } from "./procedure.ts";
+import { restartObstacle } from "./restart-obstacle.ts";
 import { type Desk, WaitingAction } from "./waiting-action.ts";
 import { WaitingFault } from "./waiting-fault.ts";
 
@@ -83,7 +84,12 @@ export class Procedures {
   /** Call it at the start of the load, once the faults have been scheduled. */
   begin(): void {
     const { world, view, injector } = this.#sources;
-    const scene = { world, loadFrom: world.now, outOfSync: () => this.#outOfSync() };
+    const scene = {
+      world,
+      loadFrom: world.now,
+      outOfSync: () => this.#outOfSync(),
+      holdsBack: (next: string | null) => restartObstacle(this.#sources, next),
+    };
     const { scheduled } = injector;
     for (const [i, progress] of scheduled.entries()) {
       if (waitOf(progress.fault) === null) continue;

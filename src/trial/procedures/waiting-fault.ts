@@ -2,8 +2,14 @@
 import type { FaultInjector, Progress } from "../../faults/injector.ts";
 import type { Trigger } from "../../faults/kinds/kind.ts";
 import { type Fault, KINDS } from "../../faults/plan.ts";
-import { DEFAULT_PATIENCE, pauseUntil, RESTART_PAUSE, type Task } from "../../faults/waiting.ts";
-import { IN_SYNC, type Wait, waitOf } from "../../faults/waits.ts";
+import {
+  DEFAULT_PATIENCE,
+  pauseUntil,
+  RESTART_PAUSE,
+  type Task,
+  waitFor,
+} from "../../faults/waiting.ts";
+import { IN_SYNC, MIN_ISR, type Wait, waitOf } from "../../faults/waits.ts";
 import type { Micros } from "../../sim/index.ts";
 import { type Obstacle, Procedure, type Scene } from "./procedure.ts";
 
@@ -70,6 +76,7 @@ export class WaitingFault extends Procedure {
     }
     const steps = this.#injector.stepsOf(progress);
     for (const [i, step] of steps.entries()) {
+      if (this.timing.allowsLag) yield* waitFor(() => this.scene.holdsBack(step.target));
       const at = this.startTime;
       const resumesAt = at + (step.duration ?? 0) + Math.max(pause, RESTART_PAUSE);
       this.#injector.release(progress, { ...step, at });
@@ -81,10 +88,15 @@ export class WaitingFault extends Procedure {
     delete progress.rest;
   }
 
+  protected override *awaitSync(): Task<Obstacle> {
+    if (this.timing.allowsLag) yield* waitFor(() => this.scene.holdsBack(null));
+    else yield* super.awaitSync();
+  }
+
   /** Records what a replay has to wait for, in case the procedure gets no further. */
   #leave(at: Micros, target: string): void {
     const { fault } = this.progress;
-    const when = { ...(fault.when as Trigger), moment: IN_SYNC };
+    const when = { ...(fault.when as Trigger), moment: this.timing.allowsLag ? MIN_ISR : IN_SYNC };
     this.progress.rest = { ...fault, at, target, when };
   }
 }
