@@ -3,6 +3,7 @@ import { formatSummary, summarize } from "../analysis/summary/summary.ts";
 import { OutcomeSum } from "../campaign/results/outcome-sum.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { formatSize } from "../util/format-size.ts";
 import { untestedConditions } from "./gate/conditions.ts";
 import { runTrial } from "./trial.ts";
 
@@ -41,8 +42,8 @@ faults: [{ partition: b2, peers: "b1, b3", at: 500ms, for: 1500ms }, { kill: b2,
   const kept = valuesOf(({ final }) => final);
   const lost = acknowledged.filter((value) => !kept.has(value));
   const of = (producer, values) => values.filter((value) => value.startsWith(producer)).length;
-  // Three leaders get five records a second each.
-  const size = 3e6 / 15;
+  // Three leaders get five records a second each, and six such records fill a fetch.
+  const size = 174_000;
 
   it("puts its bytes into the logs", () => {
     const bytes = [...appended.values()].reduce((sum, own) => sum + own);
@@ -51,7 +52,7 @@ faults: [{ partition: b2, peers: "b1, b3", at: 500ms, for: 1500ms }, { kill: b2,
 
   it("counts bytes for one and records for the other, as a recount of the history does", () => {
     expect(Math.min(of("p1", lost), of("p2", lost))).toBeGreaterThan(1);
-    const megabytes = (values) => `${(of("p1", values) * size) / 1e6} MB`;
+    const megabytes = (values) => formatSize(of("p1", values) * size);
     const both = (values) => `${megabytes(values)} and ${of("p2", values)} records`;
     const screen = formatSummary(summarize(result, true));
     expect(screen).toContain(`${both(lost)} lost, of ${both(acknowledged)} acknowledged`);

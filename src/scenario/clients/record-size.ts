@@ -31,6 +31,9 @@ const ROUNDS = 4;
 /** With this many random records per partition on average, none goes without. */
 const RANDOM_ROUNDS = 20;
 
+/** A round size may leave this share of a fetch unused. */
+const TOLERATED_WASTE = 1 / 32;
+
 /** The largest record that one rule allows. */
 export interface SizeBound {
   readonly bytes: number;
@@ -51,6 +54,10 @@ export function sizeBoundOf(scenario: Scenario, index: number, throughput: numbe
     ...producerBounds(producer),
     ...topics.flatMap((topic) => topicBounds(scenario, topic)),
     {
+      bytes: Math.max(ORDINARY, fetchBytesOf(scenario) - FRAMING),
+      because: "replica.fetch.max.bytes",
+    },
+    {
       bytes: Math.max(ORDINARY, slowestLink(scenario, index) / RECORDS_PER_LINK_SECOND),
       because: "the slowest network",
     },
@@ -64,6 +71,34 @@ export function sizeBoundOf(scenario: Scenario, index: number, throughput: numbe
     },
   ];
   return bounds.reduce((least, bound) => (bound.bytes < least.bytes ? bound : least));
+}
+
+/** The most that a follower gets of one partition with one fetch. */
+function fetchBytesOf(scenario: Scenario): number {
+  const limits = brokerConfigs(scenario).flatMap((config) => [
+    config["replica.fetch.max.bytes"],
+    config["replica.fetch.response.max.bytes"],
+  ]);
+  return Math.min(...limits);
+}
+
+/**
+ * Rounds a size down so that whole records fill a follower's fetch, as small ones would. The rest of a fetch
+ * is the start of the next record, which crosses the network and counts toward a throttle, but is thrown away.
+ */
+export function fillingFetches(scenario: Scenario, bytes: number): number {
+  const fetch = fetchBytesOf(scenario);
+  const round = roundedDown(bytes, 2);
+  const waste = fetch % (round + FRAMING);
+  if (round <= ORDINARY || waste <= fetch * TOLERATED_WASTE) return round;
+  const records = Math.ceil(fetch / (bytes + FRAMING));
+  return Math.max(ORDINARY, roundedDown(fetch / records - FRAMING, 3));
+}
+
+function roundedDown(bytes: number, digits: 2 | 3): number {
+  let unit = 1;
+  while (bytes >= (digits === 2 ? 100 : 1_000) * unit) unit *= 10;
+  return Math.floor(bytes / unit) * unit;
 }
 
 export function topicsWrittenBy(scenario: Scenario, { topics }: Producer): Topic[] {

@@ -14,9 +14,9 @@ function producerOf({ producer = {}, topic = {}, ...fields }) {
 describe("the size of a throughput's records", () => {
   const lowered = { "message.max.bytes": 50_000 };
   it.each([
-    ["Kafka's defaults", {}, 900_000],
+    ["Kafka's defaults", {}, 524_000],
     ["max.request.size", { producer: { config: { "max.request.size": 50_000 } } }, 49_000],
-    ["buffer.memory", { producer: { config: { "buffer.memory": 400_000 } } }, 50_000],
+    ["buffer.memory", { producer: { config: { "buffer.memory": 400_000 } } }, 49_700],
     ["message.max.bytes", { cluster: { config: lowered } }, 49_000],
     ["one broker's limit", { cluster: { brokerConfig: { 2: lowered } } }, 49_000],
     ["a restart's limit", { admin: [{ at: "1s", reconfigure: "b2", set: lowered }] }, 49_000],
@@ -36,27 +36,25 @@ describe("the size of a throughput's records", () => {
       },
       49_000,
     ],
-    ["20 ms of a network", { capacity: { b3: { out: "10MB/s" } } }, 200_000],
-    [
-      "20 ms of a reader's network",
-      { consumers: [{}], capacity: { c1: { in: "5MB/s" } } },
-      100_000,
-    ],
-    ["no network that it avoids", { capacity: { zk1: { in: "1MB/s" } } }, 900_000],
+    ["20 ms of a network", { capacity: { b3: { out: "10MB/s" } } }, 174_000],
+    ["20 ms of a reader's network", { consumers: [{}], capacity: { c1: { in: "5MB/s" } } }, 95_100],
+    ["no network that it avoids", { capacity: { zk1: { in: "1MB/s" } } }, 524_000],
     ["a capacity fault", { faults: [{ capacity: "b1", at: "1s", bytesPerSecond: 1e6 }] }, 20_000],
     ["a bandwidth fault", { faults: [{ bandwidth: "b1", at: "1s", bytesPerSecond: 1e6 }] }, 20_000],
-    ["four rounds", { duration: "8s", topic: { partitions: 600 } }, 200_000],
-    ["a round in ten seconds", { duration: "10m", topic: { partitions: 2_000 } }, 300_000],
+    ["four rounds", { duration: "8s", topic: { partitions: 600 } }, 174_000],
+    ["a round in ten seconds", { duration: "10m", topic: { partitions: 2_000 } }, 261_000],
     [
       "added partitions",
       { duration: "8s", admin: [{ at: "1s", "add-partitions": "logs", count: 600 }] },
-      200_000,
+      174_000,
     ],
     [
       "five records per leader",
       { producer: { throughput: 3e5 }, topic: { partitions: 6 } },
       20_000,
     ],
+    ["a larger fetch", { cluster: { config: { "replica.fetch.max.bytes": 4_500_000 } } }, 899_000],
+    ["a smaller fetch", { cluster: { config: { "replica.fetch.max.bytes": 65_536 } } }, 65_000],
     ["padding", { producer: { padding: "30KB" } }, 30_000],
   ])("follows %s", (_, fields, size) => {
     const { throughput, rate, padding } = producerOf(fields);

@@ -9,7 +9,7 @@ import { grouped } from "../../util/numbers.ts";
 import type { ParsedScenario as Scenario } from "../schema/scenario-schema.ts";
 import type { Complaint } from "../schema/schema-message.ts";
 import { valueAt } from "../unapplied/unapplied.ts";
-import { configsOf, FRAMING, sizeBoundOf, topicsWrittenBy } from "./record-size.ts";
+import { configsOf, FRAMING, fillingFetches, sizeBoundOf, topicsWrittenBy } from "./record-size.ts";
 
 type Producer = Scenario["producers"][number];
 
@@ -41,7 +41,7 @@ export function withRecordSizes(
         : sizeBoundOf({ ...scenario, producers: keyed }, i, throughput);
     if (bytes < 1)
       throw fail(`expected ${because} to allow more than ${FRAMING} bytes. Use rate instead`);
-    const padding = producer.padding || roundedDown(bytes);
+    const padding = producer.padding || fillingFetches(scenario, bytes);
     const rate = throughput / padding;
     if (rate <= MOST_RECORDS) return { ...producer, rate, padding };
     throw fail(
@@ -98,11 +98,4 @@ function isCompressed(scenario: Scenario, producer: Producer): boolean {
       return codec !== "producer" && codec !== "uncompressed";
     }),
   );
-}
-
-/** Keeps two significant digits. */
-function roundedDown(bytes: number): number {
-  let unit = 1;
-  while (bytes >= 100 * unit) unit *= 10;
-  return Math.floor(bytes / unit) * unit;
 }
