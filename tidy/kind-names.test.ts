@@ -1,10 +1,11 @@
-/** Code asks what a fault does, and never which kind it is. */
+/** Code asks what a fault or a condition does, and never which kind it is. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { expect, test } from "vitest";
 import { SOURCE_FOLDERS } from "../scripts/subjects.ts";
 import { FAULT_KINDS } from "../src/faults/plan.ts";
+import { CONDITIONS } from "../src/trial/conditions/index.ts";
 import { nameTestsOf } from "./kind-names.ts";
 
 const ROOT = join(import.meta.dirname, "..");
@@ -22,18 +23,21 @@ const NAMESAKES = [
   { at: /overlaps\/cell-scenario\.ts$/, as: /^kind$/ },
 ];
 
-test("only a kind's own file tests for its name", () => {
+/** Parsing takes most of the time, so this leaves out the files that do not match. */
+function sourcesWith(isRelevant) {
   const paths = globSync(`{${SOURCE_FOLDERS}}/**/*.{ts,tsx}`, {
     cwd: ROOT,
     ignore: ["**/*.test.ts", "**/testing/**", "**/node_modules/**"],
   });
-  // Parsing takes most of the time.
-  const isRelevant = new RegExp(`\\bfault|Fault|"(${FAULT_KINDS.join("|")})"`);
-  const files = new Map(
+  return new Map(
     paths
       .map((path) => [path, readFileSync(join(ROOT, path), "utf8")])
       .filter(([, text]) => isRelevant.test(text)),
   );
+}
+
+test("only a kind's own file tests for its name", () => {
+  const files = sourcesWith(new RegExp(`\\bfault|Fault|"(${FAULT_KINDS.join("|")})"`));
   const wrong = [...nameTestsOf(files)].flatMap(([path, tests]) => {
     const isOwn = (name) =>
       path.startsWith("src/faults/kinds/") && files.get(path).includes(`\n  kind: "${name}",`);
@@ -75,4 +79,29 @@ test.each([
   "one.kind === other.kind",
 ])("allows %s", (code) => {
   expect(testsIn(code)).toEqual([]);
+});
+
+/** A condition has its kind in the field `of`. */
+function conditionTestsOf(files) {
+  const kinds = { names: Object.keys(CONDITIONS), subject: /\bof\b/ };
+  return [...nameTestsOf(files, kinds)].flatMap(([path, tests]) =>
+    tests
+      .filter(({ subject }) => kinds.subject.test(subject))
+      .map(({ line, subject, names }) => `${path}:${line} tests ${subject} for ${names}`),
+  );
+}
+
+test("only the table of conditions tests for the name of a kind", () => {
+  const files = [...sourcesWith(/FailOn|conditionKind|conditionOn/)].filter(
+    ([path]) => !path.startsWith("src/trial/conditions/"),
+  );
+  expect(conditionTestsOf(new Map(files))).toEqual([]);
+});
+
+test.each([
+  'parseFailOn(text)?.of === "disk"',
+  '["health", "resync"].includes(of ?? "")',
+  'switch (failOn.of) { case "latency": }',
+])("finds the condition in %s", (code) => {
+  expect(conditionTestsOf(new Map([["a.ts", code]]))).toHaveLength(1);
 });

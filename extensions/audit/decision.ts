@@ -52,7 +52,7 @@ function requirementsOf(condition: string, audit: Audit, question: Question): Re
   const unmeasured = [...audit.impacts].filter(([, { runs }]) =>
     runs.every(({ trial }) => harmOf(parsed) !== null && trial.outcome?.acknowledged === 0),
   );
-  const unconfirmed = parsed.of === "unavailable" ? confirmationOf(audit.impacts).unconfirmed : [];
+  const unconfirmed = harmOf(parsed) === "outage" ? confirmationOf(audit.impacts).unconfirmed : [];
   // The gate has tried the unknown values.
   const settings = untestedSettings(audit.system.notes.filter(({ unknown }) => !unknown));
   const ofTrials = [...audit.impacts.values()]

@@ -1,6 +1,6 @@
 /** Decides `--fail-on`. An unknown value counts only if it could change the answer. */
 
-import { brokenBy, type FailOn } from "../../src/trial/failure/conditions.ts";
+import { brokenBy, type FailOn, harmOf } from "../../src/trial/failure/conditions.ts";
 import type { Guess } from "../settings-files/system/guess.ts";
 import type { Audit } from "./audit.ts";
 import { canCause } from "./ensemble-failures.ts";
@@ -73,9 +73,9 @@ function isOfClient({ key }: Guess): boolean {
  * Of a client's settings, only those with two readings decide whether an acknowledged record survives.
  * ZooKeeper's timeouts and snapshot sizes do not.
  */
-function mayCause(guess: Guess, { of }: FailOn): boolean {
+function mayCause(guess: Guess, condition: FailOn): boolean {
   const isTuning = guess.key?.startsWith("cluster.zookeeperConfig.") ?? false;
-  return of !== "loss" || !(isOfClient(guess) || isTuning) || guess.isUnsafe;
+  return harmOf(condition) !== "loss" || !(isOfClient(guess) || isTuning) || guess.isUnsafe;
 }
 
 function mayPrevent({ key, onlyAdds }: Guess, { aim }: Incident, { deployment }: System): boolean {

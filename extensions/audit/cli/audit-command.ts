@@ -21,6 +21,7 @@ import { readWorkers } from "../../../src/cli/options.ts";
 import { outputOf } from "../../../src/cli/output.ts";
 import { flagOverrides, type SettingsOptions } from "../../../src/cli/request/settings-option.ts";
 import { isWarning, settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { conditionKind } from "../../../src/trial/conditions/index.ts";
 import { conditionsIn } from "../../../src/trial/failure/requirements.ts";
 import { reportHtml } from "../../../src/ui/report/files/html-report.ts";
 import { commandLines } from "../../../src/ui/report/terminal/commands.ts";
@@ -168,10 +169,13 @@ function checkFlags(options: AuditCommandOptions): void {
     throw new UsageError(
       `--fail-on: an audit cannot limit a condition to a topic or a group, but trial run and trial campaign can. Remove "${scope}:"`,
     );
-  if (conditions.some(({ of }) => of === "disk"))
-    throw new UsageError(
-      "--fail-on: an audit's disks have no size, so it cannot measure their use. Use trial run or trial campaign",
-    );
+  for (const [i, condition] of conditions.entries()) {
+    const { written } = conditionKind(condition).needs(condition);
+    if (written !== null)
+      throw new UsageError(
+        `--fail-on ${conditionsIn(options.failOn)[i]}: an audit has no ${written}, so it cannot measure this. Use trial run or trial campaign`,
+      );
+  }
   if (options.strict === true && conditions.length === 0)
     throw new UsageError("--strict needs --fail-on, such as --fail-on loss");
   const [, flag] =

@@ -2,6 +2,7 @@
 import type { RemedyName } from "../../checks/waivers/remedy-names.ts";
 import { effectsOf } from "../../faults/plan.ts";
 import { CONSUMER_DEFAULTS } from "../../model/clients/config.ts";
+import { conditionKind } from "../../trial/conditions/index.ts";
 import { parseFailOn } from "../../trial/failure/conditions.ts";
 import type { TrialFinding } from "../../trial/failure/findings.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -25,12 +26,15 @@ export function remediesOfLimits(
   const isOfReaders = harm === "lag" || harm === "skip" || (stuck ?? outage)?.of === "reads";
   const involved: readonly (readonly [boolean, ...RemedyName[]])[] = [
     [disks.some(({ bytes, size }) => bytes >= size), "larger-disks"],
-    [parseFailOn(condition ?? "")?.of === "disk", "larger-disks"],
     [saturatedDisks !== undefined, "faster-disks"],
     [isSlow && isOfReaders, "smaller-fetches", "longer-fetch-timeout"],
     [isSlow && haveFollowersTimedOut, "smaller-replica-fetches", "longer-replica-fetch-timeout"],
     [isDistant && isOfReaders, "larger-fetches"],
     [isDistant, "larger-replica-fetches"],
   ];
-  return involved.flatMap(([isInvolved, ...names]) => (isInvolved ? names : []));
+  const failOn = parseFailOn(condition ?? "");
+  return [
+    ...(failOn === null ? [] : conditionKind(failOn).remedies),
+    ...involved.flatMap(([isInvolved, ...names]) => (isInvolved ? names : [])),
+  ];
 }

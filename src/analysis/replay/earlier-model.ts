@@ -1,7 +1,8 @@
 /** What the replay of a failure can show if an earlier release's model recorded it. */
 import { type CheckName, isCustomCheck } from "../../checks/catalogue.ts";
 import { applicationNames } from "../../scenario/facts.ts";
-import { parseFailOn } from "../../trial/failure/conditions.ts";
+import { conditionKind } from "../../trial/conditions/index.ts";
+import { type FailOn, parseFailOn } from "../../trial/failure/conditions.ts";
 import { conditionsIn } from "../../trial/failure/requirements.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { PROTOCOL_RULES } from "../../trial/variant/promises.ts";
@@ -55,13 +56,18 @@ function mayBeAboutPrograms(file: FailureFile, now: Rerun, hasOwnClients: boolea
   if ((property ?? expected) !== undefined) return true;
   const areOfClients = [
     ...violations.map(({ check }) => !PROTOCOL_RULES.has(check) && !OF_SERVERS.includes(check)),
-    ...conditionsIn(failOn).map((condition) => {
-      const of = parseFailOn(condition)?.of;
-      // Only the scenario's producers measure latency.
-      return of === "latency" ? hasOwnClients : !["health", "resync", "disk"].includes(of ?? "");
-    }),
+    ...conditionsIn(failOn).map((condition) => mayBeOfPrograms(condition, hasOwnClients)),
   ];
   return areOfClients.length === 0 || areOfClients.includes(true);
+}
+
+/** A real client library takes the place of the scenario's producers. */
+function mayBeOfPrograms(condition: string, hasOwnClients: boolean): boolean {
+  const failOn = parseFailOn(condition) as FailOn;
+  const { needs, aspects } = conditionKind(failOn);
+  const { sources } = needs(failOn);
+  if (sources.length === 0) return aspects.some((aspect) => aspect !== "health");
+  return hasOwnClients || sources.includes("apps");
 }
 
 /** True if a figure of the outcome can count what an application wrote or read. */

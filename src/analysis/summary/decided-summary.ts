@@ -1,5 +1,5 @@
 /** Makes a summary show the decision on the user's question. Every screen, file and page goes through this. */
-import { type Decision, NO_LOSS_TO_BUGS } from "../../trial/gate/decide.ts";
+import { conditionName, type Decision, NO_LOSS_TO_BUGS } from "../../trial/gate/decide.ts";
 import { grouped } from "../../util/numbers.ts";
 import { summedAlike } from "./alike.ts";
 import type { SummaryRow } from "./row.ts";
@@ -8,8 +8,10 @@ import type { Summary } from "./summary.ts";
 /** The most reasons and remedies that a screen lists. JSON has all of them. */
 const LISTED = 4;
 
-export function withDecision(summary: Summary, decision: Decision): Summary {
+/** With `isOfSeveral`, each figure is the worst of several trials. */
+export function withDecision(summary: Summary, decision: Decision, isOfSeveral = false): Summary {
   const { status, failed, untested } = decision;
+  const figures = { label: "Conditions", lines: figureLines(decision, isOfSeveral) };
   const reasons = [...new Set(untested.map(({ reason }) => reason))];
   const remedies = { label: "To test it", lines: fewOf(untested.map(({ remedy }) => remedy)) };
   if (status === "inconclusive" && summary.status !== "inconclusive") {
@@ -22,6 +24,7 @@ export function withDecision(summary: Summary, decision: Decision): Summary {
         { label: "Untested", lines: fewOf(others) },
         remedies,
         { label: "Result", lines: isHarmless ? [summary.headline] : [] },
+        figures,
       ]),
     };
   }
@@ -36,6 +39,7 @@ export function withDecision(summary: Summary, decision: Decision): Summary {
     },
     { label: "Untested", lines: fewOf(reasons) },
     ...(status === "inconclusive" ? [remedies] : []),
+    figures,
   ]);
   const demands = failed.filter((requirement) => !ofBugs.includes(requirement));
   return withFailures(
@@ -48,6 +52,17 @@ export function withDecision(summary: Summary, decision: Decision): Summary {
     status,
     demands.map(({ reason }) => reason),
   );
+}
+
+/** The reason for a failure has the figure of one trial, so that is not repeated. */
+function figureLines({ figures = [], failed }: Decision, isOfSeveral: boolean): string[] {
+  const phrases = figures.flatMap(({ condition, figure, isExceeded }) => {
+    const hasFailed = failed.some(({ name }) => name === conditionName(condition));
+    if (hasFailed && !isOfSeveral) return [];
+    return `${condition} (${figure}${isExceeded && !hasFailed ? ", with a known bug" : ""})`;
+  });
+  const opening = isOfSeveral ? "at worst in one trial: " : "";
+  return phrases.length === 0 ? [] : [opening + phrases.join(", ")];
 }
 
 /** The failures decide the exit code, so they become the headline unless there is a violation. */

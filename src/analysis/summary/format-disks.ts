@@ -1,6 +1,6 @@
 /** Formats how full the brokers' disks were, and which were saturated. */
 import { type DiskUse, diskName, type SaturatedDisk } from "../../observe/disk-use.ts";
-import { formatDiskUse } from "../../trial/failure/disks.ts";
+import { formatDiskUse } from "../../trial/conditions/disk-use.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { plural } from "../../util/numbers.ts";

@@ -24,7 +24,13 @@ import {
   unmetDemands,
 } from "../../trial/failure/requirements.ts";
 import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
-import { type Decision, decide } from "../../trial/gate/decide.ts";
+import {
+  type ConditionFigure,
+  type Decision,
+  decide,
+  testedFigures,
+} from "../../trial/gate/decide.ts";
+import { conditionFigures, worseFigure } from "../../trial/gate/figures.ts";
 import { aspectsOfQuestion, failedDemand, type Question } from "../../trial/gate/question.ts";
 import { noStatuses, type StatusCounts, worstStatus } from "../../trial/status.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
@@ -78,6 +84,8 @@ export class CampaignRequirements {
   /** By requirement, the trials that failed it, and what was observed in each. */
   readonly #missed = new Map<string, Map<Case, FailedRequirement>>();
   readonly #decisions = new Map<Decision["status"], number>();
+  /** The worst figure of each condition. */
+  readonly #figures = new Map<string, ConditionFigure>();
   #unmet = 0;
   /** The stored failures that ran in addition to the seeds. */
   #stored = 0;
@@ -157,6 +165,7 @@ export class CampaignRequirements {
       this.#unmet++;
       if (file !== null) this.#files.push({ scenario, seed, file });
     }
+    this.#addFigures(trial);
     const stored = trial.rerun?.isExtra ? trial.rerun.file : null;
     // A stored failure is another trial than the scenario describes, so it tests none of its requirements.
     const requirements = bearingOn(aspectsOfQuestion(this.question), trial.requirements);
@@ -182,6 +191,14 @@ export class CampaignRequirements {
     for (const failure of failures)
       getOrCreate(this.#missed, failure.name, () => new Map()).set(own, failure);
     return decision;
+  }
+
+  #addFigures(trial: TrialSummary): void {
+    const figures = conditionFigures(this.question.failOn, trial);
+    for (const figure of testedFigures(figures, trial.requirements)) {
+      const { condition } = figure;
+      this.#figures.set(condition, worseFigure(this.#figures.get(condition) ?? figure, figure));
+    }
   }
 
   #commandOf(trial: TrialSummary, { source, overrides = [] }: ScenarioRequirements): string {
@@ -221,11 +238,11 @@ export class CampaignRequirements {
     if (summary.isUntrusted || summary.trials === 0)
       unexpected.push({ ...noStatuses(), inconclusive: 1 });
     summary.decisions = this.#decisions;
-    summary.decision = decideOn(summary.status, unexpected, [
-      ...this.#summed(),
-      ...whole,
-      ...untested,
-    ]);
+    const figures = conditionsIn(this.question.failOn).flatMap(
+      (condition) => this.#figures.get(condition) ?? [],
+    );
+    const requirements = [...this.#summed(), ...whole, ...untested];
+    summary.decision = decideOn(summary.status, unexpected, requirements, figures);
     return summary.decision;
   }
 
@@ -280,9 +297,11 @@ function decideOn(
   worst: CampaignSummary["status"],
   unexpected: readonly StatusCounts[],
   requirements: readonly Requirement[],
+  figures: readonly ConditionFigure[] = [],
 ): Decision {
   const status = (["violated", "inconclusive"] as const).find((bad) =>
     unexpected.some((counts) => counts[bad] > 0),
   );
-  return decide({ status: status ?? worst, isExpected: status === undefined, requirements });
+  const isExpected = status === undefined;
+  return decide({ status: status ?? worst, isExpected, requirements, figures });
 }

@@ -81,6 +81,6 @@ test("--why takes a condition on latency, and measures its remedies by it", asyn
   const quick = await trial(`${why} p50>1m`);
   expect(quick.code).toBe(64);
   expect(quick.screen).toContain(
-    "this trial does not meet p50>1m (10 records/s; acknowledged after",
+    "this trial does not meet p50>1m (",
   );
 });

@@ -12,6 +12,8 @@ const OF_TRIALS: Labels = {
   logged: "The first unexpected exception in the logs of a failed trial on real Kafka.",
   result: "What happened to the records in a trial that missed a requirement.",
   fails: "The records that a known bug lost. That fails a command, unless you allow known bugs.",
+  conditions:
+    "The figure of each condition that you gave. For a campaign, it is the worst of any trial.",
   untested: "What your input requires, but the trials did not test. The result cannot be a pass.",
   "to test it": "The change to your input that would let an untested requirement be tested.",
   held: "The guarantees that were checked to the end of the trial, and never failed.",
@@ -24,7 +26,7 @@ const OF_TRIALS: Labels = {
   "known ZooKeeper bug": "The status known-bug, if the bug is in ZooKeeper itself.",
   holds: "The search found no counterexample within the bound that its first sentence gives.",
   unusable: "A file in a folder of failure files could not be replayed.",
-  observed: "What the check saw when it failed.",
+  observed: "What the check or the condition saw when it failed.",
   "our model":
     "Only an internal rule of the unmodified model failed. The row says whether any client was harmed.",
   also: "Further findings of the same check.",

@@ -22,6 +22,7 @@ import {
   untested as untestedRequirement,
 } from "../../scenario/requirement.ts";
 import { type Decision, decide } from "../../trial/gate/decide.ts";
+import { conditionFigures } from "../../trial/gate/figures.ts";
 import { requirementsOf } from "../../trial/gate/question.ts";
 import type { TrialResult, Verdict } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
@@ -64,13 +65,14 @@ export async function judgeReplay(
   const { file, result, conditions, hasFailed } = replay;
   const failures = failedConditions(conditions, result);
   const untested = requirementsOf(conditions, result).filter(({ state }) => state === "untested");
+  const figures = conditionFigures(conditions.failOn, result);
   const verdictOn = (
     summary: Summary,
     variations: Variations | null = null,
     more: readonly Requirement[] = [],
   ): ReplayVerdict => {
     const requirements = [...failures, ...more, ...untested];
-    const decision = decide({ status: summary.status, requirements });
+    const decision = decide({ status: summary.status, requirements, figures });
     return { decision, summary: withDecision(summary, decision), variations };
   };
   const summary = summaryOf(replay, verbose);

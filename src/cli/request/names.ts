@@ -18,9 +18,7 @@ import { VARIANTS } from "../../model/variants/registry.ts";
 import { slowsSyncs } from "../../observe/declared-effects.ts";
 import { ErrorCode, isRetriable } from "../../protocol/errors.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
-import { HARMS } from "../../trial/failure/harms.ts";
-import { HEALTH } from "../../trial/failure/health.ts";
-import { PERCENTILES } from "../../trial/failure/latency.ts";
+import { CONDITION_FORMS } from "../../trial/failure/conditions.ts";
 import { STATUS_DESCRIPTIONS, STATUS_LABELS, STATUSES } from "../../trial/status.ts";
 import en from "../../ui/playground/texts/en.json" with { type: "json" };
 import { CLAIMS } from "../../validate/claims/catalogue.ts";
@@ -172,30 +170,11 @@ export const NAMED: { readonly [section: string]: Section } = {
     ),
   ],
   "group causes": () => GROUP_CAUSES.map(({ name, reason }) => ({ name, description: reason })),
-  conditions: () => [
-    ...Object.entries(HARMS).map(([name, { occurs }]) => ({
-      name: name === "outage" ? "unavailable" : name,
-      description: `With --fail-on, a trial fails if ${occurs}.`,
-    })),
-    ...Object.entries(PERCENTILES).map(([name, label]) => ({
+  conditions: () =>
+    CONDITION_FORMS.map(({ name, failsIf }) => ({
       name,
-      description: `With --fail-on, a trial fails if its ${label} latency exceeds the limit. It counts from when a record was due, and a send without an acknowledgment exceeds any limit.`,
+      description: `With --fail-on, a trial fails if ${failsIf}.`,
     })),
-    {
-      name: "disk",
-      description:
-        "With --fail-on, a trial fails if more than this share of a disk with a size was in use, as in disk>85%.",
-    },
-    ...Object.entries(HEALTH).map(([name, { label }]) => ({
-      name,
-      description: `With --fail-on, a trial fails if this figure of its health exceeds the limit: ${label}.`,
-    })),
-    {
-      name: "resync",
-      description:
-        "With --fail-on, a trial fails if a broker that restarted takes longer than the limit to be in sync, or never is.",
-    },
-  ],
   errors: () =>
     Object.entries(ErrorCode).map(([name, code]) => ({
       name,

@@ -4,9 +4,9 @@ import type { Health, PartitionHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
+import { formatResync } from "../conditions/resync-time.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
-import { formatResync } from "./resync.ts";
 
 export interface HealthMeasure {
   readonly field: Exclude<keyof Health, "mostPartitions" | "isrExpands">;

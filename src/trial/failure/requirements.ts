@@ -3,6 +3,7 @@
 import type { PublicFinding } from "../../checks/finding.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
 import type { Expected } from "../../scenario/scenario.ts";
+import { conditionKind } from "../conditions/index.ts";
 import type { HarmName } from "../outcome/harm-names.ts";
 import type { TrialResult } from "../result.ts";
 import { STATUS_LABELS } from "../status.ts";
@@ -58,7 +59,7 @@ export function metCondition(condition: string, trial: FailOnInput): Unmet | nul
   if (parsed === null) throw new RangeError(`${condition}: expected one of ${FAIL_ON_FORMS}`);
   const observed = brokenBy(parsed, trial);
   if (observed === null) return null;
-  const forbidden = harmOf(parsed);
+  const [harm, forbidden] = [harmOf(parsed), conditionKind(parsed).forbids(trial)];
   return {
     kind: "condition",
     ...(condition === PATIENCE
@@ -72,9 +73,8 @@ export function metCondition(condition: string, trial: FailOnInput): Unmet | nul
         }),
     observed,
     condition,
-    ...(parsed.of === "known-bug"
-      ? { forbidden: trial.outside.filter(({ bug }) => bug !== undefined) }
-      : forbidden && { harm: forbidden.harm }),
+    ...(harm && { harm }),
+    ...(forbidden.length > 0 && { forbidden }),
   };
 }
 

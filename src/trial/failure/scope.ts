@@ -1,4 +1,5 @@
 /** Narrows a trial's figures to the topic or the group that a condition is limited to. */
+import type { Measured } from "../conditions/kind.ts";
 import { withLosses, withSkips } from "../outcome/existing-outcome.ts";
 import type { Outcome, ScopeOutcome } from "../outcome/outcome.ts";
 import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
@@ -9,6 +10,21 @@ export function outcomesIn(scope: string | undefined, outcome: Outcome): Outcome
   return (outcome.scopes ?? [])
     .filter(({ name }) => name === scope)
     .map((one) => narrowed(outcome, one));
+}
+
+/** Like `outcomesIn`, with the rest of what a condition reads. ZooKeeper's writes and followed inputs have no topic. */
+export function measuredIn(scope: string | undefined, trial: Measured): Measured[] {
+  if (scope === undefined) return [trial];
+  const { verdict, outside } = trial;
+  return outcomesIn(scope, trial.outcome).map((outcome) => ({ verdict, outside, outcome }));
+}
+
+/** Returns the topics that a condition is about. Those of a group are the ones that it reads. */
+export function topicsIn(scope: string | undefined, { scopes = [] }: Outcome): ScopeOutcome[] {
+  const read = scopes.find(({ kind, name }) => kind === "group" && name === scope)?.related ?? [];
+  return scopes.filter(
+    ({ kind, name }) => kind === "topic" && (name === (scope ?? name) || read.includes(name)),
+  );
 }
 
 function narrowed(outcome: Outcome, scope: ScopeOutcome): Outcome {

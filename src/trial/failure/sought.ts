@@ -5,12 +5,12 @@
 import type { PublicFinding } from "../../checks/finding.ts";
 import type { Span } from "../../observe/spans.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
+import { conditionKind } from "../conditions/index.ts";
 import type { HarmName } from "../outcome/harm-names.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
 import { PATIENCE, parseFailOn, percentileIn } from "./conditions.ts";
-import { hasUnfinishedCopy } from "./disks.ts";
 import { findingsOf, harmFindings, ofCheck, ofDemand, type TrialFinding } from "./findings.ts";
 import { formatInability, HARMS } from "./harms.ts";
 import type { Percentile } from "./latency.ts";
@@ -174,15 +174,13 @@ export function findSought(
     sought.causes?.includes(cause?.name ?? null) === true;
   const { lost, unreadable } = result.outcome;
   const mayBeHidden =
-    (sought.kind === "loss" && lost === 0 && unreadable > 0) ||
-    (limitsDiskUse(sought) && hasUnfinishedCopy(result));
+    (sought.kind === "loss" && lost === 0 && unreadable > 0) || isConditionHidden(sought, result);
   return isConclusive && !mayBeHidden && candidates.every(isKnown) ? false : null;
 }
 
-function limitsDiskUse(sought: Sought): boolean {
-  return (
-    sought.kind === "condition" && parseFailOn(sought.demands.failOn?.[0] ?? "")?.of === "disk"
-  );
+function isConditionHidden(sought: Sought, result: TrialResult): boolean {
+  const failOn = sought.kind === "condition" ? parseFailOn(sought.demands.failOn?.[0] ?? "") : null;
+  return failOn !== null && conditionKind(failOn).mayBeHidden(result);
 }
 
 function isSame(sought: Sought, { cause, reported, waived, observed }: TrialFinding): boolean {

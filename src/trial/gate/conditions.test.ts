@@ -163,7 +163,7 @@ describe("a condition on outages or latency", () => {
   it.each([{ pause: "b1, b2, b3" }, { partition: "p1" }])(
     "is untested if %j holds up more than a socket takes",
     (fault) => {
-      const conditions = [...gate, "failed-send"];
+      const conditions = ["p99>20s", "failed-send"];
       const faults = [{ ...fault, at: "2s", for: "3s" }];
       const lacks = (padding, acks) =>
         untestedConditions(
@@ -290,4 +290,78 @@ it.each([
   expect(untestedConditions(["resync>1m"], result)).toMatchObject([
     { remedy: expect.stringMatching(remedy) },
   ]);
+});
+
+describe("each topic that had sends", () => {
+  const rejected = { name: "pay", config: { "max.message.bytes": 1000 } };
+  const producers = [TWO_TOPICS.producers[0], { rate: 2, topics: ["pay"], padding: "2KB" }];
+
+  it.each([
+    ["another topic", { topics: [{ name: "orders" }, rejected], producers }],
+    ["its existing data", { topics: [{ ...rejected, size: "1MB" }], producers: [producers[1]] }],
+    [
+      "ZooKeeper's writes",
+      { topics: [rejected], producers: [producers[1]], zookeeperClients: { count: 1 } },
+    ],
+  ])("needs an acknowledgment, in spite of %s", (_, input) => {
+    const conditions = ["loss", "duplicate", "reorder", "pay:loss"];
+    expect(untestedConditions(conditions, run(input))).toMatchObject(
+      conditions.map(() => ({ reason: expect.stringContaining("no record was acknowledged") })),
+    );
+  });
+
+  it("matters to a condition on readers only if it has one", () => {
+    const lacks = (topics) =>
+      untestedConditions(
+        ["skip", "lag>5"],
+        run({ topics: [{ name: "orders" }, rejected], producers, consumers: [{ topics }] }),
+      );
+    expect(lacks(["orders"])).toEqual([]);
+    expect(reasons(lacks(["orders", "pay"]))).toMatch(/(acknowledged in pay.*){2}/);
+  });
+
+  it("leaves a topic without sends out of it", () => {
+    const topics = [{ name: "orders" }, { name: "idle" }, { name: "archive", size: "1MB" }];
+    const input = { topics, producers: [producers[0]] };
+    const conditions = ["loss", "duplicate", "archive:loss", "unavailable"];
+    expect(whyUntestable(conditions, resolve(input))).toEqual([]);
+    expect(untestedConditions(conditions, run(input))).toEqual([]);
+  });
+
+  it("needs a producer that gets responses, for a limit on outages", () => {
+    const blind = { rate: 2, topics: ["pay"], config: { acks: 0 } };
+    const lacks = (condition, ...more) =>
+      untestedConditions(
+        [condition],
+        run({ ...TWO_TOPICS, producers: [producers[0], blind, ...more], faults: [KILL] }),
+      );
+    expect(reasons(lacks("unavailable>30s"))).toContain("every producer of pay has acks=0");
+    expect(lacks("orders:unavailable>30s")).toEqual([]);
+    expect(lacks("unavailable>30s", { topics: ["pay"] })).toEqual([]);
+    expect(reasons(lacks("unavailable>30s", { topics: ["pay"], start: "6s" }))).toContain(
+      "no producer of pay had records",
+    );
+  });
+});
+
+describe("a condition that needs a working client", () => {
+  const gate = ["unavailable>30s", "p99>20s", "failed-send", "lag>1000"];
+
+  it.each([
+    [{ admin: [{ at: "1s", configure: "orders", set: { "min.insync.replicas": 2 } }] }],
+    [{ admin: [{ at: "2s", reassign: "orders-0", to: [3] }] }],
+    [{ faults: [KILL] }],
+  ])("needs it during %j", (input) => {
+    const lacks = (start) =>
+      untestedConditions(gate, run({ ...input, producers: [{ rate: 2, start }], consumers: [{}] }));
+    expect(lacks("0s")).toEqual([]);
+    expect(lacks("6s")).toMatchObject(
+      gate.map(() => ({ reason: expect.stringContaining("had records to send") })),
+    );
+  });
+
+  it("has no failed send or lag at risk while only its producer is down", () => {
+    const result = run({ consumers: [{}], faults: [{ ...KILL, kill: "p1" }] });
+    expect(untestedConditions(["failed-send", "lag>1000"], result)).toEqual([]);
+  });
 });

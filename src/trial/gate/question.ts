@@ -18,7 +18,8 @@ import {
 } from "../failure/requirements.ts";
 import type { TrialResult } from "../result.ts";
 import { aspectsOf, untestedConditions } from "./conditions.ts";
-import { type Decision, decide } from "./decide.ts";
+import { conditionName, type Decision, decide } from "./decide.ts";
+import { conditionFigures } from "./figures.ts";
 import { lossToBugs, withoutBugHarm } from "./known-bugs.ts";
 
 /** What the command line and the scenario ask, beyond the scenario's own faults and settings. */
@@ -76,7 +77,7 @@ export function requirementsOf(question: Question, result: Result): Requirement[
   ).filter(({ name }) => !unmet.some((demand) => demand.name === name));
   const listed = [...unmet, ...others];
   const held = conditionsIn(question.failOn)
-    .map((condition) => met({ kind: "condition", name: `--fail-on ${condition}` }))
+    .map((condition) => met({ kind: "condition", name: conditionName(condition) }))
     .filter(({ name }) => !listed.some((other) => other.name === name));
   return [...listed, ...held];
 }
@@ -91,6 +92,7 @@ export function decideTrial(
     status: result.status,
     requirements: [...others, ...requirementsOf(question, result)],
     isExpected: question.expected?.verdict === result.verdict,
+    figures: conditionFigures(question.failOn, result),
   });
 }
 

@@ -4,7 +4,7 @@ import { KINDS } from "../../faults/plan.ts";
 import { formatFault } from "../../faults/written.ts";
 import { clipped, joined, type Span, without } from "../../observe/spans.ts";
 import { producerNames } from "../../scenario/facts.ts";
-import { writtenFaults } from "../../scenario/written-input.ts";
+import { writtenActions, writtenFaults } from "../../scenario/written-input.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
 import { getOrCreate, listOf } from "../../util/maps.ts";
 import type { Assembly } from "../assembly.ts";
@@ -27,11 +27,13 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
       producerNames(scenario, i).map((name) => [name, group] as const),
     ),
   );
+  const unconfirmed = unconfirmedClients(tally);
   const writer = (client: string, topic: string, spans: readonly Span[]): WriterWork => {
     const stopped = clipped(watch.stoppedSpans(client), { from: 0, to: end });
     const working = spans.flatMap((span) => without(span, stopped));
     const heldUpBytes = watch.traffic.mostHeldUpBytesOf(client);
-    return { client, topic, isProducer: producers.has(client), working, stopped, heldUpBytes };
+    const [isProducer, isUnconfirmed] = [producers.has(client), unconfirmed.has(client)];
+    return { client, topic, isProducer, isUnconfirmed, working, stopped, heldUpBytes };
   };
   const ofRecords = [...sendsOf(tally, end)].flatMap(([client, topics]) => {
     const { sends, start = "0s" } = producers.get(client) ?? {};
@@ -52,7 +54,25 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const faults = faultsInForce(parts, end, silent);
   const healedAt = Math.max(load.to, ...faults.map(({ to }) => to));
   const healthAtEnd = parts.health.summary({ from: healedAt - 1, to: healedAt });
-  return { faults, writers: [...ofRecords, ...ofZnodes], loadEnd: load.to, healthAtEnd };
+  const writers = [...ofRecords, ...ofZnodes];
+  return { faults, writers, areActionsWritten: areWritten(parts), loadEnd: load.to, healthAtEnd };
+}
+
+function areWritten({ options, scenario }: Assembly): boolean {
+  if (options.plan == null) return writtenActions(options.scenario).length > 0;
+  return options.isPlanWritten === true && scenario.admin.length > 0;
+}
+
+/** Returns the clients that had a send succeed with `acks=0`, and none that a broker acknowledged. */
+function unconfirmedClients({ records, producerNames: names }: Tally): Set<string> {
+  const clientsOf = (values: readonly number[]): Set<string> =>
+    new Set(values.map((value) => names[records.producer[value] as number] ?? "outside"));
+  const unconfirmed = clientsOf(records.where((value) => records.isUnconfirmed(value)));
+  if (unconfirmed.size === 0) return unconfirmed;
+  const confirmed = clientsOf(
+    records.where((value) => records.isAcknowledged(value) && !records.isUnconfirmed(value)),
+  );
+  return new Set([...unconfirmed].filter((client) => !confirmed.has(client)));
 }
 
 /** `silent` has the producers that never sent a record. */

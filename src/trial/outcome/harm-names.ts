@@ -33,6 +33,11 @@ export const HARM_OF_FIGURE = {
 export type RecordFigure = keyof typeof HARM_OF_FIGURE;
 export const RECORD_FIGURES = Object.keys(HARM_OF_FIGURE) as RecordFigure[];
 
+/** Returns the figures that count some harms, worst first. */
+export function figuresOf(...harms: readonly HarmName[]): RecordFigure[] {
+  return RECORD_FIGURES.filter((figure) => harms.includes(HARM_OF_FIGURE[figure]));
+}
+
 /** A record that came to harm. `at` is when its send ended, or when it was reprocessed. */
 export interface HarmedRecord
   extends Pick<PublicFinding, "at" | "topic" | "partition" | "offset" | "record" | "life"> {

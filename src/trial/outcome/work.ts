@@ -11,6 +11,8 @@ export const SHORTEST_PAUSE: Micros = 250 * MILLISECOND;
 export interface ClientWork {
   readonly faults: readonly FaultInForce[];
   readonly writers: readonly WriterWork[];
+  /** True if the user wrote the operator's actions, or some of them. */
+  readonly areActionsWritten: boolean;
   /** When the load ended. */
   readonly loadEnd: Micros;
   /** The health in the last microsecond of the faults. */
@@ -42,6 +44,8 @@ export interface WriterWork {
   readonly topic: string;
   /** True for one of the scenario's `producers`, which are the only clients that measure latency. */
   readonly isProducer: boolean;
+  /** True if it sent with `acks=0`, so that no broker responded. */
+  readonly isUnconfirmed: boolean;
   /** When it was running and sending. */
   readonly working: readonly Span[];
   /** When it was down or paused. */

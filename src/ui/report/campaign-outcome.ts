@@ -77,7 +77,7 @@ export function campaignOutcome(summary: CampaignSummary, verbose = false): Camp
 
 /** Makes a summary of the campaign show its decision, once there is one. */
 export function decided<Shown extends Summary>(shown: Shown, { decision }: CampaignSummary): Shown {
-  return decision === null ? shown : { ...shown, ...withDecision(shown, decision) };
+  return decision === null ? shown : { ...shown, ...withDecision(shown, decision, true) };
 }
 
 /** The part of the headline that no row of harms repeats. */

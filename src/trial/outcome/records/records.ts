@@ -245,12 +245,15 @@ export class RecordOutcomes {
 
   /** The number of lost records that were sent with acks=0. */
   get lostUnconfirmed(): number {
-    return this.where(
-      (value) =>
-        this.state[value] === State.Lost &&
-        this.isAcknowledged(value) &&
-        this.#ops.acksAt(this.acknowledgment[value] as number) === 0,
-    ).length;
+    return this.where((value) => this.state[value] === State.Lost && this.isUnconfirmed(value))
+      .length;
+  }
+
+  /** True if its send succeeded with acks=0. */
+  isUnconfirmed(value: number): boolean {
+    return (
+      this.isAcknowledged(value) && this.#ops.acksAt(this.acknowledgment[value] as number) === 0
+    );
   }
 
   /** The number of acknowledged records that were removed on purpose. */

@@ -27,10 +27,10 @@ export interface RunExtras {
 
 /** The fields that state the answer to the user's question. They replace those of the trial or the campaign. */
 export function decisionJson(
-  { status, failed, untested }: Decision,
+  { status, failed, untested, figures }: Decision,
   exitCode: number,
 ): { readonly [key: string]: unknown } {
-  return { status, exitCode, failed, untested };
+  return { status, exitCode, failed, untested, ...(figures && { conditions: figures }) };
 }
 
 /** Like `decisionJson`, for one trial, whose verdict must not contradict the decision. */

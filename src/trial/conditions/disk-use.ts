@@ -1,4 +1,4 @@
-/** The condition `disk>85%`, and the words for a disk's use. */
+/** Reads and words a disk's use, which `disk>85%` limits. */
 import { type DiskUse, diskName } from "../../observe/disk-use.ts";
 import { formatSize } from "../../util/format-size.ts";
 import { briefly } from "../phrases.ts";
@@ -27,9 +27,12 @@ export function hasUnfinishedCopy({
 }
 
 /** The share is rounded up, so that it never seems to be within a limit that it exceeds. */
+export function formatShare({ bytes, size }: DiskUse): string {
+  return `${bytes >= size ? 100 : Math.min(99.9, Math.ceil((1_000 * bytes) / size) / 10)}%`;
+}
+
 export function formatDiskUse(disk: DiskUse): string {
   const { bytes, size, at } = disk;
-  const percent = Math.min(99.9, Math.ceil((1_000 * bytes) / size) / 10);
-  const use = bytes >= size ? "filled its" : `reached ${percent}% of`;
+  const use = bytes >= size ? "filled its" : `reached ${formatShare(disk)} of`;
   return `${diskName(disk)} ${use} ${formatSize(size)} at ${briefly(at)}`;
 }

@@ -1,0 +1,64 @@
+/** Finds a topic whose records did not get as far as a condition needs. */
+import { subscriptionOf } from "../assemble/clients.ts";
+import type { FailOn, Lack, Needs, Trial } from "../conditions/kind.ts";
+import { outcomesIn, topicsIn } from "../failure/scope.ts";
+import type { ScopeOutcome } from "../outcome/outcome.ts";
+
+export function missingRecords({ scope }: FailOn, needs: Needs, trial: Trial): Lack | null {
+  const { sources, records } = needs;
+  if (outcomesIn(scope, trial.outcome).length === 0)
+    return {
+      reason: `the trial had no topic or group ${scope}`,
+      remedy: `Correct or remove "${scope}:"`,
+    };
+  if (records === null) return null;
+  const where = scope === undefined ? "" : ` in ${scope}`;
+  const written = topicsIn(scope, trial.outcome).filter((topic) => hadSends(topic, needs, trial));
+  const hasOthers =
+    (sources.includes("zookeeperClients") && scope === undefined && trial.znodes?.acknowledged) ||
+    (sources.includes("size") && hasExistingData(scope, trial));
+  if (written.length === 0 && !hasOthers)
+    return {
+      reason: `no record was sent${where}`,
+      remedy: "Add a producer that starts before the load ends",
+    };
+  if (records === "sent") return null;
+  const atRisk = written.filter((topic) => records !== "read" || isMeantToBeRead(topic, trial));
+  const place = ({ name }: ScopeOutcome): string => (written.length > 1 ? ` in ${name}` : where);
+  const unacknowledged = atRisk.find(({ figures }) => figures.acknowledged === 0);
+  if (unacknowledged !== undefined)
+    return {
+      reason: `no record was acknowledged${place(unacknowledged)}`,
+      remedy: "Let some sends succeed, for example before the first fault",
+    };
+  if (records !== "read") return null;
+  const unread = atRisk.find(({ related }) => related.length === 0);
+  if (unread === undefined && atRisk.length > 0) return null;
+  return {
+    reason: `no consumer read a topic with records${unread ? place(unread) : where}`,
+    remedy: "Add a consumer for a topic that a producer writes to",
+  };
+}
+
+/** A producer that cannot start a transaction never gets to a send, but it has an outage. */
+function hadSends({ name, figures }: ScopeOutcome, needs: Needs, { clientWork }: Trial): boolean {
+  if (needs.sources.every((source) => source === "producers")) return figures.load !== undefined;
+  const hasWaited = needs.records === "sent" && figures.longestOutage > 0;
+  return hasWaited || clientWork.writers.some(({ topic }) => topic === name);
+}
+
+export function hasExistingData(
+  scope: string | undefined,
+  { scenario }: Pick<Trial, "scenario">,
+): boolean {
+  return scenario.topics.some(({ name, size }) => size && name === (scope ?? name));
+}
+
+function isMeantToBeRead({ name, related }: ScopeOutcome, { scenario }: Trial): boolean {
+  return (
+    related.length > 0 ||
+    scenario.consumers.some(
+      ({ count, topics }) => count > 0 && subscriptionOf(scenario, topics).includes(name),
+    )
+  );
+}
