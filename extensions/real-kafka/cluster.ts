@@ -21,6 +21,7 @@ import type { SocketHandler, VirtualSocket } from "../../src/cluster/sockets.ts"
 import type { ExchangeListener } from "../../src/cluster/wire/wire-session.ts";
 import type { ClusterAddresses } from "../../src/model/clients/api.ts";
 import type { BrokerConfig } from "../../src/model/kafka/config.ts";
+import { setSocketBuffers } from "../../src/model/kafka/network/socket-buffers.ts";
 import type { QuorumNodeHalted } from "../../src/model/kafka/quorum/observations.ts";
 import { ClusterView } from "../../src/observe/state/cluster-view.ts";
 import type { Plane } from "../../src/observe/state/control-planes.ts";
@@ -173,6 +174,9 @@ export class RealCluster implements ClusterBackend {
     }
     world.whenClosed(() => this.#close());
     this.#supervisor = new Supervisor(world);
+    world.observers.on("BrokerStarting", ({ broker }, node) =>
+      setSocketBuffers(world.node(node), this.#configOf(broker)),
+    );
     attributeTruncationsToHighWatermark(world.observers, (id) => this.#configOf(id));
     this.#view = new ClusterView(world.observers);
     this.#deployments = new Deployments(scenario, this.#view, this.#installation, options.install);

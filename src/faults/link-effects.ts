@@ -60,11 +60,15 @@ export class LinkEffects {
       return { link, extraLatency, lossPerMille, bytesPerSecond, changes: [] };
     });
     const { changes } = overlay;
+    const apply = (): void => {
+      settle(overlay);
+      this.world.network.capacity?.shareIfWindowsWait();
+    };
     changes.push(change);
-    settle(overlay);
+    apply();
     return () => {
       changes.splice(changes.indexOf(change), 1);
-      settle(overlay);
+      apply();
       if (changes.length === 0) this.#overlays.delete(link);
     };
   }

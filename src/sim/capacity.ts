@@ -3,22 +3,26 @@
  *
  * A message that has crossed its link is handed over once its bytes have passed both the sender's and the
  * receiver's port. The shares are max-min fair, as TCP's are over time: the connections at the tightest port
- * divide it equally, and what they cannot use of another port goes to the others there.
+ * divide it equally, and what they cannot use of another port goes to the others there. A message that exceeds
+ * its connection's window also takes the round trips for that, at the same time.
  */
 
+import { getOrCreate } from "../util/maps.ts";
 import { isControlPacket } from "./control-packets.ts";
 import type { EventHandle } from "./event-queue.ts";
 import { EventKind, type Kernel } from "./kernel.ts";
 import { LimitReached } from "./limits.ts";
-import { Port, type PortDirection, type PortUse, type SaturationChanged } from "./port.ts";
+import { Port, type PortDirection, PortUse, type SaturationChanged } from "./port.ts";
 import type { Service } from "./service.ts";
 import { type Micros, SECOND } from "./time.ts";
+import type { Window } from "./window.ts";
 
 /** One direction of a connection. */
 export interface TransferPath {
   readonly from: number;
   readonly to: number;
   readonly service: Service<unknown>;
+  readonly window: Window | null;
   /** A broken path moves no bytes, and leaves its share to the others. */
   isOpen(): boolean;
   deliver(sequence: number, message: unknown): void;
@@ -49,6 +53,10 @@ interface Transfer {
   bytesPerSecond: number;
   /** The port that has decided its rate. */
   bottleneck: Port | null;
+  /** The round trips for which the oldest message still waits. */
+  roundsLeft: number;
+  /** The length of one since the ports were last divided. Infinity while the path is broken. */
+  roundTrip: Micros;
 }
 
 export class Capacity {
@@ -57,6 +65,9 @@ export class Capacity {
   readonly #transfers = new Map<TransferPath, Transfer>();
   #full: readonly Port[] = [];
   #holdups: readonly PortUse[] = [];
+  /** By sender and receiver. */
+  readonly #windowUses = new Map<number, PortUse>();
+  #fullWindows = new Map<PortUse, TransferPath>();
   #sharedAt: Micros = 0;
   #event: EventHandle = 0;
 
@@ -66,6 +77,11 @@ export class Capacity {
 
   port(node: number, direction: PortDirection): Port {
     return (this.#ports[direction][node] ??= new Port(node));
+  }
+
+  /** The times at which windows held up the messages from one node to another. Null if none ever did. */
+  windowUse(from: number, to: number): PortUse | null {
+    return this.#windowUses.get(from * 65536 + to) ?? null;
   }
 
   /** Limits a node's rate until the returned function is called. */
@@ -101,7 +117,9 @@ export class Capacity {
       return;
     }
     const ports = [this.port(path.from, "out"), this.port(path.to, "in")];
-    if (path.from === path.to || ports.every(({ limits }) => limits.length === 0)) {
+    const roundsLeft = path.window?.take(queued.bytesLeft, queued.since) ?? 0;
+    const isFree = roundsLeft === 0 && ports.every(({ limits }) => limits.length === 0);
+    if (path.from === path.to || isFree) {
       path.deliver(sequence, message);
       return;
     }
@@ -111,6 +129,8 @@ export class Capacity {
       messages: [queued],
       bytesPerSecond: 0,
       bottleneck: null,
+      roundsLeft,
+      roundTrip: Infinity,
     });
     this.share();
   }
@@ -152,9 +172,19 @@ export class Capacity {
     this.#endWait(path, queued, true);
     // None of the past time counts for the next message.
     transfer.bytesPerSecond = 0;
-    if (transfer.messages.length === 0) this.#transfers.delete(path);
+    transfer.roundTrip = Infinity;
+    const [next] = transfer.messages;
+    const { now } = this.#kernel;
+    path.window?.arrived(now);
+    if (next === undefined) this.#transfers.delete(path);
+    else transfer.roundsLeft = path.window?.take(next.bytesLeft, now) ?? 0;
     this.share();
     path.deliver(sequence, message);
+  }
+
+  /** Call it when the latency of a link has changed. */
+  shareIfWindowsWait(): void {
+    if ([...this.#transfers.values()].some(({ roundsLeft }) => roundsLeft > 0)) this.share();
   }
 
   /** Divides the ports again. Call it whenever a path has opened or closed. */
@@ -162,27 +192,34 @@ export class Capacity {
     const { now, queue } = this.#kernel;
     this.#advance(now);
     const open = [...this.#transfers.values()].filter(({ path }) => path.isOpen());
+    for (const transfer of open) transfer.roundTrip = transfer.path.window?.roundTrip ?? 0;
     const full = shareFairly(open);
     let [first, endsAt] = [null as Transfer | null, Infinity];
     for (const transfer of open) {
       const { bytesLeft } = transfer.messages[0] as QueuedMessage;
-      const at = now + Math.ceil((bytesLeft * SECOND) / transfer.bytesPerSecond);
+      const ofBytes = bytesLeft === 0 ? 0 : (bytesLeft * SECOND) / transfer.bytesPerSecond;
+      const at = now + Math.ceil(Math.max(ofBytes, windowWaitOf(transfer)));
       if (at < endsAt) [first, endsAt] = [transfer, at];
     }
     queue.cancel(this.#event);
     this.#event = first === null ? 0 : queue.push(endsAt, EventKind.Transfer, 0, first.path, null);
     this.#noteUse(full, endsAt);
     this.#noteHoldups(open, endsAt);
+    this.#noteWindows(open, endsAt);
   }
 
   #advance(now: Micros): void {
-    const seconds = (now - this.#sharedAt) / SECOND;
+    const elapsed = now - this.#sharedAt;
+    const seconds = elapsed / SECOND;
     this.#sharedAt = now;
     for (const transfer of this.#transfers.values()) {
       const oldest = transfer.messages[0] as QueuedMessage;
       if (seconds > 0)
         oldest.bytesLeft = Math.max(0, oldest.bytesLeft - seconds * transfer.bytesPerSecond);
+      if (transfer.roundsLeft > 0)
+        transfer.roundsLeft = Math.max(0, transfer.roundsLeft - elapsed / transfer.roundTrip);
       transfer.bytesPerSecond = 0;
+      transfer.roundTrip = Infinity;
     }
   }
 
@@ -210,9 +247,41 @@ export class Capacity {
     );
     for (const use of this.#holdups) use.fill(now, until);
   }
+
+  #noteWindows(open: readonly Transfer[], until: Micros): void {
+    const kernel = this.#kernel;
+    const held = open.filter(({ roundsLeft, bottleneck }) => roundsLeft > 0 && bottleneck === null);
+    if (held.length === 0 && this.#fullWindows.size === 0) return;
+    const full = new Map<PortUse, TransferPath>();
+    for (const { path } of held)
+      full.set(
+        getOrCreate(this.#windowUses, path.from * 65536 + path.to, () => new PortUse()),
+        path,
+      );
+    for (const [use, { from, to, window }] of new Map([...this.#fullWindows, ...full])) {
+      const wasSaturated = use.isSaturated;
+      // A message's last window is full until it has been acknowledged.
+      if (full.has(use)) use.fill(kernel.now, until);
+      else use.drain(kernel.now + (window?.roundTrip ?? 0));
+      if (use.isSaturated === wasSaturated) continue;
+      const step: SaturationChanged = { kind: "SaturationChanged", isSaturated: use.isSaturated };
+      for (const node of [from, to]) kernel.observeStep(step, node);
+    }
+    this.#fullWindows = full;
+  }
 }
 
-function bytesOf(service: Service<unknown>, message: unknown): number {
+function windowWaitOf({ roundsLeft, roundTrip }: Transfer): Micros {
+  return roundsLeft * roundTrip;
+}
+
+/** The rate at which the oldest message's bytes pass just as its last round trip ends. */
+function windowRateOf(transfer: Transfer): number {
+  const { bytesLeft } = transfer.messages[0] as QueuedMessage;
+  return transfer.roundsLeft > 0 ? (bytesLeft * SECOND) / windowWaitOf(transfer) : Infinity;
+}
+
+export function bytesOf(service: Service<unknown>, message: unknown): number {
   return isControlPacket(message)
     ? 0
     : service.sizeOf(message) + (service.paddingOf?.(message) ?? 0);
@@ -222,7 +291,7 @@ function bytesOf(service: Service<unknown>, message: unknown): number {
 function shareFairly(transfers: readonly Transfer[]): Port[] {
   const uses = new Map<Port, { free: number; waiting: number }>();
   for (const transfer of transfers) {
-    transfer.bytesPerSecond = Infinity;
+    transfer.bytesPerSecond = windowRateOf(transfer);
     transfer.bottleneck = null;
     for (const port of transfer.ports) {
       if (port.limits.length === 0) continue;
@@ -231,21 +300,29 @@ function shareFairly(transfers: readonly Transfer[]): Port[] {
       uses.set(port, use);
     }
   }
+  const undecided = new Set(transfers);
+  const decide = (transfer: Transfer): void => {
+    undecided.delete(transfer);
+    for (const port of transfer.ports) {
+      const use = uses.get(port);
+      if (use === undefined) continue;
+      use.free -= transfer.bytesPerSecond;
+      if (--use.waiting === 0) uses.delete(port);
+    }
+  };
   const full: Port[] = [];
   while (uses.size > 0) {
     const share = Math.min(...[...uses.values()].map(({ free, waiting }) => free / waiting));
+    const before = undecided.size;
+    // What a window keeps a connection from using goes to the others.
+    for (const transfer of undecided) if (transfer.bytesPerSecond < share) decide(transfer);
+    if (undecided.size < before) continue;
     for (const [port, { free, waiting }] of uses) if (free / waiting === share) full.push(port);
-    for (const transfer of transfers) {
-      if (transfer.bottleneck !== null) continue;
+    for (const transfer of undecided) {
       transfer.bottleneck = transfer.ports.find((port) => full.includes(port)) ?? null;
       if (transfer.bottleneck === null) continue;
       transfer.bytesPerSecond = share;
-      for (const port of transfer.ports) {
-        const use = uses.get(port);
-        if (use === undefined) continue;
-        use.free -= share;
-        if (--use.waiting === 0) uses.delete(port);
-      }
+      decide(transfer);
     }
   }
   return full;

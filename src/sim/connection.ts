@@ -9,6 +9,7 @@ import type { RandomStream } from "./random.ts";
 import type { TcpTimers } from "./retransmission.ts";
 import type { Service } from "./service.ts";
 import type { Micros } from "./time.ts";
+import type { SocketBuffers } from "./window.ts";
 
 export type { Service };
 
@@ -70,7 +71,7 @@ export interface EndpointOwner {
   readonly kernel: Kernel;
   readonly alive: boolean;
   readonly node: number;
-  readonly machine: { readonly powered: boolean };
+  readonly machine: { readonly powered: boolean; readonly buffers: SocketBuffers };
   readonly endpoints: Set<ConnectionEnd>;
   dispatch(task: Task, arg: number, data: unknown): void;
 }
@@ -129,7 +130,8 @@ export interface EndpointNetwork {
   /** Null if messages are not being observed. */
   readonly tap: MessageTap | null;
   readonly watch: WatchConnection | null;
-  readonly capacity: Capacity | null;
+  /** Null until a node has had a limit, or a message has exceeded its window. */
+  capacity: Capacity | null;
   readonly rules: readonly ActiveRule[];
   readonly held: Set<HeldMessage>;
   readonly tcp: TcpTimers;

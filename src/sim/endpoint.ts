@@ -7,11 +7,11 @@
  * connection. The operating system closes a killed process's connections. A machine that loses
  * power sends nothing, so its peers are left with half-open connections.
  *
- * Not modeled: windows, congestion, half-close and ACK packets. Without ACKs, one direction keeps
+ * Not modeled: congestion, half-close and ACK packets. Without ACKs, one direction keeps
  * working while the other is blocked.
  */
 
-import type { TransferPath } from "./capacity.ts";
+import { bytesOf, Capacity, type TransferPath } from "./capacity.ts";
 import type {
   CloseReason,
   Connection,
@@ -35,6 +35,7 @@ import type { DelayedSender, HeldSender, Link } from "./link.ts";
 import { ruleEffect } from "./message-rule.ts";
 import { Retransmission } from "./retransmission.ts";
 import type { Micros } from "./time.ts";
+import { type Window, windowsOf } from "./window.ts";
 
 export class Endpoint
   implements Connection<unknown>, ConnectionEnd, Task, HeldSender, DelayedSender
@@ -72,6 +73,8 @@ export class Endpoint
   #inbox: Inbox | null = null;
   /** Null until a message arrives in a network whose nodes have limits. */
   #inbound: TransferPath | null = null;
+  /** That of the messages which this side receives. */
+  #window: Window | null = null;
   #retry: EventHandle = 0;
   /** Both sides share it. */
   #watcher: ConnectionWatcher | null = null;
@@ -430,16 +433,35 @@ export class Endpoint
       } else sender.#holdBack(sequence, message);
       return;
     }
-    const { capacity } = this.#network;
-    if (capacity === null || !this.open) this.#receive(sender, sequence, message);
+    const capacity = this.open ? this.#capacityFor(message) : null;
+    if (capacity === null) this.#receive(sender, sequence, message);
     else capacity.send((this.#inbound ??= this.#pathFrom(sender)), sequence, message);
     if (sender.#vanished) sender.#abandonTransfer(this);
+  }
+
+  /** Returns null if the message can pass at once, because no node has limits and it fits the window. */
+  #capacityFor(message: unknown): Capacity | null {
+    const network = this.#network;
+    const window = this.#window;
+    if (network.capacity !== null || window === null) return network.capacity;
+    const bytes = bytesOf(this.service, message);
+    const { kernel } = this.#owner;
+    if (window.fits(bytes, kernel.now)) window.take(bytes, kernel.now);
+    else network.capacity = new Capacity(kernel);
+    return network.capacity;
   }
 
   #pathFrom(sender: Endpoint): TransferPath {
     const isOpen = (): boolean => sender.link.open && !sender.#pathLost;
     const deliver = this.#receive.bind(this, sender);
-    return { from: this.peerNode, to: this.node, service: this.service, isOpen, deliver };
+    return {
+      from: this.peerNode,
+      to: this.node,
+      service: this.service,
+      window: this.#window,
+      isOpen,
+      deliver,
+    };
   }
 
   /** Nothing may arrive after a message that was cut short. */
@@ -567,6 +589,14 @@ export class Endpoint
     }
     const server = new Endpoint(this.#network, process, this.node, this.service, null);
     server.#state = "open";
+    const windows = windowsOf(
+      this.#owner.machine.buffers,
+      process.machine.buffers,
+      this.link,
+      back,
+    );
+    server.#window = windows?.forth ?? null;
+    this.#window = windows?.back ?? null;
     server.#peer = this;
     server.#watcher = this.#watcher;
     this.#watcher?.released(true);

@@ -6,6 +6,7 @@
  * flows it made ready. A paused or slow process runs its turns later, in arrival order. Nothing
  * from an incarnation runs after it crashes.
  */
+
 import { AssertionFailed } from "./assertion.ts";
 import type { NodeClock } from "./clock.ts";
 import type {
@@ -24,6 +25,7 @@ import type { Observation } from "./observation.ts";
 import type { RandomStream } from "./random.ts";
 import type { Micros } from "./time.ts";
 import { Timer } from "./timer.ts";
+import type { SocketBuffers } from "./window.ts";
 
 /**
  * The lifecycle hooks that a process factory returns. The process keeps its state in closures or
@@ -50,6 +52,7 @@ export type ProcessFactory = (context: ProcessContext) => Process;
 
 /** The parts of a machine that its process can see. */
 export interface Machine {
+  readonly buffers: SocketBuffers;
   readonly id: number;
   readonly name: string;
   readonly rack: string | null;

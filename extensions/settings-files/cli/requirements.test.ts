@@ -42,7 +42,6 @@ test.each([
   ["broker.id=1", "socket.request.max.bytes", "500000", "104857600", "loss"],
   ["broker.id=1", "queued.max.requests", "1", "500", "latency"],
   ["broker.id=1", "max.connections.per.ip.overrides", "a:200,b:0", "a:200,b:100", "outage"],
-  ["acks=all", "send.buffer.bytes", "512", "-1", "latency"],
   ["broker.id=1", "inter.broker.protocol.version", "2.3", "3.9", "loss"],
   ["acks=all", "partitioner.class", "a.RoundRobinPartitioner", "", "reorder"],
   ["spring.kafka.consumer.group-id=g", "spring.kafka.listener.ack-mode", "time", "BATCH", "skip"],

@@ -1,6 +1,6 @@
 /** Formats the rates and the latency of a trial's load, and the networks that were saturated. */
 
-import { networkName } from "../../observe/saturation.ts";
+import { bufferSettings, networkName, windowName } from "../../observe/saturation.ts";
 import type { Load, SaturatedNetwork } from "../../trial/outcome/health/load.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { formatSends, type Volume } from "../../trial/volume.ts";
@@ -69,7 +69,13 @@ export function formatPercentiles({ p50, p99 }: Pick<Load, "p50" | "p99">): stri
 export function formatSaturation(networks: readonly SaturatedNetwork[] = []): string {
   const named = networks
     .slice(0, NETWORKS_NAMED)
-    .map(({ node, direction, time }) => `${networkName(node, direction)} for ${briefly(time)}`);
+    .map(
+      ({ node, direction, peer, time }) =>
+        `${peer === undefined ? networkName(node, direction) : windowName(node, peer)} for ${briefly(time)}`,
+    );
+  const settings = new Set(
+    networks.flatMap(({ node, peer }) => (peer === undefined ? [] : bufferSettings(node, peer))),
+  );
   const others = networks.length - named.length;
-  return `${named.join(", ")}${others > 0 ? `, and ${plural(others, "other network")}` : ""}`;
+  return `${named.join(", ")}${others > 0 ? `, and ${plural(others, "other network")}` : ""}${settings.size > 0 ? ` (raise ${[...settings].join(", ")})` : ""}`;
 }

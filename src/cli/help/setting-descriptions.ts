@@ -69,6 +69,12 @@ const BROKERS = {
   "replica.fetch.response.max.bytes": "the maximum total bytes in a follower's fetch",
   "replica.fetch.backoff.ms": "how long a follower backs off after a fetch error",
   "replica.socket.timeout.ms": "the timeout for requests from a follower to its leader",
+  "replica.socket.receive.buffer.bytes":
+    "the socket buffer in which a follower receives its leader's responses; -1 leaves it to the operating system",
+  "socket.send.buffer.bytes":
+    "the socket buffer from which a broker sends its responses; -1 leaves it to the operating system",
+  "socket.receive.buffer.bytes":
+    "the socket buffer in which a broker receives requests; -1 leaves it to the operating system",
   "num.replica.fetchers": "the number of fetchers that a follower runs for each leader broker",
   "leader.replication.throttled.rate":
     "the bytes per second that a broker may send for its throttled replicas; a trial sets it dynamically, because Kafka ignores it in a file",
@@ -211,6 +217,10 @@ const CLIENTS = {
   "linger.ms":
     "how long a producer waits for more records before it sends a batch that is not full",
   "buffer.memory": "how many bytes a producer buffers before send() blocks",
+  "send.buffer.bytes":
+    "the socket buffer from which a producer sends its requests; -1 leaves it to the operating system",
+  "receive.buffer.bytes":
+    "the socket buffer in which a consumer receives responses; -1 leaves it to the operating system",
   "max.request.size": "the largest request that a producer sends",
   "max.block.ms": "how long send() may block while waiting for buffer space or metadata",
   "delivery.timeout.ms":

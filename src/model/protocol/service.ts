@@ -154,8 +154,10 @@ export const KAFKA_SERVICE: Service<Frame> = {
   sizeOf: (frame) => 100 + sizeOfBatches(frame),
   paddingOf(frame) {
     if (frame.api !== "Fetch" || !frame.response) return 0;
-    const partitions = frame.body.responses.flatMap((topic) => topic.partitions);
-    return partitions.reduce((bytes, { partialBytes = 0 }) => bytes + partialBytes, 0);
+    let bytes = 0;
+    for (const topic of frame.body.responses)
+      for (const { partialBytes = 0 } of topic.partitions) bytes += partialBytes;
+    return bytes;
   },
   digest(frame) {
     const hash = mix(frame.response ? 1 : 2, frame.correlationId);

@@ -6,6 +6,8 @@ import type { Extras } from "./extra.ts";
 /** With this many records a second, the trial costs little more. */
 const RATE = 5;
 const LEAST_ROOM = 200;
+/** Only large records fill a socket's buffer. */
+const BUFFERS = [32_768, 1_048_576, -1];
 
 /** The largest record that the first producer's settings, its topics and the links allow. */
 function roomIn(scenario: ParsedScenario): number {
@@ -15,7 +17,8 @@ function roomIn(scenario: ParsedScenario): number {
 export const THROUGHPUT: Extras = {
   throughput: {
     oneIn: 10,
-    description: "A further producer with a `throughput` of up to 500 KB/s, in few, large records",
+    description:
+      "A further producer with a `throughput` of up to 500 KB/s, in few, large records, and other socket buffers",
     applies: ({ isOpenEnded, scenario }) =>
       isOpenEnded &&
       scenario.producers.length > 0 &&
@@ -28,6 +31,15 @@ export const THROUGHPUT: Extras = {
         const config = { ...first.config };
         scenario.producers.push({ ...first, count: 1, padding: 0, throughput, config });
       }
+      trial.setBrokers(
+        trial.some({
+          "replica.socket.receive.buffer.bytes": BUFFERS,
+          "socket.send.buffer.bytes": BUFFERS,
+          "socket.receive.buffer.bytes": BUFFERS,
+        }),
+      );
+      trial.setClients("producers", () => trial.some({ "send.buffer.bytes": BUFFERS }));
+      trial.setClients("consumers", () => trial.some({ "receive.buffer.bytes": BUFFERS }));
     },
   },
 };

@@ -64,6 +64,9 @@ export const BROKER_RANGES: Ranges<BrokerConfig> = {
   "replica.fetch.response.max.bytes": int(0),
   "replica.fetch.backoff.ms": int(0),
   "replica.socket.timeout.ms": int(1), // unchecked
+  "replica.socket.receive.buffer.bytes": int(-1), // unchecked
+  "socket.send.buffer.bytes": int(-1), // unchecked
+  "socket.receive.buffer.bytes": int(-1), // unchecked
   "num.replica.fetchers": int(1), // checked only on a dynamic update
   "leader.replication.throttled.rate": long(1), // Kafka also accepts 0
   "follower.replication.throttled.rate": long(1), // Kafka also accepts 0
@@ -138,6 +141,8 @@ export const CLIENT_RANGES: Ranges<ProducerConfig & ConsumerConfig> = {
   "linger.ms": long(0),
   "buffer.memory": long(0),
   "max.request.size": int(0),
+  "send.buffer.bytes": int(-1),
+  "receive.buffer.bytes": int(-1),
   "max.block.ms": long(0),
   "delivery.timeout.ms": int(0),
   "transaction.timeout.ms": int(1),

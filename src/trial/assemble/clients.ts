@@ -502,7 +502,7 @@ export function addFinalReader(
     transfers !== undefined || streams !== undefined || apps.length > 0 || parts.hasOutsiders;
   // A fetch returns one large record, and the next waits for a fetch of the partitions that are done.
   const hasLargeRecords = scenario.producers.some(({ throughput }) => throughput !== undefined);
-  return cluster.world.addNode({
+  const node = cluster.world.addNode({
     name: "final",
     group: "client",
     factory: consumeWorkload({
@@ -529,4 +529,7 @@ export function addFinalReader(
       existing: finalReads(parts),
     }),
   });
+  // Reading everything back is no part of the user's load.
+  node.buffers.isExempt = true;
+  return node;
 }

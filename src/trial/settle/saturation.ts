@@ -1,11 +1,13 @@
 /** Says which limited network or disk kept a trial from settling, and which changes can get it past that. */
 
 import {
+  bufferSettings,
   diskSaturationsOf,
   mainSaturation,
   type SaturatedSpan,
   saturationsBetween,
   saturationsOf,
+  windowSaturationsOf,
 } from "../../observe/saturation.ts";
 import type { PartitionView } from "../../observe/state/partition-view.ts";
 import { brokerName } from "../../observe/state/roles.ts";
@@ -29,7 +31,11 @@ function halfOfConverge({ converge }: Scenario): Micros {
 export function latestSaturation(world: World, period: Micros): SaturatedSpan | null {
   const since = world.now - period;
   const [latest = null] = world.nodes
-    .flatMap(({ name }) => [...saturationsOf(world, name), ...diskSaturationsOf(world, name)])
+    .flatMap(({ name }) => [
+      ...saturationsOf(world, name),
+      ...windowSaturationsOf(world, name),
+      ...diskSaturationsOf(world, name),
+    ])
     .filter(({ to }) => to > since)
     .sort((a, b) => Math.min(b.to, world.now) - Math.min(a.to, world.now));
   return latest;
@@ -71,7 +77,14 @@ function timeoutsWithoutFaults(parts: Parts): TimedOutFetch[] {
   );
 }
 
-function formatBacklog(parts: Parts, { port, node }: SaturatedSpan): string {
+function reliefOf({ node, peer }: SaturatedSpan): string {
+  return peer === undefined
+    ? "more capacity"
+    : `a higher ${bufferSettings(node, peer).join(" and ")}`;
+}
+
+function formatBacklog(parts: Parts, saturation: SaturatedSpan): string {
+  const { port, node } = saturation;
   const { world, scenario } = parts;
   const fetches = timeoutsWithoutFaults(parts).filter(
     ({ fetcher, source }) => fetcher.name === node || source === node,
@@ -79,7 +92,7 @@ function formatBacklog(parts: Parts, { port, node }: SaturatedSpan): string {
   const longer = runningCopy(parts) ? convergeAboveLongestWait(scenario) : "a longer converge";
   return (
     formatFetchTimeouts(world, scenario, fetches) ??
-    `${port} was still saturated, so the trial needs ${longer} or more capacity`
+    `${port} was still saturated, so the trial needs ${longer} or ${reliefOf(saturation)}`
   );
 }
 
@@ -105,6 +118,6 @@ export function starvation(
   return (
     formatFetchTimeouts(world, scenario, fetches) ??
     (saturation &&
-      `${saturation.port} was still saturated, so the trial needs ${longer}more capacity`)
+      `${saturation.port} was still saturated, so the trial needs ${longer}${reliefOf(saturation)}`)
   );
 }

@@ -83,6 +83,7 @@ class KafkaConsumer<K, V> implements Consumer<K, V>, NetworkUser {
     const { context, addresses, clientId } = options;
     const decisions = withReplaced(CONSUMER, options.replaced?.consumer);
     const config = withDefaults(CONSUMER_DEFAULTS as ConsumerConfig, options.config ?? {});
+    context.machine.buffers.opened.receive = config["receive.buffer.bytes"];
     this.#context = context;
     this.#keyDeserializer = options.keyDeserializer;
     this.#valueDeserializer = options.valueDeserializer;

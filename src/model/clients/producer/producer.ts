@@ -91,6 +91,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
   constructor(options: ProducerOptions<K, V>) {
     const { context, clientId } = options;
     const config = resolveProducerConfig(options.config ?? {});
+    context.machine.buffers.opened.send = config["send.buffer.bytes"];
     const decisions = producerDecisions(config, options.replaced?.producer);
     this.#context = context;
     this.#keySerializer = options.keySerializer;

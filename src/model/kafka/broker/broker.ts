@@ -24,6 +24,7 @@ import type { DutyStep } from "../duty-steps.ts";
 import { LogManager } from "../log/log-manager.ts";
 import { diskReadsOf, scannedFiles } from "../log/recovery-reads.ts";
 import { InterBrokerChannel } from "../network/broker-channel.ts";
+import { setSocketBuffers } from "../network/socket-buffers.ts";
 import type { KafkaObservation } from "../observations.ts";
 import { kafkaDecisions } from "../releases.ts";
 import { ReplicaManager } from "../replica/replica-manager.ts";
@@ -85,6 +86,7 @@ class Broker implements Process {
     const settings = new BrokerSettings(id, options.config);
     const { config } = settings;
     this.#step({ kind: "BrokerConfigured", broker: id, config });
+    setSocketBuffers(context.machine, config);
     const decisions = kafkaDecisions(config, options.replaced);
     const metadata = new MetadataCache((cache) =>
       this.#step({ kind: "MetadataCached", broker: id, cache }),

@@ -98,7 +98,7 @@ export const WITHOUT_EFFECT = {
     offsets.commit.required.acks offsets.load.buffer.size offsets.topic.compression.codec port
     principal.builder.class process.roles producer.purgatory.purge.interval.requests
     queued.max.request.bytes queued.max.requests replica.lag.max.messages
-    replica.socket.receive.buffer.bytes reserved.broker.max.id server.max.startup.time.ms
+    reserved.broker.max.id server.max.startup.time.ms
     super.users transaction.state.log.load.buffer.size transaction.two.phase.commit.enable
     zookeeper.clientCnxnSocket zookeeper.connect zookeeper.connection.timeout.ms
     zookeeper.metadata.migration.enable zookeeper.metadata.migration.min.batch.size

@@ -59,8 +59,7 @@ const TABLE: readonly (readonly [owners: readonly SettingOwner[], rule: Rule, na
   [
     ["broker"],
     int(),
-    `socket.send.buffer.bytes socket.receive.buffer.bytes replica.socket.receive.buffer.bytes
-    num.replica.alter.log.dirs.threads fetch.purgatory.purge.interval.requests
+    `num.replica.alter.log.dirs.threads fetch.purgatory.purge.interval.requests
     producer.purgatory.purge.interval.requests delete.records.purgatory.purge.interval.requests
     offsets.topic.compression.codec`,
   ],
