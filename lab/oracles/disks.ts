@@ -57,11 +57,17 @@ export interface DiskCount {
 /** Counts for each partition in which the result has a loss. Call it when the trial has ended. */
 export function countOnDisks(
   { view, world }: Trial,
-  { history, outcome }: TrialResult,
+  { history, outcome, harmedRecords }: TrialResult,
 ): DiskCount[] {
   const missing = unpolled(history, ({ final }) => final === true);
   const existing = [...view.topics.values()].flat();
+  // Existing data has no values to look for.
+  const batchesIn = (name: string): number =>
+    harmedRecords
+      .filter(({ figure, partition }) => figure === "lost" && partition === name)
+      .reduce((sum, { volume }) => sum + (volume?.existing?.records ?? 0), 0);
   return outcome.partitions
+    .map(({ partition, lost }) => ({ partition, lost: lost - batchesIn(partition) }))
     .filter(({ lost }) => lost > 0)
     .map(({ partition, lost }) => {
       const name = partition.replace(/@\d+/, "");

@@ -42,8 +42,11 @@ export function compareWithRecount(scenario: ResolvedScenario, seed: string): Co
 }
 
 function figuresOf({ outcome, groups = [], phases }: TrialResult): Figures<number> {
-  const { acknowledged, lost, unreadable, deleted, duplicated, outOfOrder, skipped, reprocessed } =
-    outcome;
+  const { acknowledged, deleted, duplicated, outOfOrder, reprocessed } = outcome;
+  // The history has no existing data.
+  const ofLoad = (figure: "lost" | "unreadable" | "skipped"): number =>
+    outcome[figure] - (outcome.volumes?.[figure]?.existing?.records ?? 0);
+  const [lost, unreadable, skipped] = [ofLoad("lost"), ofLoad("unreadable"), ofLoad("skipped")];
   const { from = 0, to = 0 } = phases.find(({ name }) => name === "chaos") ?? {};
   const figures: { [name: string]: number } = {
     acknowledged,

@@ -58,7 +58,7 @@ export function assertChecksHeld(
   const errors = [...checks.flatMap((check) => failed(result, check) ?? []), ...skipped];
   // The worst damage comes first, and then a finding before a check that did not apply.
   const rank = ({ check }: { readonly check: string }): number =>
-    [...Object.keys(DAMAGE), undefined].indexOf(damageOf(check, result));
+    [...DAMAGE, undefined].indexOf(damageOf(check, result));
   const [worst] = errors.sort((a, b) => rank(a) - rank(b));
   if (worst === undefined) return;
   UNEVALUATED.set(

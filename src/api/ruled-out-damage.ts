@@ -1,11 +1,12 @@
 /** Relates a check to the damage to records that it rules out. */
 import { checksOf } from "../checks/catalogue.ts";
+import { mainFigureOf } from "../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../trial/result.ts";
 
-/** Worst first. A record that could not be read back is not known to be lost. */
-export const DAMAGE = { loss: "lost", reorder: "outOfOrder", duplicate: "duplicated" } as const;
+/** Worst first. */
+export const DAMAGE = ["loss", "reorder", "duplicate"] as const;
 
-export type Damage = keyof typeof DAMAGE;
+export type Damage = (typeof DAMAGE)[number];
 
 /** The list is empty if the check is about something else. */
 export function ruledOutBy(check: string): Damage[] {
@@ -17,5 +18,5 @@ export function ruledOutBy(check: string): Damage[] {
 
 /** Returns the worst damage that the check rules out and the trial has. */
 export function damageOf(check: string, { outcome }: TrialResult): Damage | undefined {
-  return ruledOutBy(check).find((damage) => outcome[DAMAGE[damage]] > 0);
+  return ruledOutBy(check).find((damage) => outcome[mainFigureOf(damage)] > 0);
 }

@@ -5,7 +5,6 @@
 
 import type { Override } from "../scenario/overrides.ts";
 import type { Question } from "../trial/gate/question.ts";
-import { hasLostExisting } from "../trial/outcome/existing-outcome.ts";
 import type { Outage } from "../trial/outcome/outcome.ts";
 import { noStatuses, type StatusCounts } from "../trial/status.ts";
 import type { ScenarioSource } from "./library.ts";
@@ -129,7 +128,7 @@ export class SweepSums {
     for (const { of, from, to } of outcome.outages)
       sum.longestOutages.set(of, Math.max(sum.longestOutages.get(of) ?? 0, to - from));
     const isFirst = sum.lossSeed === null || compareSeeds(seed, sum.lossSeed) < 0;
-    if ((outcome.lost > 0 || hasLostExisting(outcome)) && isFirst)
+    if (outcome.lost > 0 && isFirst)
       Object.assign(sum, { lossSeed: seed, lossFingerprint: fingerprint });
   }
 }

@@ -5,6 +5,7 @@ import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { RandomStreams } from "../sim/index.ts";
 import { seeds } from "../util/testing/samples.ts";
+import { workOf } from "./failure/amounts.ts";
 import { brokenBy, parseFailOn } from "./failure/conditions.ts";
 import { Trial } from "./trial.ts";
 
@@ -177,7 +178,14 @@ describe("a loss of existing data", () => {
     const fields = { faults, producers: [{ rate: 5, start: "3s" }] };
     const result = trialOf({ replicationFactor: 1, replicas: [[1]] }, fields).run();
     expect(result.status).toBe("expected");
-    expect(result.outcome.lost).toBe(0);
+    const lost = { records: Math.ceil((100 * MB) / 16_384), bytes: 100 * MB };
+    expect(result.outcome).toMatchObject({
+      lost: lost.records,
+      volumes: { lost: { ...lost, existing: lost } },
+      partitions: [{ partition: "orders-0", lost: lost.records }],
+    });
+    expect(result.harmedRecords).toMatchObject([{ figure: "lost", records: lost.records }]);
+    expect(workOf(result).written).toBe(result.outcome.acknowledged);
     expect(result.outcome.existing.losses).toMatchObject([
       { bytes: 100 * MB, cause: { name: "only-copy-lost" } },
     ]);
@@ -309,7 +317,21 @@ describe("a reader", () => {
     );
     const [{ client, bytes }] = result.outcome.existing.skips;
     expect([client, bytes]).toEqual([group.group ?? "c1", (8_192 - served) * 16_384]);
-    expect(brokenBy(parseFailOn("orders:skip"), result)).toContain("skipped");
+    expect(brokenBy(parseFailOn("orders:skip"), result)).toContain("of existing data");
+    expect(result.outcome.volumes.skipped.existing).toEqual({ records: 8_192 - served, bytes });
+  });
+
+  it("shares the count of a batch with another reader that skipped it", () => {
+    const consumers = ["g", "h"].map((group) => ({ behind: "128MiB", group }));
+    const admin = [{ at: "5s", "delete-records": "orders-0", before: 8_000 }];
+    const result = trialOf(TOPIC, { consumers, admin, capacity: LINKS }).run();
+    const { skipped, readers, existing } = result.outcome;
+    expect(readers.map((reader) => reader.skipped * 16_384)).toEqual(
+      readers.map(({ client }) => existing.skips.find((skip) => skip.client === client).bytes),
+    );
+    expect(skipped).toBe(Math.max(...readers.map((reader) => reader.skipped)));
+    expect(brokenBy(parseFailOn("h:skip"), result)).toContain("in h, ");
+    expect(result.status).toBe("expected");
   });
 
   it("commits its progress, and resumes there after a crash", () => {

@@ -1,17 +1,19 @@
 /**
- * Gives figures in bytes for the producers that have a `throughput`. Every count includes their large records,
- * and a volume says which part of the count they are.
+ * Gives figures in bytes for the producers that have a `throughput`, and for the topics' existing data. Every
+ * count includes their large records, and a volume says which part of the count they are.
  */
 import { formatSize } from "../util/format-size.ts";
 import { grouped, plural } from "../util/numbers.ts";
 import type { RecordFigure } from "./outcome/harm-names.ts";
 
-/** The part of a count of records that producers with a `throughput` sent. */
+/** The part of a count of records that producers with a `throughput` sent, or that is existing data. */
 export interface Volume {
   /** How many of the counted records they are. */
   readonly records: number;
   /** The size of those records. */
   readonly bytes: number;
+  /** The part of them that is existing data, in which each batch counts as a record. Absent if there is none. */
+  readonly existing?: Volume;
 }
 
 /** The volume of each figure. A figure that counts no such record is absent. */
@@ -40,12 +42,19 @@ export function volumeOf(sizes: Iterable<number>): Volume | undefined {
 
 export function sumVolumes(volumes: readonly (Volume | undefined)[]): Volume | undefined {
   return volumes.reduce(
-    (sum, own) =>
-      sum && own
-        ? { records: sum.records + own.records, bytes: sum.bytes + own.bytes }
-        : (sum ?? own),
+    (sum, own) => (sum && own ? combined(sum, own, 1) : (sum ?? own)),
     undefined,
   );
+}
+
+/** Adds or subtracts `b`. */
+function combined(a: Volume = NO_VOLUME, b: Volume = NO_VOLUME, sign: 1 | -1 = 1): Volume {
+  const existing = (a.existing ?? b.existing) && combined(a.existing, b.existing, sign);
+  return {
+    records: a.records + sign * b.records,
+    bytes: a.bytes + sign * b.bytes,
+    ...(existing && existing.records > 0 && { existing }),
+  };
 }
 
 export function sumAmounts(amounts: readonly Amount[]): Amount {
@@ -56,9 +65,15 @@ export function sumAmounts(amounts: readonly Amount[]): Amount {
 
 /** Returns what is left of an amount without one of its parts. */
 export function without(whole: Amount, part: Amount): Amount {
-  const [all, some] = [whole.volume ?? NO_VOLUME, part.volume ?? NO_VOLUME];
-  const volume = { records: all.records - some.records, bytes: all.bytes - some.bytes };
+  const volume = combined(whole.volume, part.volume, -1);
   return { records: whole.records - part.records, ...(volume.records > 0 && { volume }) };
+}
+
+/** Returns the part of an amount that clients sent during the load. */
+export function withoutExisting(amount: Amount): Amount {
+  const existing = amount.volume?.existing;
+  if (existing === undefined) return amount;
+  return without(amount, { records: existing.records, volume: { ...existing, existing } });
 }
 
 /** Adds up each figure. */
@@ -86,8 +101,13 @@ export function recordBytesOf(
     : undefined;
 }
 
-/** For example `12 records`, `1.5 GB` or `1.5 GB and 12 records`. */
+/** For example `12 records`, `1.5 GB`, `1.5 GB and 12 records` or `2 GB of existing data`. */
 export function formatAmount({ records, volume }: Amount, noun = "record"): string {
+  if (volume?.existing !== undefined) {
+    const rest = withoutExisting({ records, volume });
+    const others = rest.records > 0 ? ` and ${formatAmount(rest, noun)}` : "";
+    return `${formatSize(volume.existing.bytes)} of existing data${others}`;
+  }
   if (volume === undefined) return plural(records, noun);
   const others = records - volume.records;
   return `${formatSize(volume.bytes)}${others > 0 ? ` and ${plural(others, noun)}` : ""}`;

@@ -15,9 +15,10 @@ import type { Sought } from "../../trial/failure/sought.ts";
 import type { HarmName } from "../../trial/outcome/harm-names.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
-import { recordBytesOf } from "../../trial/volume.ts";
+import { type Amount, recordBytesOf } from "../../trial/volume.ts";
 import { isDuration, MEASURES, type Measure } from "../measures.ts";
 import { type Escape, escapesOf } from "./escape.ts";
+import { amountsOfHarm, amountsOfMeasure } from "./existing-amounts.ts";
 
 const PRICES = {
   ...MEASURES,
@@ -54,6 +55,8 @@ const FEWEST_SENDS = 20;
 export interface Figures {
   readonly before: number;
   readonly after: number;
+  /** The same two counts of records with their volumes. Present if either includes existing data. */
+  readonly amounts?: readonly [before: Amount, after: Amount];
 }
 
 /** A measure that was worse in every timing with the change than in any without it, with both medians. */
@@ -164,16 +167,7 @@ export async function compareRemedy(
   const [ifHelpful, otherwise] =
     after > 0 ? (["reduces", "fails"] as const) : (["prevents", "unclear"] as const);
   const prices = pricesOf(old, fresh);
-  const { before: lostBefore, after: lostAfter } = medians(
-    old,
-    fresh,
-    ({ outcome }) => outcome.existing?.lost ?? 0,
-  );
-  const cost = isWorse
-    ? "more-harm"
-    : lostAfter > lostBefore
-      ? "loses-records"
-      : costOf(lostWork, prices, pair);
+  const cost = isWorse ? "more-harm" : costOf(lostWork, prices, pair);
   const isRarer = fewer.harmed * more.timings < more.harmed * fewer.timings;
   const doubt = !isChecked || fewer.timings === 0 ? "unchecked" : differs ? "other-cause" : "luck";
   const objection = isLess || isRarer ? (cost ?? (helps ? null : doubt)) : null;
@@ -189,6 +183,7 @@ export async function compareRemedy(
       unit,
       before,
       after,
+      ...amountsOfHarm(sought, old, fresh),
       least: Math.min(...fresh.map(amount)),
       ...(recordBytes && { recordBytes }),
     },
@@ -217,6 +212,7 @@ function measuredIn(
     costs: (Object.keys(PRICES) as Price["measure"][]).map((measure) => ({
       measure,
       ...medians(old, fresh, ({ outcome }) => PRICES[measure](outcome)),
+      ...amountsOfMeasure(measure, old, fresh),
     })),
   };
 }
@@ -236,7 +232,9 @@ function largerFigures(
     const { before, after } = medians(old, fresh, figure);
     const isFarAbove =
       after > (1 + NOISE) * before && !(isTime && briefly(before) === briefly(after));
-    return isFarAbove || increase(old, fresh, figure, isTime) ? { measure, before, after } : [];
+    return isFarAbove || increase(old, fresh, figure, isTime)
+      ? { measure, before, after, ...amountsOfMeasure(measure, old, fresh) }
+      : [];
   });
 }
 
@@ -319,6 +317,8 @@ function pricesOf(old: readonly TwinResult[], fresh: readonly TwinResult[]): Pri
     if (measure === "latency" && !hasMedian) return [];
     const isTime = !(measure in MEASURES) || isDuration(measure as Measure);
     const figures = increase(old, fresh, ({ outcome }) => PRICES[measure](outcome), isTime);
-    return figures === null ? [] : [{ measure, ...figures }];
+    return figures === null
+      ? []
+      : [{ measure, ...figures, ...amountsOfMeasure(measure, old, fresh) }];
   });
 }

@@ -15,7 +15,6 @@ import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { namesIn } from "./alike.ts";
 import { durabilitySettings } from "./durability-settings.ts";
-import { formatExistingParts } from "./format-existing.ts";
 import { groupedOutages, groupLines, totalLines } from "./format-outages.ts";
 import { formatCause, listed } from "./format-outcome.ts";
 import { flawPhrases, type SummaryInput } from "./headline.ts";
@@ -100,8 +99,7 @@ function evidenceRows(
   if (finding === undefined || waived === undefined) return [];
   const { waiver, because, observed, bug } = waived;
   // A story tells how records were lost, but not the step in which a bug lies.
-  if ((finding.figure ?? finding.existing?.figure) === "lost" && bug === undefined && !verbose)
-    return [];
+  if (finding.figure === "lost" && bug === undefined && !verbose) return [];
   // The headline of a misconfiguration already has its cause.
   const lines = [waiver === "misconfigured" ? observed : because];
   const isSecondary = finding.figure !== undefined && bug === undefined;
@@ -109,8 +107,7 @@ function evidenceRows(
 }
 
 /** A loss without a figure is one of ZooKeeper's writes. */
-function labelOf({ harm, figure, stuck, amount, existing }: TrialFinding): string | undefined {
-  if (existing !== undefined) return LABELS[existing.figure];
+function labelOf({ harm, figure, stuck, amount }: TrialFinding): string | undefined {
   if (stuck !== undefined) return "Stuck";
   if (figure !== undefined) return LABELS[figure];
   return harm === "loss" && amount ? LABELS.lost : undefined;
@@ -129,8 +126,7 @@ function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow
   const keyOf = ({ figure, cause, records }: TrialFinding): string =>
     `${figure} ${cause?.name} ${printing.verbose && `${cause?.reason} ${records?.partition}`}`;
   const lines = [...groupBy(parts, keyOf).values()].map((same) => {
-    const [{ figure, existing }] = same;
-    if (existing) return `${formatExistingParts(same)}: ${formatCauseOf(same[0], printing)}`;
+    const [{ figure }] = same;
     const place = figure === undefined ? " in ZooKeeper" : formatPlace(same, printing);
     const { main, share } = mainReasonOf(same);
     const cause = formatCauseOf(main, printing, share);
@@ -146,8 +142,9 @@ function remarksOn(parts: readonly TrialFinding[], { result }: Printing): string
   const some = result.outcome.volumes?.outOfOrder ? "Some" : grouped(outOfOrderPerKey);
   if (figure === "outOfOrder" && 0 < outOfOrderPerKey && outOfOrderPerKey < outOfOrder)
     return [`${some} of them came after a later record with the same key.`];
-  const settings = figure === "lost" ? durabilitySettings(result, parts) : "";
-  const written = amountOf(parts) === 1 ? "It was written" : "They were written";
+  const sent = parts.filter(({ records }) => !records?.volume?.existing);
+  const settings = figure === "lost" && sent.length > 0 ? durabilitySettings(result, sent) : "";
+  const written = amountOf(sent) === 1 ? "It was written" : "They were written";
   return settings === "" ? [] : [`${written} with ${settings}.`];
 }
 
@@ -179,9 +176,12 @@ function formatPlace(parts: readonly TrialFinding[], { result, verbose }: Printi
   if (only === undefined) return "";
   const { partition, offsets, acknowledged, figure } = only;
   if (others.length > 0)
-    return ` in ${listed([partition, ...others.map((part) => part.partition)], "partitions")}`;
+    return ` in ${listed([...new Set([partition, ...others.map((part) => part.partition)])], "partitions")}`;
   const times = [...new Set(acknowledged?.map((at) => formatTime(at)))].join(" to ");
-  const when = verbose && figure === "lost" ? `, ${successOf(result.outcome)} at ${times}` : "";
+  const when =
+    verbose && figure === "lost" && acknowledged
+      ? `, ${successOf(result.outcome)} at ${times}`
+      : "";
   return ` in ${partition}${offsets ? ` (${formatOffsets(...offsets)})` : ""}${when}`;
 }
 

@@ -2,7 +2,6 @@
 
 import type { CheckName } from "../../checks/catalogue.ts";
 import { isCheck } from "../../checks/catalogue.ts";
-import { hasLostExisting } from "../../trial/outcome/existing-outcome.ts";
 import { commonAcks } from "./durability-settings.ts";
 import type { SummaryInput } from "./headline.ts";
 
@@ -77,7 +76,6 @@ function nameOfOrder(standing: Standing, { outcome }: SummaryInput): string | nu
 /** The check also fails if a replica lacks a record that survives. No broker acknowledges acks=0. */
 function nameOfDurability(standing: Standing, { outcome }: SummaryInput): string | null {
   if (standing !== "broken") return null;
-  if (hasLostExisting(outcome)) return null;
   if (outcome.lost === 0) return "acknowledged writes on every in-sync replica";
   return outcome.lostUnconfirmed === outcome.lost ? "no sent record lost (acks=0)" : null;
 }
@@ -88,7 +86,7 @@ function standingOf({ check, isAboutLoss }: Guarantee, result: SummaryInput): St
   const hasFailed = [...violations, ...outside].some((finding) => finding.check === check);
   if (isAboutLoss) {
     const { lost, unreadable } = (scenario.cluster.brokers === 0 && znodes) || outcome;
-    if (lost > 0 || hasLostExisting(outcome)) return "broken";
+    if (lost > 0) return "broken";
     if (commonAcks(result) === 0 && !hasFailed) return "unproven";
     // A leader lacked a record that turned up again, or that could not be looked for.
     if (!violations.some((finding) => finding.check === check) && (hasFailed || unreadable > 0))

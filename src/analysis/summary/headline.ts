@@ -8,7 +8,6 @@ import { findingsOf, type TrialFinding } from "../../trial/failure/findings.ts";
 import { failedSends, formatRecords, formatWritten, HARMS } from "../../trial/failure/harms.ts";
 import { tierOf } from "../../trial/failure/ranking.ts";
 import { endedBeforeReadBack, knownBugsOf } from "../../trial/judge/status-rules.ts";
-import { existingDamage } from "../../trial/outcome/existing-outcome.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import type { OutsideFinding, TrialResult } from "../../trial/result.ts";
 import { amountIn, briefAmount, formatAmount, sumAmounts } from "../../trial/volume.ts";
@@ -59,7 +58,7 @@ function lastingHarms(result: SummaryInput, findings: readonly TrialFinding[]): 
   const stuck = (outcome.stuck ?? []).filter(
     ({ client }) => !outcome.silent?.some((silent) => silent.client === client),
   );
-  return [existingDamage(outcome), stuckPhrase(stuck), damage.join(", ")];
+  return [stuckPhrase(stuck), damage.join(", ")];
 }
 
 function failurePhrases(result: SummaryInput, findings: readonly TrialFinding[]): string[] {
@@ -85,9 +84,7 @@ function severePhrases(
   severe: readonly TrialFinding[],
   findings: readonly TrialFinding[],
 ): string[] {
-  // `lastingHarms` words the existing data.
-  const others = severe.filter(({ existing }) => existing === undefined);
-  const phrases = distinctBy(others, ({ kind, figure }) => figure ?? kind).map(
+  const phrases = distinctBy(severe, ({ kind, figure }) => figure ?? kind).map(
     ({ kind, figure, waived }) => {
       if (kind === "waived") return brokenPhrase(waived as OutsideFinding);
       return figure === undefined ? znodeLoss(result) : amountPhrase(figure, result, findings);

@@ -15,7 +15,7 @@ import { failsRun } from "../../trial/failure/trial-finding.ts";
 import { excusedConditions } from "../../trial/gate/question.ts";
 import { changeCoverageOf, otherTrialOf } from "../../trial/judge/change-coverage.ts";
 import { possibleBugsOf } from "../../trial/judge/possible-bugs.ts";
-import { formatExisting, formatSkips } from "../../trial/outcome/existing-outcome.ts";
+import { formatExisting } from "../../trial/outcome/existing-outcome.ts";
 import type { Backlog, Outcome } from "../../trial/outcome/outcome.ts";
 import { whyNotCounted } from "../../trial/outside-clients.ts";
 import { formatMemberOutage } from "../../trial/phrases.ts";
@@ -131,9 +131,7 @@ export function summarize(
   ];
   const bug = findings.find(({ waived }) => waived?.bug)?.waived?.bug;
   const isRestated =
-    about?.kind === "condition" &&
-    result.status === "expected" &&
-    (about.figure ?? about.existing) !== undefined;
+    about?.kind === "condition" && result.status === "expected" && about.figure !== undefined;
   return {
     status: result.status,
     ...(bug !== undefined && isSuspicion(bug) && { isSuspected: true }),
@@ -318,9 +316,7 @@ function clientRows({ result, findings, verbose }: Printing): SummaryRow[] {
   return [
     {
       label: "Existing",
-      lines: outcome.existing
-        ? [formatExisting(outcome.existing), formatSkips(outcome.existing)].filter(Boolean)
-        : [],
+      lines: outcome.existing ? [formatExisting(outcome.existing)] : [],
     },
     { label: "ZooKeeper", lines: znodes ? [formatZnodeCounts(znodes)] : [] },
     { label: "Streams", lines: streams ? [formatStreamAccount(streams)] : [] },

@@ -17,6 +17,7 @@ import { predicateSignature } from "../../trial/failure/property-code.ts";
 import { signatureOf } from "../../trial/failure/signature.ts";
 import { isLoss } from "../../trial/judge/losses.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
+import { mainFigureOf } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { NOT_COMPARED } from "../../trial/variant/report.ts";
 import { firstLineOf } from "../../util/first-line.ts";
@@ -215,7 +216,7 @@ export class FailureFinder {
       const recorded = { ...property, check, ...(others.length > 0 && { unevaluated: others }) };
       const failure = { signature, error, property: recorded };
       // A later leader can bring back the records that an earlier one lacked.
-      const isHarmless = Object.values(DAMAGE).every((field) => result.outcome[field] === 0);
+      const isHarmless = DAMAGE.every((harm) => result.outcome[mainFigureOf(harm)] === 0);
       if (!isHarmless || !ruledOutBy(check).includes("loss")) return failure;
       const bugs = result.outside.flatMap((one) => (one.check === check ? [one.bug?.name] : []));
       const harmlessBug = bugs.includes(undefined) ? undefined : bugs[0];
@@ -325,8 +326,7 @@ function unevaluated(error: UnevaluatedCheck, result: TrialResult): Failure {
       ...(result.status === "known-bug" && result.outcome.unreadable > 0 && { isMiss: true }),
     };
   }
-  const isOfRecords = harm === "loss" && !result.outcome.existing?.losses.length;
-  const what = isOfRecords ? formatLost(result.outcome) : HARMS[harm].observe(result, 0);
+  const what = harm === "loss" ? formatLost(result.outcome) : HARMS[harm].observe(result, 0);
   const text = `The trial ended with ${what}. ${message}`;
   return {
     signature: `${check} ${harm}`,

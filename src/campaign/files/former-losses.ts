@@ -1,10 +1,24 @@
 /** Works out the causes of lost records for journals that have only a trial's findings. */
 import type { PublicFinding } from "../../checks/finding.ts";
 import { causeOf, isLoss, type Loss, releasedCause, sumByCause } from "../../trial/judge/losses.ts";
+import { existingRecords } from "../../trial/outcome/existing-counts.ts";
 import { STATUSES } from "../../trial/status.ts";
 import type { TrialSummary } from "../workers/task.ts";
 
 type Stored = Pick<TrialSummary, "violations" | "outside" | "outcome">;
+
+/** Adds the causes of lost existing data to a list that has only those of the load's records. */
+export function withExistingLosses(losses: readonly Loss[], outcome: Stored["outcome"]): Loss[] {
+  if (outcome?.existing === undefined || losses.some(({ volume }) => volume?.existing))
+    return [...losses];
+  const lost = existingRecords(outcome.existing).filter(({ figure }) => figure === "lost");
+  const shares = lost.map(({ cause, records, volume }) => ({
+    ...releasedCause(cause),
+    records,
+    volume,
+  }));
+  return sumByCause([...losses, ...shares]);
+}
 
 export function formerLosses(trial: Stored): Loss[] {
   const { outcome } = trial;

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { fakeOutcome } from "../../trial/outcome/testing/fake-outcome.ts";
+import { withExistingLosses } from "./former-losses.ts";
 import { outcomeOf } from "./former-outcome.ts";
 
 const OUTAGE = { of: "writes", client: "p1", partition: "orders-0", from: 0, to: 9 };
@@ -36,4 +37,24 @@ test("stored spans get their part of the causes, and no fault that came after th
     },
     { faults: [kill], causes: [{ from: 4, to: 9 }] },
   ]);
+});
+
+test("harmed existing data joins the counts of an outcome that left it out, and only once", () => {
+  const cause = { name: "only-copy-lost", status: "expected", reason: "its only copy was lost" };
+  const loss = { topic: "orders", partition: 0, figure: "lost", at: 7, cause };
+  const existing = {
+    ...{ bytes: 500_000, deleted: 0, lost: 163_840, unreadable: 0 },
+    losses: [{ ...loss, bytes: 163_840, offsets: [0, 9] }],
+    skips: [{ client: "billing", partition: "orders-1", bytes: 32_768 }],
+  };
+  const outcome = outcomeOf(fakeOutcome({ lost: 3, existing }));
+  expect(outcome).toMatchObject({
+    lost: 13,
+    skipped: 2,
+    volumes: { lost: { existing: { records: 10, bytes: 163_840 } } },
+  });
+  expect(outcomeOf(outcome)).toEqual(outcome);
+  const losses = withExistingLosses([{ ...cause, cause: cause.name, records: 3 }], outcome);
+  expect(losses).toMatchObject([{ cause: cause.name, records: 13 }]);
+  expect(withExistingLosses(losses, outcome)).toEqual(losses);
 });

@@ -2,6 +2,8 @@
 
 import { covered } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
+import { withExistingData } from "../../trial/outcome/existing-counts.ts";
+import type { ExistingSkip } from "../../trial/outcome/existing-outcome.ts";
 import { withCauses } from "../../trial/outcome/outages/outages.ts";
 import type { BlockedSpan, Cause, Outage, Outcome } from "../../trial/outcome/outcome.ts";
 
@@ -26,6 +28,28 @@ export interface StoredOutcome extends Omit<Lacking<Outcome, Added>, "outages"> 
 }
 
 export function outcomeOf(stored: StoredOutcome): Outcome {
+  const outcome = withAddedFields(stored);
+  const { existing } = outcome;
+  if (existing === undefined || countsExistingData(stored)) return outcome;
+  const skips = existing.skips?.map(skipOf);
+  return withExistingData(outcome, { ...existing, ...(skips && { skips }) });
+}
+
+/** Release 2.0.0 left harmed existing data out of the counts of records. */
+function countsExistingData({ volumes = {} }: StoredOutcome): boolean {
+  return Object.values(volumes).some(({ existing }) => existing !== undefined);
+}
+
+/** The usual size of a batch of existing data. */
+const BATCH_BYTES = 16 * 1024;
+
+/** A stored skip has its bytes, but no offsets, time or cause. */
+function skipOf({ client, partition, bytes }: ExistingSkip): ExistingSkip {
+  const offsets = [0, Math.ceil(bytes / BATCH_BYTES) - 1] as const;
+  return { client, partition, bytes, offsets, at: 0, cause: null };
+}
+
+function withAddedFields(stored: StoredOutcome): Outcome {
   const outages = stored.outages.map((one) => ("causes" in one ? outageOf(one) : one));
   const timeWithout = (kind: Outage["of"]): Micros =>
     covered(outages.filter(({ of }) => of === kind));

@@ -25,7 +25,7 @@ import type { Verdict } from "../../trial/result.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { isFailure, type TrialSummary } from "../workers/task.ts";
-import { formerLosses } from "./former-losses.ts";
+import { formerLosses, withExistingLosses } from "./former-losses.ts";
 import { outcomeOf, type StoredOutcome } from "./former-outcome.ts";
 import { isRunning, type ProcessMark } from "./running.ts";
 import { eachLine } from "./text-file.ts";
@@ -233,7 +233,10 @@ function trialOf(line: TrialLine): JournalTrial {
     ...(line.applications && { applications: line.applications }),
   };
   // Journals of earlier releases lack these fields.
-  const { status = statusOf(stored), losses = formerLosses(stored), warnings = [] } = line;
+  const { status = statusOf(stored), warnings = [] } = line;
+  // A journal that has existing data lists every loss of the load's records.
+  const known = line.losses ?? (stored.outcome?.existing ? [] : formerLosses(stored));
+  const losses = withExistingLosses(known, stored.outcome);
   const coverage = line.coverage ? { partial: [], ...line.coverage } : null;
   return { trial: { ...stored, status, losses, coverage, warnings }, file };
 }

@@ -4,11 +4,7 @@ import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import { healthOf } from "../../trial/failure/health.ts";
 import { latencyAmount, type Percentile } from "../../trial/failure/latency.ts";
-import {
-  addExisting,
-  type ExistingBytes,
-  hasLostExisting,
-} from "../../trial/outcome/existing-outcome.ts";
+import { addExisting, type ExistingBytes } from "../../trial/outcome/existing-outcome.ts";
 import { Latencies } from "../../trial/outcome/health/latencies.ts";
 import type { Load } from "../../trial/outcome/health/load.ts";
 import { type Resync, slowerResync } from "../../trial/outcome/health/resync-watch.ts";
@@ -129,7 +125,7 @@ export class OutcomeSum {
     for (const backlog of outcome.backlogs)
       this.#largestBacklog = largerOf(this.#largestBacklog, backlog);
     this.#trials++;
-    if (lost > 0 || hasLostExisting(outcome)) this.#trialsWithLoss++;
+    if (lost > 0) this.#trialsWithLoss++;
     if (outcome.existing) this.#existing = addExisting(outcome.existing, this.#existing);
     if (outcome.duplicated > 0) this.#trialsWithDuplicates++;
     if ((outcome.silent ?? outcome.lockedOut) !== undefined) this.#trialsWithSilentReader++;

@@ -9,8 +9,7 @@ import { formatDuration, type Micros, SECOND } from "../../sim/index.ts";
 import { formatInability, formatRecords } from "../../trial/failure/harms.ts";
 import { causeOf } from "../../trial/judge/losses.ts";
 import type { HarmCause, HarmedRecords } from "../../trial/judge/lost-records.ts";
-import { existingDamage } from "../../trial/outcome/existing-outcome.ts";
-import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
+import { type HarmName, mainFigureOf } from "../../trial/outcome/harm-names.ts";
 import { ZOOKEEPER } from "../../trial/outcome/outages/outages.ts";
 import type { Outage, StuckClient } from "../../trial/outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../../trial/outcome/records/topic-incarnations.ts";
@@ -43,12 +42,6 @@ export interface TrialHarm {
 interface Place extends Pick<PublicFinding, "topic" | "partition"> {
   readonly client?: string | undefined;
 }
-
-const FIGURES: { readonly [harm: string]: RecordFigure } = {
-  loss: "lost",
-  reorder: "outOfOrder",
-  duplicate: "duplicated",
-};
 
 /** The checks that fail if a quorum undoes a commit. */
 const UNDONE_COMMITS: readonly string[] = [
@@ -115,7 +108,7 @@ function falseProperties(result: TrialResult, sought: Sought): TrialHarm[] {
 
 function harmedRecords(result: TrialResult, sought: Sought): TrialHarm[] {
   const { harm } = sought;
-  const figure = FIGURES[harm] as RecordFigure;
+  const figure = mainFigureOf(harm as HarmName);
   const harmed = result.harmedRecords.filter(
     (part) =>
       part.figure === figure &&
@@ -139,11 +132,6 @@ function harmedRecords(result: TrialResult, sought: Sought): TrialHarm[] {
     };
   });
   if (harm !== "loss" || result.outcome.lost > 0) return harms;
-  const existing = result.outcome.existing?.losses.find(
-    (loss) => loss.figure === "lost" && concerns(sought, result.scenario, loss),
-  );
-  if (existing !== undefined)
-    return [{ description: existingDamage(result.outcome), cause: existing.cause, failOn: [harm] }];
   // A record that a consumer could read is lost too, although it was never acknowledged.
   return findingsOf(result, sought, ["OffsetImmutability"])
     .filter((finding) => causeOf(finding).status !== "expected")

@@ -41,7 +41,7 @@ export class ExistingPartition {
   readonly deletedOn = new Map<number, number>();
   readonly leaders = new Set<number>();
   /** The data that consumers had yet to read when they were reset past it. */
-  readonly skips: (OffsetRange & { readonly consumer: string })[] = [];
+  readonly skips: (OffsetRange & { readonly consumer: string; readonly at: Micros })[] = [];
   /** By broker, in ascending order. They include what the replica has deleted. */
   readonly held = new Map<number, OffsetRange[]>();
   /** By broker: the log directory that has the replica. */
@@ -74,9 +74,9 @@ export class ExistingPartition {
       this.deletedBelow = Math.max(this.deletedBelow, this.deletedOn.get(broker) ?? 0);
   }
 
-  skip(consumer: string, from: number, resetTo: number): void {
+  skip(consumer: string, from: number, resetTo: number, at: Micros): void {
     const to = Math.min(resetTo, this.#lostFrom);
-    if (from < to) this.skips.push({ consumer, from, to });
+    if (from < to) this.skips.push({ consumer, from, to, at });
   }
 
   remove(broker: number, from: number, to = Infinity): void {
@@ -154,8 +154,8 @@ export class ExistingDataView {
       this.of(o)?.countDeletionOn(o.broker);
     });
     observers.on("BecameFollower", (o) => void this.of(o)?.leaders.delete(o.broker));
-    observers.on("ConsumerReset", (o) => {
-      if (o.from >= 0) this.of(o)?.skip(o.consumer, o.from, o.to);
+    observers.on("ConsumerReset", (o, _node, at) => {
+      if (o.from >= 0) this.of(o)?.skip(o.consumer, o.from, o.to, at);
     });
     observers.on("TopicDeletionStarted", ({ topic }, _node, at) => {
       for (const known of this.#topics.get(topic) ?? []) known?.deleteTopic(at);

@@ -6,9 +6,9 @@ import { groupBy } from "../../util/group-by.ts";
 import { causeOf, isLoss } from "../judge/losses.ts";
 import type { HarmCause } from "../judge/lost-records.ts";
 import {
+  figuresOf,
   HARM_OF_FIGURE,
   type HarmName,
-  RECORD_FIGURES,
   type RecordFigure,
 } from "../outcome/harm-names.ts";
 import { mainState, ZOOKEEPER } from "../outcome/outages/outages.ts";
@@ -17,7 +17,6 @@ import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnation
 import { formatStuckState } from "../phrases.ts";
 import { REPORTERS } from "../reporters.ts";
 import { amountIn, sumAmounts, without } from "../volume.ts";
-import { existingFindings } from "./existing-findings.ts";
 import { formatRecords, HARMS, kindOf } from "./harms.ts";
 import { outageShares } from "./outage-shares.ts";
 import type { FindingsInput, TrialFinding } from "./trial-finding.ts";
@@ -28,10 +27,8 @@ type Subject = Partial<TrialFinding>;
 export function unsortedHarmFindings(harm: HarmName, result: FindingsInput): TrialFinding[] {
   const { description, observe } = HARMS[harm];
   const observed = observe(result, 0);
-  const figures = RECORD_FIGURES.filter((figure) => HARM_OF_FIGURE[figure] === harm);
   const subjects = [
-    ...figures.flatMap((figure) => ofRecords(figure, result)),
-    ...(harm === "loss" ? existingFindings(result) : []),
+    ...figuresOf(harm).flatMap((figure) => ofRecords(figure, result)),
     ...ofClients(harm, result),
   ];
   // An application's repeated inputs are in no figure of the outcome.

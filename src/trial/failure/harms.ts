@@ -3,8 +3,8 @@
 import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
 import { covered } from "../../observe/spans.ts";
 import { formatTime } from "../../sim/index.ts";
+import { formatSize } from "../../util/format-size.ts";
 import { grouped, plural } from "../../util/numbers.ts";
-import { existingDamage, formatSkips } from "../outcome/existing-outcome.ts";
 import type { HarmName, RecordFigure } from "../outcome/harm-names.ts";
 import { unsentByUser } from "../outcome/health/load.ts";
 import { OUTAGES_LISTED, ZOOKEEPER } from "../outcome/outages/outages.ts";
@@ -18,6 +18,7 @@ import {
   formatQualified,
   formatSends,
   sumAmounts,
+  withoutExisting,
 } from "../volume.ts";
 
 export type HarmInput = Pick<TrialResult, "outcome" | "followed" | "znodes">;
@@ -46,7 +47,6 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     fields: ["lost", "unreadable", "existing"],
     observe: ({ outcome, znodes }) =>
       exceeding(0, "lost", outcome) ??
-      (existingDamage(outcome) || null) ??
       (znodes?.lost || znodes?.unreadable ? formatZnodeWrites(znodes) : null) ??
       exceeding(0, "unreadable", outcome),
   },
@@ -67,8 +67,7 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     description: "No consumer moves past a record without processing it.",
     occurs: "a consumer skips at least one record",
     fields: ["skipped"],
-    observe: ({ outcome }, limit) =>
-      exceeding(limit, "skipped", outcome) ?? (formatSkips(outcome.existing) || null),
+    observe: ({ outcome }, limit) => exceeding(limit, "skipped", outcome),
   },
   reprocessed: {
     description: "No record is processed twice.",
@@ -141,6 +140,12 @@ export function formatRecords(
   if (figure === "unreadable" && counts.isReadBackSkipped)
     return `${formatAmount(amount)} not checked because no final read was completed`;
   if (figure !== "lost") return `${formatAmount(amount)} ${FATES[figure]}`;
+  const { existing } = amount.volume ?? {};
+  if (existing !== undefined) {
+    const ofLoad = withoutExisting(amount);
+    const others = ofLoad.records > 0 ? `${formatRecords(figure, counts, ofLoad)}, and ` : "";
+    return `${others}${formatSize(existing.bytes)} of existing data was lost`;
+  }
   if (counts.volumes?.acknowledged !== undefined)
     return `${formatAmount(amount)} lost, of ${formatWritten(counts)}`;
   return `${grouped(count)} of ${formatWritten(counts)} ${count === 1 ? "was" : "were"} lost`;

@@ -32,8 +32,7 @@ export function tierOf(finding: TrialFinding, result: FindingsInput): Tier {
   if (kind === "waived") return tierOfWaived(waived as OutsideFinding, result);
   if (stuck !== undefined) return "stuck";
   if (figure === "unsent") return "routine";
-  if (harm === "loss" && (figure ?? finding.existing?.figure ?? "lost") === "lost" && amount !== 0)
-    return "severe";
+  if (harm === "loss" && (figure ?? "lost") === "lost" && amount !== 0) return "severe";
   return harm === "failed-send" || harm === "outage" || harm === "lag" ? "delay" : "damage";
 }
 

@@ -1,6 +1,5 @@
 /** Narrows a trial's figures to the topic or the group that a condition is limited to. */
 import type { Measured } from "../conditions/kind.ts";
-import { withLosses, withSkips } from "../outcome/existing-outcome.ts";
 import type { Outcome, ScopeOutcome } from "../outcome/outcome.ts";
 import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 
@@ -40,9 +39,9 @@ function narrowed(outcome: Outcome, scope: ScopeOutcome): Outcome {
     (kind === "topic" ? topicOfKey(partition) : client) === name;
   const groups = kind === "topic" ? related : [name];
   const stuck = outcome.stuck?.filter(isOwn) ?? [];
-  const { stuck: _stuck, ...shared } = rest;
+  const { stuck: _stuck, volumes: _volumes, ...shared } = rest;
   return {
-    ...withLosses(withSkips(shared, isOwn), ({ topic }) => kind === "topic" && topic === name),
+    ...shared,
     ...figures,
     ...(stuck.length > 0 && { stuck }),
     unsent: 0,

@@ -43,8 +43,6 @@ export type Sought = Criterion & {
   readonly about?: HarmName;
   /** Set if the finding is a condition on latency. It then decides the remedies and the amount. */
   readonly percentile?: Percentile;
-  /** Set if the finding is a loss of existing data, which no count of records measures. */
-  readonly isOfExisting?: true;
   /** The topic or the group that its condition is limited to. */
   readonly scope?: string;
   /** The cause that the finding must keep, and the others that the same harm had in its trial. */
@@ -66,7 +64,6 @@ export function soughtOf(
     ...(harm && { about: harm }),
     ...(percentile && { percentile }),
     ...(scope && { scope }),
-    ...(finding.existing && { isOfExisting: true as const }),
     ...criterionOf(finding, result, expected),
   };
   // Any outage may meet a condition, and the error of a failed send says little about its cause.
@@ -136,7 +133,7 @@ function harmCriterion(finding: TrialFinding, { outcome, phases }: TrialResult):
     const loadFrom = phases[0]?.to ?? 0;
     return { kind: harm, of, partition, client, from, to, atLeast, loadFrom, description };
   }
-  if (harm === "loss" && (outcome.lost === 0 || finding.existing !== undefined)) {
+  if (harm === "loss" && outcome.lost === 0) {
     const description = "an acknowledged write is lost, or cannot be read at the end";
     return { kind: "condition", check: "--fail-on loss", demands: { failOn: [harm] }, description };
   }

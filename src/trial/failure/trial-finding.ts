@@ -3,7 +3,6 @@
 import type { PublicFinding } from "../../checks/finding.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { HarmCause, HarmedRecords } from "../judge/lost-records.ts";
-import type { ExistingLoss } from "../outcome/existing-outcome.ts";
 import type { HarmName, RecordFigure } from "../outcome/harm-names.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
@@ -37,14 +36,12 @@ export interface TrialFinding extends PublicFinding {
   readonly harm?: HarmName;
   /** The figure of the outcome that it counts toward, if it is about records. */
   readonly figure?: RecordFigure;
-  /** Its records, its bytes of existing data, or its microseconds of an outage. */
+  /** Its records, or its microseconds of an outage. */
   readonly amount?: number;
   /** What explains that amount, or else the waiver or violation. Absent if nothing that was observed does. */
   readonly cause?: HarmCause;
   /** The records that it is about. */
   readonly records?: HarmedRecords;
-  /** The existing data that it is about. */
-  readonly existing?: ExistingLoss;
   /** The affected client or group. */
   readonly client?: string;
   /** The longest outage that has this cause. */

@@ -5,7 +5,6 @@ import { ENSEMBLE } from "../../checks/waivers/groups-of-checks.ts";
 import { type FailedRequirement, failed } from "../../scenario/requirement.ts";
 import type { HarmedRecords } from "../judge/lost-records.ts";
 import { endedBeforeReadBack } from "../judge/status-rules.ts";
-import { type ExistingLoss, existingDamage, withLosses } from "../outcome/existing-outcome.ts";
 import { HARM_OF_FIGURE, RECORD_FIGURES } from "../outcome/harm-names.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
@@ -43,7 +42,7 @@ export function lossToBugs(trial: Harmed, expected: readonly string[] = []): Fai
     .filter(({ figure, cause }) => HARM_OF_FIGURE[figure] === "loss" && counts(cause?.name))
     .filter(({ figure }) => figure === "lost" || !endedBeforeReadBack(trial));
   const bugs = [...parts.map(({ cause }) => cause?.name), bugOfZnodes(trial)].filter(counts);
-  if (bugs.length === 0) return existingLossToBugs(trial, counts);
+  if (bugs.length === 0) return [];
   const amount = sumAmounts(parts);
   const { records } = amount;
   const what = records === 0 ? "writes to ZooKeeper" : formatAmount(amount);
@@ -53,24 +52,11 @@ export function lossToBugs(trial: Harmed, expected: readonly string[] = []): Fai
   return [failed({ kind: "check", name: NO_LOSS_TO_BUGS }, reason)];
 }
 
-function isOfBug({ cause }: ExistingLoss): boolean {
-  return cause?.status === "known-bug";
-}
-
-function existingLossToBugs(trial: Harmed, counts: (bug?: string) => boolean): FailedRequirement[] {
-  if (bugFindings(trial).length === 0) return [];
-  const outcome = withLosses(trial.outcome, (loss) => isOfBug(loss) && counts(loss.cause?.name));
-  const bugs = new Set(outcome.existing?.losses.map(({ cause }) => cause?.name));
-  const reason = `${existingDamage(outcome)} because of ${[...bugs].join(" and ")}`;
-  return bugs.size === 0 ? [] : [failed({ kind: "check", name: NO_LOSS_TO_BUGS }, reason)];
-}
-
 /** Returns the trial as conditions see it with `--allow-known-bugs`. */
 export function withoutBugHarm<Trial extends Harmed>(trial: Trial): Trial {
   const findings = bugFindings(trial);
   if (findings.length === 0) return trial;
-  const others = withLosses(trial.outcome, (loss) => !isOfBug(loss));
-  const outcome = withoutStalls(withoutRecords(others, recordsOfBugs(trial)), findings);
+  const outcome = withoutStalls(withoutRecords(trial.outcome, recordsOfBugs(trial)), findings);
   const znodes = trial.znodes && bugOfZnodes(trial) && { ...trial.znodes, lost: 0, unreadable: 0 };
   const outside = trial.outside.filter((finding) => !findings.includes(finding));
   // A copy would compute every lazy field of a result.

@@ -4,6 +4,7 @@
  */
 
 import { catalogueEntry } from "../../checks/catalogue.ts";
+import { DELETED_UNREAD } from "../../checks/causes/consumers/deleted-unread.ts";
 import { UNREADABLE_BATCH } from "../../checks/causes/disks/unreadable-batch.ts";
 import { type Finding, type PublicFinding, toPublic } from "../../checks/finding.ts";
 import { STALLED } from "../../checks/waivers/groups-of-checks.ts";
@@ -35,6 +36,12 @@ interface Part extends ExistingLoss {
   readonly finding?: Finding;
   readonly waiver?: Outside | null;
 }
+
+const DELETED: HarmCause = {
+  name: DELETED_UNREAD.name,
+  status: "expected",
+  reason: DELETED_UNREAD.reason,
+};
 
 export class ExistingAccount {
   readonly #parts: Parts;
@@ -75,10 +82,11 @@ export class ExistingAccount {
   }
 
   /** A member that restarts before its group has committed is reset again, which counts once. */
-  #skipsIn({ topic, partition, data, skips }: ExistingPartition): ExistingSkip[] {
+  #skipsIn(known: ExistingPartition): ExistingSkip[] {
+    const { topic, partition, data, skips, deletedBelow } = known;
     const { clients } = this.#parts.recorder;
     const passed = new Map<string, OffsetRange[]>();
-    return skips.flatMap(({ consumer, ...range }) => {
+    return skips.flatMap(({ consumer, at, ...range }) => {
       const client = clients.find(({ name }) => name === consumer)?.group ?? consumer;
       const earlier = listOf(passed, client);
       const fresh = subtract([range], earlier);
@@ -87,6 +95,9 @@ export class ExistingAccount {
         client,
         partition: `${topic}-${partition}`,
         bytes: bytesBetween(data, from, to),
+        offsets: [from, to - 1] as const,
+        at,
+        cause: range.from < deletedBelow ? DELETED : null,
       }));
     });
   }

@@ -13,7 +13,7 @@ export interface Loss {
   /** A short explanation of the cause. */
   readonly reason: string;
   readonly records: number;
-  /** The part of `records` that producers with a `throughput` sent. Absent if there is none. */
+  /** The part of `records` that is existing data or of a `throughput`. Absent if there is none. */
   readonly volume?: Volume | undefined;
 }
 
@@ -28,7 +28,7 @@ export interface HarmedRecords {
   /** The partition's name, such as `orders-0`. */
   readonly partition: string;
   readonly records: number;
-  /** The part of `records` that producers with a `throughput` sent. Absent if there is none. */
+  /** The part of `records` that is existing data or of a `throughput`. Absent if there is none. */
   readonly volume?: Volume | undefined;
   /** The first and last offset, or null if the client never learned the offsets. */
   readonly offsets: readonly [first: number, last: number] | null;

@@ -42,7 +42,6 @@ export const isGap = hasHarm("gap");
 /** Some damage needs no waiver, such as the records that an at-least-once consumer processes again. */
 function isDamaged(outcome: Outcome | null): boolean {
   if (outcome === null) return false;
-  if (outcome.existing?.losses.length) return true;
   const {
     lost,
     unreadable,

@@ -33,9 +33,14 @@ export const HARM_OF_FIGURE = {
 export type RecordFigure = keyof typeof HARM_OF_FIGURE;
 export const RECORD_FIGURES = Object.keys(HARM_OF_FIGURE) as RecordFigure[];
 
-/** Returns the figures that count some harms, worst first. */
-export function figuresOf(...harms: readonly HarmName[]): RecordFigure[] {
-  return RECORD_FIGURES.filter((figure) => harms.includes(HARM_OF_FIGURE[figure]));
+/** Returns the figures that count a harm, worst first. */
+export function figuresOf(harm: HarmName): RecordFigure[] {
+  return RECORD_FIGURES.filter((figure) => HARM_OF_FIGURE[figure] === harm);
+}
+
+/** Returns the worst figure of a harm to records. One that could not be read back is not known to be lost. */
+export function mainFigureOf(harm: HarmName): RecordFigure {
+  return figuresOf(harm)[0] as RecordFigure;
 }
 
 /** A record that came to harm. `at` is when its send ended, or when it was reprocessed. */

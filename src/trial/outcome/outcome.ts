@@ -33,7 +33,10 @@ export interface Outcome {
   readonly acknowledged: number;
   /** How many of those were sent with `acks=0`, so that no broker responded. Absent if none were. */
   readonly unconfirmed?: number;
-  /** Acknowledged records that are missing at the end and were not deleted on purpose. */
+  /**
+   * Acknowledged records that are missing at the end and were not deleted on purpose. Here, and in `unreadable`
+   * and `skipped`, each batch of a topic's existing data counts as a record.
+   */
   readonly lost: number;
   /** How many of those were sent with `acks=0`. Absent if none were. */
   readonly lostUnconfirmed?: number;
@@ -78,7 +81,7 @@ export interface Outcome {
   readonly refused: number;
   /** Non-transactional sends whose result the client never learned. */
   readonly indeterminate: number;
-  /** The part of each count that producers with a `throughput` sent, in bytes. Absent without one. */
+  /** The part of each count that producers with a `throughput` sent, or that is existing data, in bytes. */
   readonly volumes?: Volumes;
   /** Details for the partitions with lost, unreadable, duplicated, reordered or skipped records. */
   readonly partitions: readonly PartitionOutcome[];

@@ -7,7 +7,6 @@ import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../model/protocol/internal
 import { distinctBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import type { TrialFinding } from "../failure/trial-finding.ts";
-import { hasLostExisting } from "../outcome/existing-outcome.ts";
 import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { NarratedEvent, Narration, StoryLine, TrialResult } from "../result.ts";
 import { mostImportant } from "./budget.ts";
@@ -83,8 +82,7 @@ export function narrate(
         ["fault", "operation", "election"].includes(sentence.kind) && isOfSubject(sentence),
     )
     .map(({ at, description }) => ({ at, description }));
-  const hasStory =
-    result.violations.length + result.outcome.lost > 0 || hasLostExisting(result.outcome);
+  const hasStory = result.violations.length + result.outcome.lost > 0;
   return { narrative, timeline, story: hasStory ? storyOf(narrative) : [] };
 }
 

@@ -33,7 +33,7 @@ import { formatHealth } from "../../trial/failure/health.ts";
 import { latencyAmount, NEVER } from "../../trial/failure/latency.ts";
 import type { Decision } from "../../trial/gate/decide.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
-import { existingDamage, formatExisting } from "../../trial/outcome/existing-outcome.ts";
+import { formatExisting } from "../../trial/outcome/existing-outcome.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import { mainWaitOf } from "../../trial/outcome/outages/outages.ts";
@@ -157,7 +157,6 @@ function harmPhrases(summary: CampaignSummary): string[] {
   const failed = failedSends(sum);
   const harms = [
     sum.lost > 0 && lossPhrase(summary),
-    existingDamage(sum) !== "" && existingDamage(sum),
     sum.acknowledged > 0 && znodes !== undefined && znodes.lost > 0 && formatZnodeWrites(znodes),
     ...breakdownPhrases(summary),
     damage.length > 2 && `records ${damage.slice(0, -1).join(", ")} and ${damage.at(-1)}`,

@@ -9,6 +9,7 @@ import type {
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { Decision } from "../../../trial/gate/decide.ts";
 import { type StatusCounts, worstStatus } from "../../../trial/status.ts";
+import type { Volume } from "../../../trial/volume.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import { type CampaignOutcome, campaignOutcome, decided } from "../campaign-outcome.ts";
 import { type CampaignTrial, unmetKinds } from "./campaign-trial.ts";
@@ -27,6 +28,7 @@ export interface CampaignReport {
   readonly scenarios: readonly {
     readonly name: string;
     readonly lost: number;
+    readonly lostVolume?: Volume | undefined;
     readonly longestOutage: number;
     readonly trials: number;
     readonly statuses: StatusCounts;
@@ -90,8 +92,9 @@ export function campaignReport(input: CampaignReportInput): CampaignReport {
     outcome: decided(campaignOutcome(summary), summary),
     scenarios: [...summary.scenarios.values()].map(
       ({ name, trials: count, statuses, outcomes, decided: status = worstStatus(statuses) }) => {
-        const { lost, longestOutage } = outcomes.summary();
-        return { name, lost, longestOutage, trials: count, statuses, status };
+        const { lost, longestOutage, volumes } = outcomes.summary();
+        const lostVolume = volumes?.lost;
+        return { name, lost, lostVolume, longestOutage, trials: count, statuses, status };
       },
     ),
     trials: trials.map((trial) => {

@@ -68,6 +68,7 @@ export function campaignTrial(
       : { status: decision.status }),
     checks: [...new Set(violations.map(({ check }) => check))],
     lost: outcome?.lost ?? 0,
+    ...(outcome?.volumes?.lost && { lostVolume: outcome.volumes.lost }),
     outage: outcome?.longestOutage ?? 0,
     at: Math.round(at),
     file: file ?? (rerun?.isExtra ? rerun.file : null),

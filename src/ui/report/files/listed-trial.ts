@@ -1,6 +1,7 @@
 /** A trial as a campaign's page lists it. */
 import type { Micros } from "../../../sim/index.ts";
 import { STATUSES, type Status } from "../../../trial/status.ts";
+import type { Volume } from "../../../trial/volume.ts";
 
 export interface ListedTrial {
   readonly scenario: string;
@@ -11,6 +12,7 @@ export interface ListedTrial {
   readonly checks: readonly string[];
   readonly events: number;
   readonly lost: number;
+  readonly lostVolume?: Volume;
   /** The longest outage. */
   readonly outage: Micros;
   /** Milliseconds since the campaign started. */

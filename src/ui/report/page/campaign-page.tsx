@@ -4,6 +4,7 @@ import { useMemo } from "preact/hooks";
 import { warningRow } from "../../../analysis/summary/row.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { STATUSES, type StatusCounts } from "../../../trial/status.ts";
+import { briefAmount } from "../../../trial/volume.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import { Fold } from "./fold.tsx";
 import { grouped, plural } from "./format.ts";
@@ -156,22 +157,24 @@ function Scenarios({ report }: Part) {
       <table class="stacked">
         <Head names={["scenario", "status", "trials", "lost", "longest outage", ""]} />
         <tbody>
-          {report.scenarios.map(({ name, trials, status, statuses, lost, longestOutage }) => (
-            <tr key={name}>
-              <th scope="row">{name}</th>
-              <td data-label="status">{trials === 0 ? "not run" : status}</td>
-              <td data-label="trials">{grouped(trials)}</td>
-              <td data-label="lost" class={lost > 0 ? "bad" : ""}>
-                {grouped(lost)}
-              </td>
-              <td data-label="longest outage">
-                {longestOutage === 0 ? "-" : briefly(longestOutage)}
-              </td>
-              <td class="wide">
-                <Shares statuses={statuses} trials={trials} />
-              </td>
-            </tr>
-          ))}
+          {report.scenarios.map(
+            ({ name, trials, status, statuses, lost, lostVolume, longestOutage }) => (
+              <tr key={name}>
+                <th scope="row">{name}</th>
+                <td data-label="status">{trials === 0 ? "not run" : status}</td>
+                <td data-label="trials">{grouped(trials)}</td>
+                <td data-label="lost" class={lost > 0 ? "bad" : ""}>
+                  {briefAmount({ records: lost, volume: lostVolume })}
+                </td>
+                <td data-label="longest outage">
+                  {longestOutage === 0 ? "-" : briefly(longestOutage)}
+                </td>
+                <td class="wide">
+                  <Shares statuses={statuses} trials={trials} />
+                </td>
+              </tr>
+            ),
+          )}
         </tbody>
       </table>
     </section>

@@ -4,10 +4,11 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { shellWord } from "../../../campaign/shell-word.ts";
 import { briefly } from "../../../trial/phrases.ts";
+import { formatAmount } from "../../../trial/volume.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import { findTrial, type ListedTrial, statusWord, worstFirst } from "../files/listed-trial.ts";
-import { grouped, plural } from "./format.ts";
+import { grouped } from "./format.ts";
 import type { LinkedState, LinkFormat } from "./link.ts";
 import { useView } from "./use-view.ts";
 import { Command } from "./verdict.tsx";
@@ -109,8 +110,8 @@ export function TrialList({ report, state }: ListProps): JSX.Element {
 }
 
 function describe(trial: ListedTrial): string {
-  const { lost, outage } = trial;
-  const loss = lost > 0 ? `, ${plural(lost, "record")} lost` : "";
+  const { lost, lostVolume: volume, outage } = trial;
+  const loss = lost > 0 ? `, ${formatAmount({ records: lost, volume })} lost` : "";
   return `${statusWord(trial)}${loss}${outage > 0 ? `, ${briefly(outage)} outage` : ""}`;
 }
 

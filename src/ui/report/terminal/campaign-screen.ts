@@ -13,6 +13,7 @@ import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
 import { RECORD_FIGURES } from "../../../trial/outcome/harm-names.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { STATUSES, type Status, worstStatus } from "../../../trial/status.ts";
+import { amountIn, briefAmount } from "../../../trial/volume.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
 import {
@@ -196,12 +197,13 @@ function scenarioRows({ scenarios }: CampaignSummary): SummaryRow[] {
   const duration = (time: number): string => (time === 0 ? "-" : briefly(time));
   const cells = [...scenarios.values()].map(
     ({ name, trials, statuses, outcomes, decided: status }) => {
-      const { lost, longestOutage, latency } = outcomes.summary();
+      const sum = outcomes.summary();
+      const { lost, longestOutage, latency } = sum;
       return [
         name,
         trials === 0 ? "not run" : (status ?? worstStatus(statuses)),
         grouped(trials),
-        lost === 0 ? "-" : grouped(lost),
+        lost === 0 ? "-" : briefAmount(amountIn(sum, "lost")),
         duration(longestOutage),
         duration(latency.p99),
       ];

@@ -6,7 +6,6 @@ import { isOfNemesis, type Override } from "../../../scenario/overrides.ts";
 import { isFitReal } from "../../../scenario/real/fit.ts";
 import { findingsOf } from "../../../trial/failure/findings.ts";
 import { tierOf } from "../../../trial/failure/ranking.ts";
-import { hasLostExisting } from "../../../trial/outcome/existing-outcome.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { TRIAL_COMMAND } from "../../../util/trial-command.ts";
@@ -104,7 +103,7 @@ export type WorstFinding = "violation" | "loss" | "harm" | null;
 
 export function worstOf(result: TrialResult): WorstFinding {
   if (result.verdict === "violated") return "violation";
-  if (result.outcome.lost > 0 || hasLostExisting(result.outcome)) return "loss";
+  if (result.outcome.lost > 0) return "loss";
   const hasHarm = findingsOf(result).some((finding) => tierOf(finding, result) !== "routine");
   return hasHarm && result.verdict === "held" ? "harm" : null;
 }

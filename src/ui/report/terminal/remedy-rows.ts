@@ -1,7 +1,7 @@
 /** The changes that `trial explain --why` has tried: which of them helped, by how much, and at what price. */
 
 import type { Setting } from "../../../advice/remedies/change.ts";
-import type { LostWork, Objection, Price } from "../../../advice/remedies/comparison.ts";
+import type { Figures, LostWork, Objection, Price } from "../../../advice/remedies/comparison.ts";
 import type { Escape } from "../../../advice/remedies/escape.ts";
 import {
   isHelpful,
@@ -15,6 +15,7 @@ import { tableRow } from "../../../analysis/summary/table.ts";
 import type { Count } from "../../../campaign/twins/counts.ts";
 import { formatLatencyAmount } from "../../../trial/failure/latency.ts";
 import { briefly } from "../../../trial/phrases.ts";
+import { briefAmount } from "../../../trial/volume.ts";
 import { formatSize } from "../../../util/format-size.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { grouped, plural } from "./text.ts";
@@ -67,6 +68,15 @@ function formatWork(measure: LostWork["measure"], count: number, remedy: Remedy)
 function priceOf(measure: Price["measure"], remedy: Remedy): (typeof PRICES)[Price["measure"]] {
   const [name, format] = PRICES[measure];
   return [name, format === grouped ? (count) => formatRecords(count, remedy) : format];
+}
+
+function formatPair(
+  { before, after, amounts }: Figures,
+  format: (amount: number) => string,
+): [before: string, after: string] {
+  return amounts
+    ? [briefAmount(amounts[0]), briefAmount(amounts[1])]
+    : [format(before), format(after)];
 }
 
 function duration(time: number): string {
@@ -126,10 +136,10 @@ export function formatSettings({ settings }: Pick<Remedy, "settings">, names = I
 }
 
 function formatObjection(remedy: Remedy): string {
-  const figures = (remedy.moreHarm ?? []).map(({ measure, before, after }) => {
+  const figures = (remedy.moreHarm ?? []).map(({ measure, ...pair }) => {
     const [name, format] =
       measure === "longestOutage" ? ["longest outage", duration] : priceOf(measure, remedy);
-    return `${name} ${format(before)} -> ${format(after)}`;
+    return `${name} ${formatPair(pair, format).join(" -> ")}`;
   });
   const details = figures.length === 0 ? "" : ` (${figures.join(", ")})`;
   return OBJECTIONS[remedy.objection as Objection] + details;
@@ -156,9 +166,9 @@ function caveatsOf({ escapes = [], longerFaults }: Remedy): string[] {
 /** Returns the labeled figures of a change: the harm before and after it, and what it costs. */
 export function remedyDetails(remedy: Remedy): (readonly [label: string, text: string])[] {
   const { prices, lostWork, risks, objection } = remedy;
-  const costs = prices.map(({ measure, before, after }) => {
+  const costs = prices.map(({ measure, ...pair }) => {
     const [name, format] = priceOf(measure, remedy);
-    return `${name} ${format(before)} -> ${format(after)}`;
+    return `${name} ${formatPair(pair, format).join(" -> ")}`;
   });
   const work = lostWork.map(
     ({ measure, before, after, hasFaults }) =>
@@ -184,9 +194,11 @@ function formatAmount(unit: Remedy["harm"]["unit"], amount: number): string {
   return unit === "microseconds" ? duration(amount) : grouped(amount);
 }
 
-function formatHarm({ harm: { unit, before, after, recordBytes }, ...counts }: Remedy): string {
+function formatHarm({ harm, ...counts }: Remedy): string {
+  const { unit, before, after, recordBytes } = harm;
   const timings = `in ${formatCount(counts.without)} -> ${formatCount(counts.with)} timings`;
   if (unit === "occurrences") return timings;
+  if (harm.amounts) return `${formatPair(harm, grouped).join(" -> ")}; this finding ${timings}`;
   if (unit === "records" && recordBytes !== undefined)
     return `${formatSize(before * recordBytes)} -> ${formatSize(after * recordBytes)}; this finding ${timings}`;
   if (unit === "records")
@@ -306,7 +318,7 @@ function comparisonRow(remedies: readonly Remedy[]): SummaryRow {
 }
 
 function figuresOf(remedy: Remedy, work: readonly LostWork[], costs: readonly Price[]): Figure[] {
-  const { unit, before, after } = remedy.harm;
+  const { unit } = remedy.harm;
   const amount = (value: number): string =>
     unit === "records"
       ? formatRecords(value, remedy)
@@ -315,7 +327,7 @@ function figuresOf(remedy: Remedy, work: readonly LostWork[], costs: readonly Pr
   return [
     ...(unit === "occurrences"
       ? []
-      : [[`${AMOUNTS[unit]}, worst rerun`, amount(before), amount(after)] as const]),
+      : [[`${AMOUNTS[unit]}, worst rerun`, ...formatPair(remedy.harm, amount)] as const]),
     ["reruns with this harm", count(remedy.without), count(remedy.with)],
     ...work.map((one) => {
       const name = `${WORK[one.measure]}${one.hasFaults ? "" : "\n without faults"}`;
@@ -327,7 +339,7 @@ function figuresOf(remedy: Remedy, work: readonly LostWork[], costs: readonly Pr
     }),
     ...costs.map((price) => {
       const [name, format] = priceOf(price.measure, remedy);
-      return [name, format(price.before), format(price.after)] as const;
+      return [name, ...formatPair(price, format)] as const;
     }),
   ].map(([name, before, after]) => ({ name, before, after }));
 }
