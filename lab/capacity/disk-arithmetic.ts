@@ -75,8 +75,9 @@ export function copying(seed: number): Prediction {
 }
 
 /**
- * b2 stops uncleanly, and reads the active segment of each partition. The partitions are spread evenly over its
- * disks, which read at the same time. The data spans less than `segment.ms`, so only its size ends a segment.
+ * b2 stops uncleanly, and reads the active segment of each partition. The partitions are spread evenly over
+ * its disks, which read at the same time. The data spans less than `segment.ms`, so only its size ends a
+ * segment.
  */
 export function recovering(seed: number): Prediction {
   const random = streamOf(seed);

@@ -1,4 +1,7 @@
-/** Compares copies over a long link with one window for each round trip. SHOW_ERRORS prints the differences. */
+/**
+ * Compares copies over a long link with one window for each round trip. SHOW_ERRORS prints the
+ * differences.
+ */
 import { expect, it } from "vitest";
 import { formatSaturation } from "../../src/analysis/summary/format-load.ts";
 import { RandomStreams, SECOND } from "../../src/sim/index.ts";

@@ -2,12 +2,11 @@
  * The limits of the nodes' networks, which their connections share.
  *
  * A message that has crossed its link is handed over once its bytes have passed both the sender's and the
- * receiver's port. The shares are max-min fair, as TCP's are over time: the connections at the tightest port
- * divide it equally, and what they cannot use of another port goes to the others there. A message that exceeds
- * its connection's window also takes the round trips for that, at the same time.
+ * receiver's port. The shares are max-min fair, as TCP's are over time: the connections at the tightest
+ * port divide it equally, and what they cannot use of another port goes to the others there. A message that
+ * exceeds its connection's window also takes the round trips for that, at the same time.
  */
 
-import { getOrCreate } from "../util/maps.ts";
 import { isControlPacket } from "./control-packets.ts";
 import type { EventHandle } from "./event-queue.ts";
 import { EventKind, type Kernel } from "./kernel.ts";
@@ -253,11 +252,12 @@ export class Capacity {
     const held = open.filter(({ roundsLeft, bottleneck }) => roundsLeft > 0 && bottleneck === null);
     if (held.length === 0 && this.#fullWindows.size === 0) return;
     const full = new Map<PortUse, TransferPath>();
-    for (const { path } of held)
-      full.set(
-        getOrCreate(this.#windowUses, path.from * 65536 + path.to, () => new PortUse()),
-        path,
-      );
+    for (const { path } of held) {
+      const key = path.from * 65536 + path.to;
+      const use = this.#windowUses.get(key) ?? new PortUse();
+      this.#windowUses.set(key, use);
+      full.set(use, path);
+    }
     for (const [use, { from, to, window }] of new Map([...this.#fullWindows, ...full])) {
       const wasSaturated = use.isSaturated;
       // A message's last window is full until it has been acknowledged.
@@ -281,7 +281,20 @@ function windowRateOf(transfer: Transfer): number {
   return transfer.roundsLeft > 0 ? (bytesLeft * SECOND) / windowWaitOf(transfer) : Infinity;
 }
 
-export function bytesOf(service: Service<unknown>, message: unknown): number {
+/** For a network without limits so far. Returns null if the message has fit its window, and so has passed. */
+export function limitsFor(
+  kernel: Kernel,
+  window: Window,
+  service: Service<unknown>,
+  message: unknown,
+): Capacity | null {
+  const bytes = bytesOf(service, message);
+  if (!window.fits(bytes, kernel.now)) return new Capacity(kernel);
+  window.take(bytes, kernel.now);
+  return null;
+}
+
+function bytesOf(service: Service<unknown>, message: unknown): number {
   return isControlPacket(message)
     ? 0
     : service.sizeOf(message) + (service.paddingOf?.(message) ?? 0);

@@ -11,7 +11,7 @@
  * working while the other is blocked.
  */
 
-import { bytesOf, Capacity, type TransferPath } from "./capacity.ts";
+import { limitsFor, type TransferPath } from "./capacity.ts";
 import type {
   CloseReason,
   Connection,
@@ -433,35 +433,19 @@ export class Endpoint
       } else sender.#holdBack(sequence, message);
       return;
     }
-    const capacity = this.open ? this.#capacityFor(message) : null;
-    if (capacity === null) this.#receive(sender, sequence, message);
+    if (this.#window !== null && this.open)
+      this.#network.capacity ??= limitsFor(this.#owner.kernel, this.#window, this.service, message);
+    const { capacity } = this.#network;
+    if (capacity === null || !this.open) this.#receive(sender, sequence, message);
     else capacity.send((this.#inbound ??= this.#pathFrom(sender)), sequence, message);
     if (sender.#vanished) sender.#abandonTransfer(this);
-  }
-
-  /** Returns null if the message can pass at once, because no node has limits and it fits the window. */
-  #capacityFor(message: unknown): Capacity | null {
-    const network = this.#network;
-    const window = this.#window;
-    if (network.capacity !== null || window === null) return network.capacity;
-    const bytes = bytesOf(this.service, message);
-    const { kernel } = this.#owner;
-    if (window.fits(bytes, kernel.now)) window.take(bytes, kernel.now);
-    else network.capacity = new Capacity(kernel);
-    return network.capacity;
   }
 
   #pathFrom(sender: Endpoint): TransferPath {
     const isOpen = (): boolean => sender.link.open && !sender.#pathLost;
     const deliver = this.#receive.bind(this, sender);
-    return {
-      from: this.peerNode,
-      to: this.node,
-      service: this.service,
-      window: this.#window,
-      isOpen,
-      deliver,
-    };
+    const { peerNode: from, node: to, service } = this;
+    return { from, to, service, window: this.#window, isOpen, deliver };
   }
 
   /** Nothing may arrive after a message that was cut short. */
@@ -589,14 +573,7 @@ export class Endpoint
     }
     const server = new Endpoint(this.#network, process, this.node, this.service, null);
     server.#state = "open";
-    const windows = windowsOf(
-      this.#owner.machine.buffers,
-      process.machine.buffers,
-      this.link,
-      back,
-    );
-    server.#window = windows?.forth ?? null;
-    this.#window = windows?.back ?? null;
+    [server.#window, this.#window] = windowsOf(this.#owner, process, this.link, back);
     server.#peer = this;
     server.#watcher = this.#watcher;
     this.#watcher?.released(true);

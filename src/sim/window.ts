@@ -1,8 +1,8 @@
 /**
  * TCP's flow control: a connection carries one window for each round trip.
  *
- * The window is the smaller of the sender's and the receiver's socket buffer. Slow start and congestion are not
- * modeled. A message that fits into what is left of the window costs no time and no event.
+ * The window is the smaller of the sender's and the receiver's socket buffer. Slow start and congestion are
+ * not modeled. A message that fits into what is left of the window costs no time and no event.
  */
 import type { Link } from "./link.ts";
 import { type Micros, SECOND } from "./time.ts";
@@ -28,18 +28,24 @@ export class SocketBuffers {
   isExempt = false;
 }
 
-/** Returns the windows of a new connection, or null if it has none. `link` leads from its opener. */
+interface Side {
+  readonly machine: { readonly buffers: SocketBuffers };
+}
+
+/** Returns the windows of a new connection for `link`, which leads from its opener, and for `back`. */
 export function windowsOf(
-  { opened, isExempt }: SocketBuffers,
-  { accepted }: SocketBuffers,
+  opener: Side,
+  acceptor: Side,
   link: Link,
   back: Link,
-): { readonly forth: Window; readonly back: Window } | null {
-  if (accepted === null || isExempt || link.from === link.to) return null;
-  return {
-    forth: new Window(Math.min(granted(opened, "send"), granted(accepted, "receive")), link, back),
-    back: new Window(Math.min(granted(accepted, "send"), granted(opened, "receive")), back, link),
-  };
+): [Window, Window] | [null, null] {
+  const { opened, isExempt } = opener.machine.buffers;
+  const { accepted } = acceptor.machine.buffers;
+  if (accepted === null || isExempt || link.from === link.to) return [null, null];
+  return [
+    new Window(Math.min(granted(opened, "send"), granted(accepted, "receive")), link, back),
+    new Window(Math.min(granted(accepted, "send"), granted(opened, "receive")), back, link),
+  ];
 }
 
 function granted(sizes: Partial<BufferSizes>, buffer: keyof BufferSizes): number {

@@ -1,6 +1,6 @@
 /**
- * Finds the fetches that get further through existing data. Such data is no work of any client, so it can take
- * far more fetches than the rest of a trial. The records of the load cost more to write than to fetch.
+ * Finds the fetches that get further through existing data. Such data is no work of any client, so it can
+ * take far more fetches than the rest of a trial. The records of the load cost more to write than to fetch.
  */
 import type { ExistingDataView } from "../observe/state/existing-data.ts";
 import { existingEnd } from "../protocol/existing-data.ts";

@@ -17,8 +17,8 @@ import { onAdvancingFetch } from "./advancing-fetches.ts";
 import { type Loop, Repetitions, type Route } from "./repetitions.ts";
 
 /**
- * A token bucket of events, which fills as time passes and as clients and copies make progress. An ordinary trial
- * that has a violation never empties it, and runs to its end.
+ * A token bucket of events, which fills as time passes and as clients and copies make progress. An ordinary
+ * trial that has a violation never empties it, and runs to its end.
  */
 const BURST = 20_000;
 const EVENTS_PER_OPERATION = 30;

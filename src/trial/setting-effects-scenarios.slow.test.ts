@@ -111,6 +111,8 @@ const LIMITS = {
 
 /** The model implements these, but they concern things that a scenario's own clients never do. */
 const OUT_OF_REACH: { readonly [setting: string]: string } = {
+  "producer receive.buffer.bytes": "its responses fit the smallest buffer",
+  "consumer send.buffer.bytes": "its requests fit the smallest buffer",
   "broker offset.metadata.max.bytes": "no commit has metadata",
   "broker group.consumer.regex.refresh.interval.ms": "no member subscribes with a pattern",
   ...Object.fromEntries(UNUSED_BY_PRODUCERS.map((key) => [`producer ${key}`, "it gets a warning"])),

@@ -42,6 +42,7 @@ test.each([
   ["broker.id=1", "socket.request.max.bytes", "500000", "104857600", "loss"],
   ["broker.id=1", "queued.max.requests", "1", "500", "latency"],
   ["broker.id=1", "max.connections.per.ip.overrides", "a:200,b:0", "a:200,b:100", "outage"],
+  ["queue.buffering.max.ms=5", "socket.send.buffer.bytes", "16384", "0", "latency"],
   ["broker.id=1", "inter.broker.protocol.version", "2.3", "3.9", "loss"],
   ["acks=all", "partitioner.class", "a.RoundRobinPartitioner", "", "reorder"],
   ["spring.kafka.consumer.group-id=g", "spring.kafka.listener.ack-mode", "time", "BATCH", "skip"],

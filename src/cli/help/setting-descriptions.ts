@@ -218,9 +218,9 @@ const CLIENTS = {
     "how long a producer waits for more records before it sends a batch that is not full",
   "buffer.memory": "how many bytes a producer buffers before send() blocks",
   "send.buffer.bytes":
-    "the socket buffer from which a producer sends its requests; -1 leaves it to the operating system",
+    "the socket buffer from which a client sends its requests; -1 leaves it to the operating system",
   "receive.buffer.bytes":
-    "the socket buffer in which a consumer receives responses; -1 leaves it to the operating system",
+    "the socket buffer in which a client receives responses; -1 leaves it to the operating system",
   "max.request.size": "the largest request that a producer sends",
   "max.block.ms": "how long send() may block while waiting for buffer space or metadata",
   "delivery.timeout.ms":

@@ -17,7 +17,10 @@ type Topic = Scenario["topics"][number];
 export const FRAMING = 200;
 /** This fits Kafka's default limits. A larger record would also exceed what a fetch returns per partition. */
 const LARGEST = 900_000;
-/** Only Kafka's limits and the partitions make a record smaller, because its framing would distort the load. */
+/**
+ * Only Kafka's limits and the partitions make a record smaller, because its framing would distort the
+ * load.
+ */
 const ORDINARY = 1_000;
 /** A record takes at most 20 ms on a link. A longer time exaggerates saturation. */
 const RECORDS_PER_LINK_SECOND = 50;
@@ -83,8 +86,9 @@ function fetchBytesOf(scenario: Scenario): number {
 }
 
 /**
- * Rounds a size down so that whole records fill a follower's fetch, as small ones would. The rest of a fetch
- * is the start of the next record, which crosses the network and counts toward a throttle, but is thrown away.
+ * Rounds a size down so that whole records fill a follower's fetch, as small ones would. The rest of a
+ * fetch is the start of the next record, which crosses the network and counts toward a throttle, but is
+ * thrown away.
  */
 export function fillingFetches(scenario: Scenario, bytes: number): number {
   const fetch = fetchBytesOf(scenario);

@@ -38,8 +38,10 @@ export const THROUGHPUT: Extras = {
           "socket.receive.buffer.bytes": BUFFERS,
         }),
       );
-      trial.setClients("producers", () => trial.some({ "send.buffer.bytes": BUFFERS }));
-      trial.setClients("consumers", () => trial.some({ "receive.buffer.bytes": BUFFERS }));
+      for (const list of ["producers", "consumers"] as const)
+        trial.setClients(list, () =>
+          trial.some({ "send.buffer.bytes": BUFFERS, "receive.buffer.bytes": BUFFERS }),
+        );
     },
   },
 };

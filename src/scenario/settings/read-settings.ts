@@ -212,6 +212,10 @@ function unsimulatedNote(
   const owners = Object.entries(DEFAULTS).flatMap(([owner, keys]) =>
     setting in keys ? `${owner}s` : [],
   );
+  // librdkafka names its socket buffers as brokers do.
+  const isClient = place === "producer" || place === "consumer";
+  if (isClient && /^socket\.(send|receive)\.buffer\.bytes$/.test(setting))
+    return { name, key: null, bearsOn: bearingOf(setting, value) };
   if (owners.length === 0)
     return { ...unsimulatedSetting(name, value), key: CHOOSES[setting] ?? null };
   const reason = `it is simulated only for ${owners.join(" and ")}`;

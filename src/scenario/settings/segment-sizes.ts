@@ -1,6 +1,6 @@
 /**
- * Kafka 4 rejects segments below 1 MiB (KIP-1030). A scenario may still ask for them, as Kafka's own tests do,
- * but a settings file describes a real cluster.
+ * Kafka 4 rejects segments below 1 MiB (KIP-1030). A scenario may still ask for them, as Kafka's own tests
+ * do, but a settings file describes a real cluster.
  */
 import { SMALLEST_SEGMENT_SINCE_4 } from "../../model/kafka/topic-settings.ts";
 import { isBefore, releaseOfScenario } from "../cluster/kafka-release.ts";

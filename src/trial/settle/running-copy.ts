@@ -1,6 +1,6 @@
 /**
- * A copy of existing data, or the recovery of logs from a disk with a rate, may take much longer than a cluster
- * otherwise needs.
+ * A copy of existing data, or the recovery of logs from a disk with a rate, may take much longer than a
+ * cluster otherwise needs.
  */
 
 import { type Micros, parseDuration } from "../../sim/index.ts";

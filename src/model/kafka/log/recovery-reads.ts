@@ -1,8 +1,9 @@
 /**
- * What a broker reads after an unclean stop [LOG-30]: each segment from the one that holds the recovery point,
- * and from its first byte, even if all of it was synced.
+ * What a broker reads after an unclean stop [LOG-30]: each segment from the one that holds the recovery
+ * point, and from its first byte, even if all of it was synced.
  *
- * Each log directory has its own recovery threads. They share its disk's rate, so their number changes nothing.
+ * Each log directory has its own recovery threads. They share its disk's rate, so their number changes
+ * nothing.
  */
 import type { AppendFile, DiskQueue } from "../../../sim/index.ts";
 import type { Log } from "./log.ts";

@@ -45,7 +45,8 @@ const TABLE: readonly Row[] = [
   row("queued.max.request.bytes", TIMING, /^(-\d+|0|\d{8,})$/),
   row("queued.max.requests socket.listen.backlog.size", TIMING, /^\d{2,}$/),
   row("connections.max.idle.ms", TIMING, /^(-1|0|\d{5,})$/),
-  row("send.buffer.bytes receive.buffer.bytes", TIMING, /^(-1|0|\d{5,})$/),
+  // The model's clients have Java's buffers, so librdkafka's must be no smaller.
+  row("socket.send.buffer.bytes socket.receive.buffer.bytes", TIMING, /^(-1|0|\d{6,})$/),
   row("receive.message.max.bytes", TIMING, /^\d{7,}$/),
   row("zookeeper.connection.timeout.ms", TIMING, /^\d{4,}$/),
   row("server.max.startup.time.ms", TIMING, /^\d{5,}$/),

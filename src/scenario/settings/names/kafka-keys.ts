@@ -118,7 +118,7 @@ export const WITHOUT_EFFECT = {
     heartbeat.interval.ms interceptor.classes key.deserializer key.serializer
     key.subject.name.strategy max.poll.interval.ms metadata.cluster.check.enable
     metadata.max.idle.ms metric.reporters
-    partition.assignment.strategy receive.buffer.bytes send.buffer.bytes session.timeout.ms
+    partition.assignment.strategy session.timeout.ms
     transaction.id.prefix transaction.timeout.ms transaction.two.phase.commit.enable
     transactional.id use.latest.version value.deserializer value.serializer
     value.subject.name.strategy ${OF_FORMER_CLIENTS} ${OF_LIBRDKAFKA} ${OF_KAFKAJS} ${OF_STREAMS}

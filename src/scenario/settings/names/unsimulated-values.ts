@@ -86,7 +86,6 @@ const TABLE: readonly (readonly [owners: readonly SettingOwner[], rule: Rule, na
   [["topic"], boolean, "preallocate remote.storage.enable"],
   [["producer"], oneOf(...CODECS, "none"), "compression.type"],
   [["producer"], long(5000n), "metadata.max.idle.ms"],
-  [CLIENTS, int(-1n), "send.buffer.bytes receive.buffer.bytes"],
   [CLIENTS, int(1n), "metrics.num.samples"],
   [CLIENTS, long(), "connections.max.idle.ms"],
   [CLIENTS, long(0n), "metrics.sample.window.ms"],
