@@ -64,3 +64,7 @@ export function* jobsOf(root: string, names: readonly string[], firstSeed: numbe
     yield jobOf(root, name, firstSeed + index * SEEDS_PER_JOB);
   }
 }
+
+export function jobsOnce(root: string, files: readonly string[], firstSeed: number): Job[] {
+  return files.map((name, index) => jobOf(root, name, firstSeed + index * SEEDS_PER_JOB));
+}

@@ -1,27 +1,30 @@
 /** `npm run soak`: runs the swarm and the large samples of the tests on fresh seeds. See CONTRIBUTING.md. */
 
 import { randomInt } from "node:crypto";
-import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { MILLISECOND, parseDuration } from "../../src/sim/time.ts";
-import { jobsOf, SWARM, sampledFiles } from "./jobs.ts";
-import { soak } from "./soak.ts";
+import { jobsOf, jobsOnce, SWARM, sampledFiles } from "./jobs.ts";
+import { soakOnce } from "./once.ts";
+import { type Soak, soak } from "./soak.ts";
 import { Triage } from "./triage.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const USAGE = "usage: npm run soak -- [--budget 10m] [--seed N] [--workers N] [PART-OF-A-NAME]...";
+const USAGE =
+  "usage: npm run soak -- [--once] [--budget 10m] [--seed N] [--workers N] [PART-OF-A-NAME]...";
 /** fast-check's seeds have 32 bits, and later jobs count up from the first seed. */
 const MAX_FIRST_SEED = 1_000_000_000;
 const JOB_LIMIT_MS = 60 * 60 * 1000;
 /** The longest delay of `setTimeout`, which is about 24 days. */
 const MAX_BUDGET_MS = 2 ** 31 - 1;
+const INTERRUPT = Symbol("interrupt");
 
 interface Request {
+  readonly isOnce: boolean;
   readonly budget: string;
   readonly budgetMs: number;
-  readonly firstSeed: number;
+  readonly chosenSeed: number | undefined;
   readonly workers: number;
   readonly names: readonly string[];
 }
@@ -34,22 +37,26 @@ function integerOf(flag: string, text: string, max: number): number {
 function readRequest(): Request {
   const { values, positionals } = parseArgs({
     options: {
-      budget: { type: "string", default: "10m" },
-      seed: { type: "string", default: String(randomInt(1, MAX_FIRST_SEED)) },
+      once: { type: "boolean", default: false },
+      budget: { type: "string" },
+      seed: { type: "string" },
       workers: { type: "string", default: String(availableParallelism()) },
     },
     allowPositionals: true,
   });
-  const budgetMs = (parseDuration(values.budget) ?? 0) / MILLISECOND;
+  const { once: isOnce, budget = "10m", seed } = values;
+  const isUnlimited = isOnce && values.budget === undefined;
+  const budgetMs = isUnlimited ? MAX_BUDGET_MS : (parseDuration(budget) ?? 0) / MILLISECOND;
   if (budgetMs <= 0 || budgetMs > MAX_BUDGET_MS)
-    throw new Error(`--budget takes a duration such as 90s, 10m or 4h, not "${values.budget}"`);
-  const all = [SWARM, ...sampledFiles(ROOT)];
+    throw new Error(`--budget takes a duration such as 90s, 10m or 4h, not "${budget}"`);
+  const all = [...(isOnce ? [] : [SWARM]), ...sampledFiles(ROOT)];
   const unknown = positionals.find((part) => !all.some((name) => name.includes(part)));
   if (unknown !== undefined) throw new Error(`no job has "${unknown}" in its name`);
   return {
-    budget: values.budget,
+    isOnce,
+    budget,
     budgetMs,
-    firstSeed: integerOf("--seed", values.seed, MAX_FIRST_SEED),
+    chosenSeed: seed === undefined ? undefined : integerOf("--seed", seed, MAX_FIRST_SEED),
     workers: integerOf("--workers", values.workers, 1024),
     names: all.filter(
       (name) => positionals.length === 0 || positionals.some((part) => name.includes(part)),
@@ -57,37 +64,53 @@ function readRequest(): Request {
   };
 }
 
-async function main({ budget, budgetMs, firstSeed, workers, names }: Request): Promise<number> {
+type Setup = Omit<Soak, "jobs">;
+
+async function runForBudget(setup: Setup, request: Request, freshSeed: number): Promise<number> {
+  const { budget, chosenSeed: firstSeed = freshSeed, names } = request;
   console.log(`Soaking for ${budget}. The first seed is ${firstSeed}.`);
-  const stop = new AbortController();
-  setMaxListeners(workers, stop.signal);
-  setTimeout(() => stop.abort(), budgetMs).unref();
-  let isInterrupted = false;
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
-    process.on(signal, () => {
-      isInterrupted = true;
-      stop.abort();
-    });
-  }
-  const triage = new Triage();
-  const { passed, failed, unfinished } = await soak({
-    root: ROOT,
-    folder: join(ROOT, "soak"),
-    jobs: jobsOf(ROOT, names, firstSeed),
-    triage,
-    workers,
-    jobLimitMs: JOB_LIMIT_MS,
-    stop: stop.signal,
-    print: console.log,
-  });
+  const { triage } = setup;
+  const jobs = jobsOf(ROOT, names, firstSeed);
+  const { passed, failed, unfinished } = await soak({ ...setup, jobs });
   for (const line of triage.lines) console.log(line);
   console.log(
     `${passed} passed, ${failed} failed, ${unfinished} unfinished. First seed: ${firstSeed}`,
   );
   if (failed > 0 || triage.reasons.length > 0) return 1;
-  if (isInterrupted) return 130;
+  if (setup.stop.reason === INTERRUPT) return 130;
   if (passed === 0) console.log("No job finished, so nothing was checked. Raise --budget.");
   return passed === 0 ? 2 : 0;
+}
+
+async function runOnce(setup: Setup, request: Request, freshSeed: number): Promise<number> {
+  const { passed, failed, unfinished } = await soakOnce({
+    ...setup,
+    jobsFrom: (firstSeed) => jobsOnce(ROOT, request.names, firstSeed),
+    chosenSeed: request.chosenSeed,
+    freshSeed,
+  });
+  const rest = unfinished === 0 ? "" : `, ${unfinished} unfinished. Repeat the command to go on`;
+  console.log(`${passed} passed, ${failed} failed${rest}`);
+  if (failed > 0) return 1;
+  if (unfinished === 0) return 0;
+  return setup.stop.reason === INTERRUPT ? 130 : 2;
+}
+
+function main(request: Request): Promise<number> {
+  const stop = new AbortController();
+  setTimeout(() => stop.abort(), request.budgetMs).unref();
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
+    process.on(signal, () => stop.abort(INTERRUPT));
+  const setup = {
+    root: ROOT,
+    folder: join(ROOT, "soak"),
+    triage: new Triage(),
+    workers: request.workers,
+    jobLimitMs: JOB_LIMIT_MS,
+    stop: stop.signal,
+    print: console.log,
+  };
+  return (request.isOnce ? runOnce : runForBudget)(setup, request, randomInt(1, MAX_FIRST_SEED));
 }
 
 let request: Request;

@@ -4,7 +4,7 @@
  */
 
 import { spawn } from "node:child_process";
-import { once } from "node:events";
+import { once, setMaxListeners } from "node:events";
 import {
   appendFileSync,
   closeSync,
@@ -33,6 +33,7 @@ export interface Soak {
   readonly jobLimitMs: number;
   readonly stop: AbortSignal;
   print(line: string): void;
+  onEnding?(job: Job, ending: Ending): void;
 }
 
 type Ending = "passed" | "failed" | "unfinished";
@@ -44,6 +45,7 @@ const OUTPUT = "output.txt";
 
 /** Returns the number of jobs with each ending. */
 export async function soak(options: Soak): Promise<Record<Ending, number>> {
+  setMaxListeners(options.workers + 1, options.stop);
   const counts = { passed: 0, failed: 0, unfinished: 0 };
   const work = async (): Promise<void> => {
     while (!options.stop.aborted) {
@@ -51,6 +53,7 @@ export async function soak(options: Soak): Promise<Record<Ending, number>> {
       if (next.done) return;
       const ending = await runJob(next.value, options);
       counts[ending]++;
+      options.onEnding?.(next.value, ending);
     }
   };
   await Promise.all(Array.from({ length: options.workers }, work));
