@@ -88,6 +88,29 @@ test("a file is trusted while it is committed, unchanged, in the project", async
   expect(await isTrusted("replay regressions")).toBe(false);
 });
 
+test.each([
+  [
+    "has another owner",
+    () => vi.stubEnv("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1"),
+    /safe\.directory/,
+  ],
+  ["has a broken configuration", () => fs.appendFileSync(".git/config", "[oops"), /bad config/],
+  ["cannot be read without Git", () => vi.stubEnv("PATH", folder.path), /could not be started/],
+])("Git's reason is shown if the repository %s", async (_, obstruct, reason) => {
+  await record("kept.json");
+  becomeUser("second");
+  vi.stubEnv("GIT_CONFIG_GLOBAL", "/dev/null");
+  vi.stubEnv("GIT_CONFIG_NOSYSTEM", "1");
+  git(".", "init");
+  expect((await trial("replay kept.json --json")).out).toContain("neither written here nor");
+  commit(".", "kept.json");
+  obstruct();
+  const { code, out } = await trial("replay kept.json --json");
+  vi.unstubAllEnvs();
+  expect([code, JSON.parse(out).why]).toEqual([2, expect.stringMatching(reason)]);
+  expect(out).not.toContain("neither written here nor");
+});
+
 test("a folder's own repository does not count, even from inside it", async () => {
   await record("sent/failure.json");
   becomeUser("second");

@@ -42,6 +42,8 @@ export class CodeGate {
   /** The text of each stored file that the command has read. For a journal, that is its header. */
   readonly #opened = new Map<string, string>();
   readonly #trust = new Map<string, boolean>();
+  /** Git's reason for each file about which it gave no answer. */
+  readonly #gitErrors = new Map<string, string>();
 
   constructor(extensions: readonly Extension[], cwd: string, warn: (text: string) => void) {
     this.extensions = extensions;
@@ -75,7 +77,7 @@ export class CodeGate {
     return code.filter(({ isRelease, isCopy, name, path }) => {
       if (isRelease) return false;
       if (this.#trusts(origin)) return isCopy === true && !this.#trusts(name);
-      return path === undefined || !isShipped(resolve(path));
+      return path === undefined || !isShipped(resolve(path), this.#noteGitError(name));
     });
   }
 
@@ -83,6 +85,13 @@ export class CodeGate {
   whyMissing(origin: string, missing: string, code: readonly NamedCode[]): string {
     const list = code.map(describeCode).join(", ");
     if (this.policy === "none") return `${missing}, because --no-code rules out ${list}`;
+    const unanswered = [origin, ...code.map(({ name }) => name)].find((name) =>
+      this.#gitErrors.has(name),
+    );
+    if (unanswered !== undefined) {
+      const answer = onOneLine(`${unanswered} is committed: ${this.#gitErrors.get(unanswered)}`);
+      return `${missing}, because the file names ${list}, and Git did not say whether ${answer}`;
+    }
     if (this.#trusts(origin)) return `${missing}, because ${list} ${IS_FOREIGN}`;
     const problem = recordProblem();
     if (problem !== null)
@@ -130,8 +139,13 @@ export class CodeGate {
     if (text === undefined) return false;
     return getOrCreate(this.#trust, origin, () => {
       const path = resolve(this.#cwd, origin);
-      return isRecordedAsOwn(text) || isInProject(path, this.#cwd) || isShipped(path);
+      const note = this.#noteGitError(origin);
+      return isRecordedAsOwn(text) || isInProject(path, this.#cwd, note) || isShipped(path, note);
     });
+  }
+
+  #noteGitError(name: string): (reason: string) => void {
+    return (reason) => this.#gitErrors.set(name, reason);
   }
 
   #sayOnce(start: string, text: string): void {
