@@ -54,8 +54,9 @@ import { toolCommands } from "../state/tool-commands.ts";
 import type { System } from "../system.ts";
 import { scenarioText } from "../trials.ts";
 import { readInputs } from "./audit-inputs.ts";
-import { DEFAULT_PAGE, DEFAULT_SEEDS, INCIDENT_SCENARIO } from "./audit-outputs.ts";
+import { DEFAULT_PAGE, DEFAULT_SEEDS } from "./audit-outputs.ts";
 import type { LiveOptions } from "./live-cluster.ts";
+import { writeScenarios } from "./write-scenarios.ts";
 
 export interface AuditCommandOptions extends SettingsOptions, LiveOptions {
   readonly seeds?: string;
@@ -258,12 +259,12 @@ function writeFiles(
   );
   const digest = textDigest(scenarios.map(({ text }) => text).join("")).slice(0, 6);
   const root = options.write ?? joinPath("store", `audit-${digest}`);
-  // One error is enough if the disk is full.
-  scenarios.every(({ path, text }) =>
-    io.outputs.tryWrite(joinPath(root, path), text, INCIDENT_SCENARIO),
+  const written = writeScenarios(
+    scenarios.map((scenario) => ({ ...scenario, path: joinPath(root, scenario.path) })),
+    io,
   );
   const files = new Map<Run, string>(
-    scenarios.flatMap(({ runs, path }) => runs.map((run) => [run, joinPath(root, path)] as const)),
+    written.flatMap(({ runs, path }) => runs.map((run) => [run, path] as const)),
   );
   const save = (plan: string): string => {
     const path = joinPath(root, `reassignment-${textDigest(plan).slice(0, 6)}.json`);
@@ -292,8 +293,7 @@ function checkScenarioFolder(folder: string | undefined, io: Io): void {
     return;
   }
   for (const inner of [".", RECOMMENDED, ...TRADE_OFFS.map(({ name }) => folderOf(name))])
-    for (const { name } of INCIDENTS)
-      io.outputs.check(joinPath(joinPath(folder, inner), `${name}.yaml`), INCIDENT_SCENARIO);
+    checkFolder(resolve(io.cwd, folder, inner), joinPath(folder, inner));
 }
 
 function readSeeds(options: AuditCommandOptions): SeedRange {

@@ -10,9 +10,3 @@ export const SNAPSHOT: OutputKind = {
   mark: /^\{\s*"clusterSnapshot":/,
   isReadInFolders: true,
 };
-
-export const INCIDENT_SCENARIO: OutputKind = {
-  name: "a scenario from an audit",
-  endings: [],
-  mark: /^(#.*\r?\n)*name: .*\r?\ndescription: .* The target is /,
-};

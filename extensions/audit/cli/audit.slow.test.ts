@@ -84,9 +84,9 @@ test.each([
   expect({ code, err }).toEqual({ code: 64, err: expect.stringContaining(message) });
 });
 
-test("a file of another kind in a subfolder of --write is rejected before anything runs", async () => {
-  mkdirSync(join(folder.path, "taken/recommended"), { recursive: true });
-  folder.write("taken/recommended/broker-crash.yaml", "kind: ConfigMap\n");
+test("a file in the place of a subfolder of --write is rejected before anything runs", async () => {
+  mkdirSync(join(folder.path, "taken"), { recursive: true });
+  folder.write("taken/recommended", "kind: ConfigMap\n");
   const { code, out } = await folder.trial("audit", "examples/audit", "--write", "taken");
   expect([code, out]).toEqual([64, ""]);
 });

@@ -26,6 +26,7 @@ import { legalName, relativePath } from "./paths.ts";
 import { propertyPathOf } from "./property-file.ts";
 import { thisProcess } from "./running.ts";
 import { saveFailure } from "./save-failure.ts";
+import { hasOtherText, scenarioPath } from "./scenario-path.ts";
 
 export class Store {
   readonly #cwd: string;
@@ -292,16 +293,6 @@ function journalName(folder: string, now: Date): string {
 }
 
 const JOURNAL = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)-(\d{3})Z\.ndjson$/;
-
-function scenarioPath(path: string, isTaken: (path: string) => boolean): string {
-  let free = path;
-  for (let i = 2; isTaken(free); i++) free = `${path.replace(/\.yaml$/, "")}.${i}.yaml`;
-  return free;
-}
-
-function hasOtherText(path: string, text: string | null): boolean {
-  return existsSync(path) && orElse(() => readFileSync(path, "utf8") !== text, true);
-}
 
 /** True if `path` holds the failure file of another trial, or of another way to fail. */
 function isOfAnother(path: string, text: string): boolean {
