@@ -3,6 +3,7 @@ import { bearingOn, failed, type Requirement, untested } from "../../src/scenari
 import { untestedSettings } from "../../src/scenario/settings/setting-requirements.ts";
 import { type FailOn, harmOf, parseFailOn } from "../../src/trial/failure/conditions.ts";
 import { type Decision, decide } from "../../src/trial/gate/decide.ts";
+import { undividedCondition } from "../../src/trial/gate/known-bugs.ts";
 import { aspectsOfQuestion } from "../../src/trial/gate/question.ts";
 import { STATUSES, type Status } from "../../src/trial/status.ts";
 import { distinctBy } from "../../src/util/group-by.ts";
@@ -33,16 +34,26 @@ export function statusOf(impacts: Impacts): Status {
 
 export function decideAudit(audit: Audit, question: Question): Decision {
   const { failOn, allowKnownBugs } = question;
-  const judged = allowKnownBugs ? withBugsAllowed(audit) : audit;
+  const judged = allowKnownBugs ? withBugsAllowed(audit, "least") : audit;
   const requirements = [
     ...failOn.flatMap((condition) => requirementsOf(condition, judged, question)),
-    ...(allowKnownBugs ? [] : lossesToBugs(audit.impacts)),
+    ...(allowKnownBugs ? undivided(audit, judged, question) : lossesToBugs(audit.impacts)),
     ...unfinished(audit.impacts),
   ];
   return decide({
     status: statusOf(audit.impacts),
     requirements: distinctBy(requirements, (one) => ("reason" in one ? one.reason : one.name)),
   });
+}
+
+/** The conditions that fail only if the harm counts which a known bug may or may not have caused. */
+function undivided(audit: Audit, judged: Audit, { failOn, isStrict }: Question): Requirement[] {
+  const fails = (condition: string, on: Audit): boolean =>
+    gateOf([parseFailOn(condition) as FailOn], on, isStrict).failures.length > 0;
+  const most = withBugsAllowed(audit, "most");
+  return failOn
+    .filter((condition) => fails(condition, most) && !fails(condition, judged))
+    .map(undividedCondition);
 }
 
 function requirementsOf(condition: string, audit: Audit, question: Question): Requirement[] {

@@ -1,6 +1,7 @@
 /** Applies the rules for Kafka's known bugs to the trials of an audit, of which it has only summaries. */
 import type { TrialSummary } from "../../src/campaign/workers/task.ts";
 import type { FailedRequirement } from "../../src/scenario/requirement.ts";
+import type { Bound } from "../../src/trial/gate/bug-stalls.ts";
 import { lossToBugs, withoutBugHarm } from "../../src/trial/gate/known-bugs.ts";
 import type { HarmedRecords } from "../../src/trial/judge/lost-records.ts";
 import type { Outcome } from "../../src/trial/outcome/outcome.ts";
@@ -19,10 +20,10 @@ export function lossesToBugs(impacts: Impacts): FailedRequirement[] {
 }
 
 /** Returns the audit as conditions see it with `--allow-known-bugs`. */
-export function withBugsAllowed(audit: Audit): Audit {
+export function withBugsAllowed(audit: Audit, bound: Bound): Audit {
   const excused = ({ trial, ...run }: Run): Run => ({
     ...run,
-    trial: trial.outcome ? withoutBugHarm(withHarm(trial, trial.outcome)) : trial,
+    trial: trial.outcome ? withoutBugHarm(withHarm(trial, trial.outcome), bound, false) : trial,
   });
   const each = (impacts: Impacts): Impacts =>
     new Map(

@@ -1,8 +1,12 @@
 /** Separates the harm that Kafka's known bugs did in a trial from its other harm. */
 
-import { hasHarm } from "../../checks/catalogue.ts";
 import { ENSEMBLE } from "../../checks/waivers/groups-of-checks.ts";
-import { type FailedRequirement, failed } from "../../scenario/requirement.ts";
+import {
+  type FailedRequirement,
+  failed,
+  type UntestedRequirement,
+  untested,
+} from "../../scenario/requirement.ts";
 import type { HarmedRecords } from "../judge/lost-records.ts";
 import { endedBeforeReadBack } from "../judge/status-rules.ts";
 import { type ExistingLoss, existingDamage, withLosses } from "../outcome/existing-outcome.ts";
@@ -10,11 +14,10 @@ import { HARM_OF_FIGURE, RECORD_FIGURES } from "../outcome/harm-names.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
 import { amountIn, formatAmount, sumAmounts, type Volumes, without } from "../volume.ts";
+import { type Bound, withoutStalls } from "./bug-stalls.ts";
 import { NO_LOSS_TO_BUGS } from "./decide.ts";
 
 type Harmed = Pick<TrialResult, "verdict" | "outcome" | "outside" | "harmedRecords" | "znodes">;
-
-const isStall = hasHarm("stall");
 
 function bugFindings({ outside }: Harmed): OutsideFinding[] {
   return outside.filter(({ bug }) => bug !== undefined);
@@ -29,7 +32,11 @@ function recordsOfBugs(trial: Harmed): HarmedRecords[] {
 /** The bug that cost ZooKeeper's own clients their writes, if there is one. */
 function bugOfZnodes(trial: Harmed): string | undefined {
   if (!trial.znodes?.lost && !trial.znodes?.unreadable) return undefined;
-  return bugFindings(trial).find(({ check }) => ENSEMBLE.some((name) => name === check))?.bug?.name;
+  return bugFindings(trial).find(isOfEnsemble)?.bug?.name;
+}
+
+function isOfEnsemble({ check }: OutsideFinding): boolean {
+  return ENSEMBLE.some((name) => name === check);
 }
 
 /**
@@ -65,20 +72,42 @@ function existingLossToBugs(trial: Harmed, counts: (bug?: string) => boolean): F
   return bugs.size === 0 ? [] : [failed({ kind: "check", name: NO_LOSS_TO_BUGS }, reason)];
 }
 
-/** Returns the trial as conditions see it with `--allow-known-bugs`. */
-export function withoutBugHarm<Trial extends Harmed>(trial: Trial): Trial {
+/**
+ * Returns the trial as conditions see it with `--allow-known-bugs`. `hasAllOutages` is false for a summary, which
+ * keeps only the longest.
+ */
+export function withoutBugHarm<Trial extends Harmed>(
+  trial: Trial,
+  bound: Bound,
+  hasAllOutages = true,
+): Trial {
   const findings = bugFindings(trial);
   if (findings.length === 0) return trial;
   const others = withLosses(trial.outcome, (loss) => !isOfBug(loss));
-  const outcome = withoutStalls(withoutRecords(others, recordsOfBugs(trial)), findings);
-  const znodes = trial.znodes && bugOfZnodes(trial) && { ...trial.znodes, lost: 0, unreadable: 0 };
+  const counted = withoutRecords(others, recordsOfBugs(trial), bound);
+  const outcome = withoutStalls(counted, findings, bound, hasAllOutages);
   const outside = trial.outside.filter((finding) => !findings.includes(finding));
+  // The writes to ZooKeeper have one count for all causes.
+  const areOfBug = bugOfZnodes(trial) && (bound === "least" || !outside.some(isOfEnsemble));
+  const znodes = trial.znodes && areOfBug && { ...trial.znodes, lost: 0, unreadable: 0 };
   // A copy would compute every lazy field of a result.
   const own = { outcome, outside, ...(znodes && { znodes }) };
   return Object.create(trial, Object.getOwnPropertyDescriptors(own));
 }
 
-function withoutRecords(outcome: Outcome, parts: readonly HarmedRecords[]): Outcome {
+/** For a condition that is met only by harm which a known bug may or may not have caused. */
+export function undividedCondition(condition: string): UntestedRequirement {
+  const name = `--fail-on ${condition}`;
+  return untested(
+    { kind: "condition", name },
+    {
+      reason: `${name} cannot be tested, because its figure is above the limit, and a known bug's share of that is unknown`,
+      remedy: "Avoid the bug, or limit the condition to a topic that it does not reach",
+    },
+  );
+}
+
+function withoutRecords(outcome: Outcome, parts: readonly HarmedRecords[], bound: Bound): Outcome {
   const less = <Counts extends Partial<Outcome>>(
     counts: Counts,
     own: readonly HarmedRecords[],
@@ -97,60 +126,18 @@ function withoutRecords(outcome: Outcome, parts: readonly HarmedRecords[]): Outc
       ...(counts.volumes && { volumes: { ...counts.volumes, ...volumes } }),
     };
   };
+  // A cause's records are counted for each partition, and not for each of its readers.
+  const isDivided = (topic: string | undefined): boolean =>
+    outcome.scopes?.find(({ kind, name }) => kind === "topic" && name === topic)?.related.length ===
+    1;
   const scopes = outcome.scopes?.map((scope) => {
     const own = parts.filter(({ first }) =>
       scope.kind === "topic"
         ? first.topic === scope.name
-        : scope.related.includes(first.topic ?? ""),
+        : scope.related.includes(first.topic ?? "") &&
+          (bound === "least" || isDivided(first.topic)),
     );
     return { ...scope, figures: less(scope.figures, own) };
   });
   return { ...less(outcome, parts), ...(scopes && { scopes }) };
-}
-
-/**
- * A bug that stalled a partition excuses the outages there during the stall. One that stalled the cluster, a
- * coordinator or a client excuses those of every partition. The other figures of time cannot be divided by
- * cause.
- */
-function withoutStalls(outcome: Outcome, findings: readonly OutsideFinding[]): Outcome {
-  const stalls = findings.filter(
-    (finding) => isStall(finding) || outcome.stuck?.some(({ reason }) => reason === finding.reason),
-  );
-  if (stalls.length === 0) return outcome;
-  const stallsIn = (place: string): OutsideFinding[] =>
-    stalls.filter(
-      ({ topic, partition }) =>
-        topic === undefined || topic.startsWith("__") || place === `${topic}-${partition}`,
-    );
-  const isOfOthers = ({ partition }: { readonly partition: string }): boolean =>
-    stallsIn(partition).length === 0;
-  const outages = outcome.outages.filter(({ partition, from, to }) =>
-    stallsIn(partition).every(({ since = 0, at }) => to < Math.min(since, at) || from > at),
-  );
-  const withoutTimes = <
-    Figures extends Pick<Outcome, "load" | "health" | "lag" | "longestOutage">,
-  >({
-    load: _load,
-    health: _health,
-    ...figures
-  }: Figures) => ({
-    ...figures,
-    lag: figures.lag && isOfOthers(figures.lag) ? figures.lag : null,
-    longestOutage: Math.min(
-      figures.longestOutage,
-      Math.max(0, ...outages.map(({ from, to }) => to - from)),
-    ),
-  });
-  const { actualHealth: _actual, resync: _resync, ...rest } = withoutTimes(outcome);
-  return {
-    ...rest,
-    outages,
-    stuck: (outcome.stuck ?? []).filter(isOfOthers),
-    ...(!isOfOthers({ partition: "" }) && { memberOutages: [] }),
-    scopes: (outcome.scopes ?? []).map((scope) => ({
-      ...scope,
-      figures: withoutTimes(scope.figures),
-    })),
-  };
 }

@@ -19,7 +19,7 @@ import {
 import type { TrialResult } from "../result.ts";
 import { aspectsOf, untestedConditions } from "./conditions.ts";
 import { type Decision, decide } from "./decide.ts";
-import { lossToBugs, withoutBugHarm } from "./known-bugs.ts";
+import { lossToBugs, undividedCondition, withoutBugHarm } from "./known-bugs.ts";
 
 /** What the command line and the scenario ask, beyond the scenario's own faults and settings. */
 export interface Question extends Demands {
@@ -31,13 +31,20 @@ export interface Question extends Demands {
 
 type Result = Omit<TrialResult, "history">;
 
-/** Returns the conditions that hold only because `--allow-known-bugs` excuses the harm that broke them. */
+/** Returns the conditions that the trial meets, but that do not fail it because of `--allow-known-bugs`. */
 export function excusedConditions({ failOn, allowKnownBugs }: Question, result: Result): string[] {
   if (allowKnownBugs !== true) return [];
-  const excused = withoutBugHarm(result);
+  const excused = withoutBugHarm(result, "least");
   return unmetDemands({ failOn }, result)
     .flatMap(({ condition }) => condition ?? [])
     .filter((condition) => metCondition(condition, excused) === null);
+}
+
+/** An excused condition holds only if all of the harm above its limit is known to be the bug's. */
+function undividedConditions(question: Question, result: Result): Requirement[] {
+  return excusedConditions(question, result)
+    .filter((condition) => metCondition(condition, withoutBugHarm(result, "most")) !== null)
+    .map(undividedCondition);
 }
 
 /** Returns the demands that can fail this trial. */
@@ -65,6 +72,7 @@ export function requirementsBesideDemands(question: Question, result: Result): R
     ...forbiddenLossToBugs(question, result),
     ...result.requirements,
     ...untestedConditions(question.failOn ?? [], result),
+    ...undividedConditions(question, result),
   ];
 }
 
