@@ -50,7 +50,7 @@ export interface OwnWorkload {
   readonly name: string;
   /**
    * A generator that uses `yield*` for anything that takes virtual time. It starts over when the
-   * node restarts.
+   * node restarts. If it returns false, the trial fails.
    */
   readonly main: (client: WorkloadClient) => Flow<void>;
 }
@@ -84,7 +84,10 @@ export interface OwnCheck {
   readonly name: string;
   /** What must hold, in one sentence. */
   readonly description?: string;
-  /** Subscribes to observations. It may return a function, which is called at the end of the trial. */
+  /**
+   * Subscribes to observations. It may return a function, which is called at the end of the trial. The check
+   * fails if any of its functions returns false.
+   */
   // biome-ignore lint/suspicious/noConfusingVoidType: a function without a return statement returns void.
   readonly attach: (observers: CheckObservers, fail: CheckFail) => (() => void) | void;
 }
@@ -103,7 +106,10 @@ export interface OwnFault {
   readonly name: string;
   /** Time after the start of the load, such as `"2s"`. */
   readonly at: string;
-  /** Acts through the world's controls, as in `world.kill(roles.leader("orders", 0))`. */
+  /**
+   * Acts through the world's controls, as in `world.kill(roles.leader("orders", 0))`. If it returns false, the
+   * trial fails.
+   */
   readonly apply: (world: World, roles: Roles) => void;
 }
 
@@ -123,6 +129,9 @@ const PROCESSES_PER_WORKLOAD = 100_000;
 
 /** How each warning about a custom workload starts. */
 export const OWN_WORKLOAD = "your workload";
+
+/** What a finding says about a user's function that has failed by its result. */
+export const RETURNED_FALSE = "it returned false";
 
 export interface Observed {
   readonly observation: object;
@@ -244,6 +253,7 @@ export class OwnRuntime implements Participant {
     const at = cluster.world.now;
     this.#events.push({ at, description: `your fault "${fault.name}" is applied` });
     const returned: unknown = fault.apply(cluster.world, roles);
+    if (returned === false) this.#reportFalse(fault.name, `your fault "${fault.name}"`);
     if ("then" in Object(returned) || "throw" in Object(returned))
       this.#leaveUntested(
         { kind: "fault", name: `your fault "${fault.name}"` },
@@ -251,6 +261,17 @@ export class OwnRuntime implements Participant {
         "Schedule its later steps with world.at",
       );
     else if (!control.stopped) this.#applied.push({ name: fault.name, at });
+  }
+
+  #reportFalse(name: string, subject: string): void {
+    const { cluster, report } = this.#surroundings;
+    report({
+      check: name as CustomCheck,
+      at: cluster.world.now,
+      description: `The function of ${subject} does not return false`,
+      observed: `${subject} returned false`,
+      isCustom: true,
+    });
   }
 
   /** Runs the checks' end-of-trial callbacks. */
@@ -264,13 +285,27 @@ export class OwnRuntime implements Participant {
     const { world } = cluster;
     const { workloads = [], faults = [] } = this.#parts;
     let current: Observed | undefined;
+    const fail: CheckFail = (observed, about = partitionIn(current?.observation ?? {})) => {
+      if (current && !this.failedAt.has(name)) this.failedAt.set(name, current);
+      const finding = { check: name as CustomCheck, at: world.now, description, observed };
+      report({ ...finding, ...about, isCustom: true, detail: messageShape(String(observed)) });
+    };
+    const checkResult = (returned: unknown): void => {
+      if (returned === false) fail(RETURNED_FALSE);
+      else if (returned instanceof Promise)
+        this.#leaveUntested(
+          { kind: "check", name: `your check "${name}"` },
+          `your check "${name}" returned a promise, which a trial cannot wait for`,
+          "Make its functions synchronous",
+        );
+    };
     const observers = checkObservers(
       cluster.derived ? [world.observers, cluster.derived] : [world.observers],
       name,
       workloads.length + faults.length > 0,
       (listener) => (observation, node, at) => {
         current = { observation, node };
-        listener(observation, node, at);
+        checkResult(listener(observation, node, at));
         current = undefined;
       },
     );
@@ -283,15 +318,9 @@ export class OwnRuntime implements Participant {
         );
       observers.on<Observation>(kind, listener as ObservationListener<Observation>);
     };
-    const finish = attach(
-      { ...observers, on },
-      (observed, about = partitionIn(current?.observation ?? {})) => {
-        if (current && !this.failedAt.has(name)) this.failedAt.set(name, current);
-        const finding = { check: name as CustomCheck, at: world.now, description, observed };
-        report({ ...finding, ...about, isCustom: true, detail: messageShape(String(observed)) });
-      },
-    );
-    if (typeof finish === "function") this.#finishers.push(finish);
+    const finish = attach({ ...observers, on }, fail);
+    if (typeof finish === "function") this.#finishers.push(() => checkResult(finish()));
+    else checkResult(finish);
   }
 
   #client({ name, main }: OwnWorkload, firstProcess: number): SimNode {
@@ -317,7 +346,8 @@ export class OwnRuntime implements Participant {
   }
 
   *#toEnd(workload: string, flow: Flow<void>): Flow<void> {
-    yield* flow;
+    const returned: unknown = yield* flow;
+    if (returned === false) this.#reportFalse(workload, `${OWN_WORKLOAD} "${workload}"`);
     this.#running.delete(workload);
   }
 

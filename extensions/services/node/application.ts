@@ -8,6 +8,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { MILLISECOND, type Process, SECOND } from "../../../src/sim/index.ts";
+import { RETURNED_FALSE } from "../../../src/trial/own-parts.ts";
 import { noteHostPart } from "../../runtime/host-parts.ts";
 import { load } from "../../runtime/load.ts";
 import { WORKING_FOLDER } from "../../runtime/working-folder.ts";
@@ -24,7 +25,7 @@ import { EXITED, type OwnProcess, processOf } from "./builtins/process.ts";
 import { timersOf } from "./builtins/timers.ts";
 import { webGlobals } from "./builtins/web.ts";
 import { Modules } from "./modules.ts";
-import { notePackageOf } from "./packages.ts";
+import { noteModule } from "./packages.ts";
 import { FixedPaths, type Paths, REAL_PATHS } from "./paths.ts";
 import { Realm } from "./realm.ts";
 
@@ -115,7 +116,7 @@ class Incarnation {
       realm,
       paths,
       (name) => builtinOf(machine, name),
-      (path) => notePackageOf(context.kernel, path),
+      (path) => noteModule(context.kernel, path, project),
     );
     this.#setGlobals(machine);
   }
@@ -181,7 +182,7 @@ class Incarnation {
     });
   }
 
-  /** Calls the module's exported function with the JSON input. */
+  /** Calls the module's exported function with the JSON input. It fails by returning false, or a promise of that. */
   #call(exports: unknown, input: string): void {
     const { default: byName } = (exports ?? {}) as { readonly default?: unknown };
     const main = typeof exports === "function" ? exports : byName;
@@ -189,7 +190,10 @@ class Incarnation {
       const text = `${this.#host.module}: expected the module to export a function`;
       throw this.#realm.error(text, { code: "ERR_NO_FUNCTION" });
     }
-    main(...(this.#realm.global["JSON"] as JSON).parse(input));
+    const returned: unknown = main(...(this.#realm.global["JSON"] as JSON).parse(input));
+    this.#realm.global.Promise.resolve(returned).then((result: unknown) => {
+      if (result === false) this.#host.asserted(RETURNED_FALSE);
+    });
   }
 
   /** Sends SIGTERM, and kills the process if it is still running after the grace period. */

@@ -1,10 +1,15 @@
 import { expect, test } from "vitest";
-import { mayBeFixedByCode } from "./earlier-model.ts";
+import { mayBeFixedByCode, mayDifferByModel } from "./earlier-model.ts";
 
 const MODULE = { apps: [{ module: "ship.js", count: 1 }], consumers: [{ group: "ours" }] };
 const COMMAND = { apps: [{ module: ".", command: "./ship" }] };
 const DRIVER = { apps: [], clients: { module: "driver.js" } };
 const DIGESTS = { ship: "0a1b" };
+const SOURCES = {
+  "the module ship.js": "0a",
+  "the module db.js": "1b",
+  "the Node.js version": "20",
+};
 const IDLE = { scopes: [{ kind: "group", name: "ours" }] };
 const BUSY = { wireOnly: { equalRecords: 0, assumedRetries: 0 } };
 
@@ -18,7 +23,11 @@ test.each([
   ["a release of Kafka", { apps: [] }, { real: "3.9.2" }, undefined, false],
   ["a folder of jars", { apps: [] }, { real: "/build/libs" }, undefined, true],
   ["a patch", { apps: [] }, { real: "3.9.2", patch: "/classes" }, undefined, true],
-  ["a Node module", MODULE, { dependencies: DIGESTS }, DIGESTS, true],
+  ["the same Node module", MODULE, { dependencies: SOURCES }, SOURCES, false],
+  ["an edited import", MODULE, { dependencies: SOURCES }, { "the module db.js": "ff" }, true],
+  ["an import that was not reached", MODULE, { dependencies: SOURCES }, {}, false],
+  ["another Node", MODULE, { dependencies: SOURCES }, { "the Node.js version": "24" }, false],
+  ["a Node module without a digest", MODULE, { dependencies: DIGESTS }, DIGESTS, true],
   ["the same command", COMMAND, { dependencies: DIGESTS }, DIGESTS, false],
   ["a rebuilt command", COMMAND, { dependencies: DIGESTS }, { ship: "ffff" }, true],
   ["a command without digests", COMMAND, {}, DIGESTS, true],
@@ -55,4 +64,36 @@ test("an application may have fixed a harm if it only reads, or if its effects a
   expect(mayBeFixed(MODULE, failure, readBy("ship1"))).toBe(true);
   expect(mayBeFixed(MODULE, failure, readBy("c1"))).toBe(false);
   expect(mayBeFixed({ ...MODULE, effects: {} }, failure, IDLE)).toBe(true);
+});
+
+const topic = (name, related, load) => ({ kind: "topic", name, related, figures: { load } });
+const SCOPES = [
+  topic("clicks", ["ours"], {}),
+  topic("orders", ["ship"], {}),
+  topic("labels", ["ours"]),
+  { kind: "group", name: "ours", related: ["clicks", "labels"] },
+  { kind: "group", name: "ship", related: ["orders"] },
+];
+
+test.each([
+  [{ failOn: ["lag>80"] }, false],
+  [{ failOn: ["loss"] }, false],
+  [{ failOn: ["clicks:duplicate"] }, false],
+  [{ failOn: ["ours:unavailable>1s"] }, false],
+  [{ failOn: ["labels:skip"] }, false],
+  [{ verdict: "violated", violations: [{ check: "OrderPerKey", topic: "clicks" }] }, false],
+  [{ failOn: ["ship:lag>80"] }, true],
+  [{ failOn: ["orders:reprocessed"] }, true],
+  [{ failOn: ["labels:duplicate"] }, true],
+])("beside the model's clients, %j is about the application: %s", (failure, expected) => {
+  expect(mayBeFixed(MODULE, failure, { ...BUSY, scopes: SCOPES })).toBe(expected);
+});
+
+test.each([
+  [{ build: "new" }, "other", false],
+  [{ build: "old" }, "same", false],
+  [{ build: "old" }, "other", true],
+])("the model may explain a replay of %j with the %s fingerprint: %s", (tool, now, expected) => {
+  const file = { tool: { version: "1", ...tool }, fingerprint: "same" };
+  expect(mayDifferByModel(file, now, { version: "1", build: "new" })).toBe(expected);
 });

@@ -1,11 +1,13 @@
-/** What the replay of a failure can show if an earlier release's model recorded it. */
+/** What the replay of a failure can show if another build's model recorded it. */
 import { type CheckName, isCustomCheck } from "../../checks/catalogue.ts";
 import { applicationNames } from "../../scenario/facts.ts";
-import { parseFailOn } from "../../trial/failure/conditions.ts";
+import { OWN_MODULE } from "../../trial/applications/records.ts";
+import { type FailOn, isOfReaders, parseFailOn } from "../../trial/failure/conditions.ts";
 import { conditionsIn } from "../../trial/failure/requirements.ts";
+import type { ScopeOutcome } from "../../trial/outcome/outcome.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { PROTOCOL_RULES } from "../../trial/variant/promises.ts";
-import type { FailureFile } from "./failure-file.ts";
+import type { FailureFile, ToolVersion } from "./failure-file.ts";
 
 export const OF_EARLIER_MODEL = "the file comes from an earlier model of Kafka";
 
@@ -27,24 +29,58 @@ const OF_SERVERS: readonly string[] = [
 /** A new trial of the file. */
 type Rerun = Pick<TrialResult, "dependencies" | "outcome">;
 
-/** True if the user's code may have changed since the recording, and that could have removed the failure. */
+/** A change of these says nothing about the user's code. */
+const OF_HOST = ["the Node.js version", "the JDK", "the PATH", "the CPU model"];
+/** A file's date and a folder's names change without an edit. */
+const INCIDENTAL = /^(dated|listed) /;
+const NODE_MODULE = /\.[cm]?[jt]sx?$/;
+
+/**
+ * True if kafka-trial itself may be why the trial with this fingerprint lacks the recorded failure. One build
+ * repeats a trial exactly, unless something of the user's has changed.
+ */
+export function mayDifferByModel(
+  file: FailureFile,
+  fingerprint: string,
+  { version, build }: ToolVersion,
+): boolean {
+  if (file.isOfEarlierModel === true) return true;
+  const isSameBuild = file.tool.version === version && file.tool.build === build;
+  return !isSameBuild && fingerprint !== file.fingerprint;
+}
+
+/** True if the user's code counts as changed since the recording, and that could have removed the failure. */
 export function mayBeFixedByCode(file: FailureFile, now: Rerun): boolean {
   const { scenario, real, patch } = file;
   if (real?.includes("/") === true || patch !== undefined) return true;
+  const changed = changedDependencies(file, now);
+  if (changed.some(isOwnModule)) return true;
   const { module, patch: ofClient } = scenario.clients ?? {};
   const hasOwnClients = (module ?? ofClient) !== undefined;
   if (!hasOwnClients && scenario.apps.length === 0) return false;
-  return mayHaveChanged(file, now) && mayBeAboutPrograms(file, now, hasOwnClients);
+  return (changed.length > 0 || lacksDigest(file)) && mayBeAboutPrograms(file, now, hasOwnClients);
 }
 
-/** A file has digests of what its commands read, but none of a Node module or of a patch. */
-function mayHaveChanged({ scenario, dependencies = {} }: FailureFile, now: Rerun): boolean {
-  const { apps, clients } = scenario;
-  if (clients?.patch !== undefined) return true;
+function isOwnModule(name: string): boolean {
+  return name.startsWith(OWN_MODULE);
+}
+
+/** What only one of the two trials has used may just not have been reached in the other. */
+function changedDependencies({ dependencies = {} }: FailureFile, now: Rerun): string[] {
+  return Object.entries(dependencies)
+    .filter(([name, old]) => !OF_HOST.includes(name) && !INCIDENTAL.test(old))
+    .flatMap(([name, old]) => ((now.dependencies?.[name] ?? old) === old ? [] : name));
+}
+
+/** No file has a digest of a patch or of a JVM project, and those up to 2.0.0 have none of a Node module. */
+function lacksDigest({ scenario: { apps, clients }, dependencies = {} }: FailureFile): boolean {
+  const names = Object.keys(dependencies);
+  if (clients?.patch !== undefined || names.length === 0) return true;
   const programs = [...apps, ...(clients?.module === undefined ? [] : [clients])];
-  if (programs.some(({ command }) => command === undefined)) return true;
-  const digests = Object.entries(dependencies);
-  return digests.length === 0 || digests.some(([name, old]) => now.dependencies?.[name] !== old);
+  return programs.some(
+    ({ command, module = "" }) =>
+      command === undefined && !(NODE_MODULE.test(module) && names.some(isOwnModule)),
+  );
 }
 
 /** False if the recorded failure is only about the cluster, or about the model's clients. */
@@ -52,25 +88,62 @@ function mayBeAboutPrograms(file: FailureFile, now: Rerun, hasOwnClients: boolea
   const { verdict, violations, property, expected, failOn } = file;
   if (verdict === "unknown" || violations.some(isCustomCheck)) return true;
   if (!hasOwnClients && !hasApplicationWork(file, now)) return false;
-  if ((property ?? expected) !== undefined) return true;
+  const isOwn = (failure: Failure): boolean => hasOwnClients || isOfOwnWork(failure, file, now);
+  if ((property ?? expected) !== undefined) return isOwn({});
   const areOfClients = [
-    ...violations.map(({ check }) => !PROTOCOL_RULES.has(check) && !OF_SERVERS.includes(check)),
-    ...conditionsIn(failOn).map((condition) => {
-      const of = parseFailOn(condition)?.of;
+    ...violations.map(
+      ({ check, topic, group }) =>
+        !PROTOCOL_RULES.has(check) &&
+        !OF_SERVERS.includes(check) &&
+        isOwn({ scope: group ?? topic }),
+    ),
+    ...conditionsIn(failOn).map((text) => {
+      const condition = parseFailOn(text) as FailOn;
+      if (!isOwn({ scope: condition.scope, isOfReaders: isOfReaders(condition) })) return false;
+      const { of } = condition;
       // Only the scenario's producers measure latency.
-      return of === "latency" ? hasOwnClients : !["health", "resync", "disk"].includes(of ?? "");
+      return of === "latency" ? hasOwnClients : !["health", "resync", "disk"].includes(of);
     }),
   ];
-  return areOfClients.length === 0 || areOfClients.includes(true);
+  return areOfClients.length === 0 ? isOwn({}) : areOfClients.includes(true);
 }
 
 /** True if a figure of the outcome can count what an application wrote or read. */
-function hasApplicationWork({ scenario }: FailureFile, { outcome }: Rerun): boolean {
-  const instances = scenario.apps.flatMap((_, place) => applicationNames(scenario, place));
-  const hasReader = (outcome.scopes ?? []).some(({ kind, name, related }) =>
-    kind === "group"
-      ? !scenario.consumers.some(({ group }) => group === name)
-      : related.some((reader) => instances.includes(reader)),
+function hasApplicationWork(file: FailureFile, { outcome }: Rerun): boolean {
+  const hasReader = (outcome.scopes ?? []).some((scope) => isReadByApplication(scope, file));
+  return hasReader || (outcome.wireOnly ?? file.scenario.effects) !== undefined;
+}
+
+function isReadByApplication({ kind, name, related }: ScopeOutcome, file: FailureFile): boolean {
+  const { apps, consumers } = file.scenario;
+  const instances = apps.flatMap((_, place) => applicationNames(file.scenario, place));
+  const isOwnGroup = (group: string): boolean => !consumers.some((own) => own.group === group);
+  return kind === "group" ? isOwnGroup(name) : related.some((reader) => instances.includes(reader));
+}
+
+/** What a file says about the place of a failure. */
+interface Failure {
+  /** A topic or a group. */
+  readonly scope?: string | undefined;
+  readonly isOfReaders?: boolean;
+}
+
+/** False if only the model's clients work somewhere that the failure may have been. */
+function isOfOwnWork(failure: Failure, file: FailureFile, { outcome }: Rerun): boolean {
+  const { scopes = [] } = outcome;
+  const ownGroups = scopes.filter((one) => one.kind === "group" && isReadByApplication(one, file));
+  const isRead = (place: ScopeOutcome): boolean =>
+    isReadByApplication(place, file) ||
+    ownGroups.some(({ name }) => place.kind === "topic" && place.related.includes(name));
+  const places = scopes.filter(({ kind, name }) =>
+    failure.scope === undefined ? kind === "topic" : name === failure.scope,
   );
-  return hasReader || (outcome.wireOnly ?? scenario.effects) !== undefined;
+  const hasNoReader = ({ kind, related }: ScopeOutcome): boolean =>
+    kind === "topic" && related.length === 0;
+  // Only the scenario's producers have a `load`.
+  const isOfModel = (place: ScopeOutcome): boolean =>
+    !isRead(place) &&
+    (place.kind === "group" ||
+      (failure.isOfReaders ? !hasNoReader(place) : place.figures.load !== undefined));
+  return !places.some(isOfModel);
 }

@@ -1,6 +1,6 @@
 /** Runs a stored failure again in a campaign, and says what became of it. */
 
-import { mayBeFixedByCode } from "../../analysis/replay/earlier-model.ts";
+import { mayBeFixedByCode, mayDifferByModel } from "../../analysis/replay/earlier-model.ts";
 import { type FailureFile, parseFailureFile } from "../../analysis/replay/failure-file.ts";
 import { recordedOptions } from "../../analysis/replay/recorded-options.ts";
 import { twinOptions } from "../../analysis/twins/twin.ts";
@@ -9,6 +9,7 @@ import type { TrialResult } from "../../trial/result.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import { DEFAULT_VARIATIONS, planAsRun, variationsOf } from "../twins/variations.ts";
 import { variantDigest } from "../variants/variant-files.ts";
+import { TOOL } from "../version.ts";
 import { isFailure, type Rerun, type StoredTrial, type TrialSummary } from "./task.ts";
 
 export type Run = (optionsOf: () => TrialOptions) => TrialSummary;
@@ -25,7 +26,7 @@ export function rerunStored(
   const failedAgain = isFailure(trial) || missesDemand(recorded, trial);
   const sameFingerprint = trial.fingerprint === recorded.fingerprint;
   const rerun = { file, failedAgain, sameFingerprint, isExtra: true };
-  if (failedAgain || !isFailureOfEarlierModel(recorded)) return { ...trial, rerun };
+  if (failedAgain || !isFailureOfEarlierModel(recorded, trial)) return { ...trial, rerun };
   // A summary lacks the plan, and what the applications did.
   const result = runTrial({ ...recordedOptions(recorded), ...backend });
   if (mayBeFixedByCode(recorded, result)) return { ...trial, rerun };
@@ -43,9 +44,9 @@ function missesDemand(recorded: FailureFile, trial: TrialSummary): boolean {
 }
 
 /** A trial that passed when it was recorded, or was only inconclusive, has no failure to look for. */
-function isFailureOfEarlierModel(file: FailureFile): boolean {
+function isFailureOfEarlierModel(file: FailureFile, { fingerprint }: TrialSummary): boolean {
   return (
-    file.isOfEarlierModel === true &&
+    mayDifferByModel(file, fingerprint, TOOL) &&
     (file.verdict === "violated" || hasDemands(file)) &&
     variantDigest(file.variant) === file.variantDigest
   );

@@ -1,7 +1,7 @@
 /** `trial replay`: repeats the trial in a failure file, and reports whether it still runs the same way. */
 
 import { formatChange } from "../../analysis/replay/changed-scenario.ts";
-import { mayBeFixedByCode, OF_EARLIER_MODEL } from "../../analysis/replay/earlier-model.ts";
+import { OF_EARLIER_MODEL } from "../../analysis/replay/earlier-model.ts";
 import { Exposure } from "../../analysis/replay/exposure.ts";
 import type { FailureFile } from "../../analysis/replay/failure-file.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
@@ -146,7 +146,7 @@ async function replayFailure(
     differences.push(`${file.variant} has changed since the recording, and runs as it is now`);
   const below = [
     field("Replayed", compareWithRecording(file, result)),
-    ...items("Note", file.isOfEarlierModel ? [earlierModelNote(replay, verdict)] : []),
+    ...items("Note", file.isOfEarlierModel ? [OF_EARLIER_MODEL] : []),
     ...items("Changed", differences),
   ];
   const commands = [...replayCommands(path, options), ...newestCommands(result, path, options)];
@@ -181,24 +181,10 @@ function briefLines(replay: Replay, verdict: ReplayVerdict): string[] {
     ...(decision.status === "inconclusive"
       ? decision.untested.slice(0, 1).map(({ remedy }) => remedy)
       : []),
-    ...(isUnprovenPass(replay, verdict) ? [earlierModelNote(replay, verdict)] : []),
     ...(hasFailed ? [] : ["this file records no failure"]),
     ...summary.rows.flatMap(({ role, lines }) => (role === "property" ? lines : [])),
     ...result.warnings.filter((warning) => !file.warnings?.includes(warning)),
   ];
-}
-
-/** The former code cannot be run, so nothing shows whether it would pass on today's model too. */
-function isUnprovenPass(replay: Replay, { decision }: ReplayVerdict): boolean {
-  const { file, result, hasFailed, hasOtherCode } = replay;
-  if (!file.isOfEarlierModel || !hasFailed || decision.exitCode !== 0) return false;
-  return hasOtherCode || mayBeFixedByCode(file, result);
-}
-
-function earlierModelNote(replay: Replay, verdict: ReplayVerdict): string {
-  if (!isUnprovenPass(replay, verdict)) return OF_EARLIER_MODEL;
-  const tested = `the recorded faults${verdict.variations === null ? "" : " and their variations"}`;
-  return `${OF_EARLIER_MODEL}. Today's code passes ${tested}, which does not show that it fixed the failure`;
 }
 
 function recordingJson(file: FailureFile, result: TrialResult): object {

@@ -1,6 +1,10 @@
 /** Decides whether a replayed failure remains, is fixed, or was not tested. */
 
-import { mayBeFixedByCode, NO_LONGER_OCCURS } from "../../analysis/replay/earlier-model.ts";
+import {
+  mayBeFixedByCode,
+  mayDifferByModel,
+  NO_LONGER_OCCURS,
+} from "../../analysis/replay/earlier-model.ts";
 import { Exposure } from "../../analysis/replay/exposure.ts";
 import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
 import { RecordTimes } from "../../analysis/replay/record-times.ts";
@@ -16,6 +20,7 @@ import { assertChecksHeld } from "../../api/assert-checks.ts";
 import { assertedChecks, recheckProperty } from "../../campaign/twins/property-recheck.ts";
 import { failedConditions, failureUnder } from "../../campaign/twins/twin-job.ts";
 import { locateVariant } from "../../campaign/variants/variant-files.ts";
+import { TOOL } from "../../campaign/version.ts";
 import {
   failed,
   type Requirement,
@@ -110,7 +115,7 @@ export function failsAgain(replay: Replay): boolean {
 }
 
 /**
- * Call it if neither the replay nor a variation has failed. For a file of an earlier model, that shows a fix
+ * Call it if neither the replay nor a variation has failed. For a file of another model, that shows a fix
  * only if the failure still occurs without the user's changes. An edit of their code cannot be undone here.
  */
 async function isGoneByItself(
@@ -120,7 +125,8 @@ async function isGoneByItself(
   io: Io,
 ): Promise<boolean> {
   const { file, trial, result, formerScenario, recordedVariant: variant } = replay;
-  if (!file.isOfEarlierModel || replay.hasOtherCode || mayBeFixedByCode(file, result)) return false;
+  if (!mayDifferByModel(file, (control?.result ?? result).fingerprint, TOOL)) return false;
+  if (replay.hasOtherCode || mayBeFixedByCode(file, result)) return false;
   if (replay.changes.length === 0) return true;
   const asRecorded = { ...(control?.trial ?? trial), variant };
   const unchanged = {

@@ -4,6 +4,9 @@ import type { Micros } from "../../sim/index.ts";
 /** The versions and digests of what a trial needed of its host, by name. */
 export type Dependencies = { readonly [name: string]: string };
 
+/** Starts the name of a dependency that is a Node module of the user's. Its path in the project follows. */
+export const OWN_MODULE = "the module ";
+
 /** What runs a service in a trial. */
 export interface ServiceEngine {
   /** The service's host name. */
