@@ -155,6 +155,46 @@ test("a custom check's callback runs at the end of each trial", () => {
   expect(results[0].coverage.evaluated).toContain("N");
 });
 
+describe("a function that returns false", () => {
+  const tiny = `duration: 1s
+timeouts: fast
+cluster: { zookeeper: 1 }
+topics: [{ name: orders, partitions: 1 }]
+producers: [{ rate: 5 }]`;
+  const check = (attach) => ({ checks: [{ name: "mine", attach }] });
+
+  test.each([
+    ["a judge", { judge: ({ orders }) => orders.length === 0 }],
+    ["an async judge", { judge: async () => false }],
+    ["a listener", check((observers) => observers.on("BecameLeader", () => false))],
+    ["a final callback", check(() => () => false)],
+    ["attach", check(() => false)],
+    ["a fault", { faults: [{ name: "mine", at: "0s", apply: () => false }] }],
+    ["a workload", { workloads: [{ name: "mine", main: falsy }] }],
+  ])("fails as %s", (_, options) => {
+    const { result } = failure(() => expectTrial(tiny, options).toHold());
+    expect(result.violations[0].observed).toContain("returned false");
+  });
+
+  function* falsy() {
+    yield* [];
+    return false;
+  }
+
+  test("fails as an application", () => {
+    const { result } = failure(() =>
+      expectTrial(async () => false, { set: { timeouts: "fast" } }).toHold(),
+    );
+    expect(result.violations[0].observed).toContain("returned false");
+  });
+
+  test("cannot hide in a check's promise, and true passes", () => {
+    const hidden = check(() => async () => false);
+    expect(failure(() => expectTrial(tiny, hidden).toHold()).message).toContain("a promise");
+    expectTrial(tiny, { ...check(() => () => true), judge: () => true }).toPass();
+  });
+});
+
 test("assertChecksHeld rejects unknown, unevaluated and waived checks", () => {
   const [result] = expectTrial("acks-1-loss").toHold();
   assertChecksHeld(result, "LogMatching");

@@ -1,6 +1,6 @@
 /** Turns a property's invariant into a check of a trial. */
 import type { Observation, ObservationListener } from "../sim/index.ts";
-import type { CheckFail, OwnCheck } from "../trial/own-parts.ts";
+import { type CheckFail, type OwnCheck, RETURNED_FALSE } from "../trial/own-parts.ts";
 import { firstLineOf } from "../util/first-line.ts";
 
 /**
@@ -30,6 +30,7 @@ export function guarded(
       fail,
     );
     if (finish instanceof Promise) throw new TypeError(`invariant ${name}: must be synchronous`);
+    if (finish === false) fail(RETURNED_FALSE);
     if (!isSubscribed) throw new RangeError(`invariant ${name}: subscribes to no observation`);
     return typeof finish === "function"
       ? reporting(finish as () => void, fail, onThrown)
@@ -45,7 +46,7 @@ function reporting<Arguments extends unknown[]>(
   return (...args) => {
     try {
       const result = callback(...args);
-      if (result === false) fail("it returned false");
+      if (result === false) fail(RETURNED_FALSE);
       if (!(result instanceof Promise)) return;
       result.catch(() => {});
       fail("the invariant must be synchronous, but it returned a promise");

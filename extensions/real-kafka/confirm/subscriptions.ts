@@ -52,7 +52,7 @@ export class Subscriptions {
             this.#kinds.set(kind, false);
             observers.on<Observation>(kind, (observation, node, at) => {
               this.#kinds.set(kind, true);
-              listener(observation as never, node, at);
+              return listener(observation as never, node, at);
             });
           },
           onAny: (listener) => {

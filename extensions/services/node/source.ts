@@ -8,6 +8,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Script } from "node:vm";
 import type { transform as Transform } from "sucrase";
+import { RETURNED_FALSE } from "../../../src/trial/own-parts.ts";
 import { load } from "../../runtime/load.ts";
 import { miss } from "./missed-features.ts";
 import { becomesCommonJs, compiledByProject, compilerOptionsAt } from "./typescript.ts";
@@ -80,7 +81,9 @@ export function writeModule(path: string, main: (input: never) => unknown, calle
     || !name.startsWith("/") ? name : process.cwd() + name`;
   const imports = `const __vite_ssr_dynamic_import__ = (name) => module.import(${place});`;
   const input = '{ brokers: process.env.KAFKA_BROKERS.split(","), name: process.env.HOSTNAME }';
-  written.set(path, `${imports} ${called ? `${value}(${input})` : `module.exports = ${value}`}`);
+  const check = `(result) => console.assert(result !== false, "${RETURNED_FALSE}")`;
+  const call = `Promise.resolve(${value}(${input})).then(${check})`;
+  written.set(path, `${imports} ${called ? call : `module.exports = ${value}`}`);
 }
 
 /** Registers an in-memory module from source text. */

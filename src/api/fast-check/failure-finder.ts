@@ -163,7 +163,8 @@ export class FailureFinder {
     if (violation !== undefined) {
       const own = this.#options.invariants?.find(({ name }) => name === violation.check);
       const property = own === undefined ? null : failedInvariant(violation);
-      const message = property?.message ?? `The built-in check ${violation.check} failed.`;
+      const owner = violation.isCustom ? "Your" : "The built-in";
+      const message = property?.message ?? `${owner} check ${violation.check} failed.`;
       // Shrinking must not trade the harm of a variant for one whose cause is unknown.
       const cause = own === undefined ? (result.variantReport?.attributions[0]?.cause ?? "") : "";
       return {

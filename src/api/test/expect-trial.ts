@@ -50,8 +50,8 @@ export interface ExpectedTrialOptions extends OwnParts {
   /** Faults that replace the scenario's faults and nemesis. The test fails if none of them fires. */
   readonly plan?: TestPlan;
   /**
-   * A check on all records at the end, which throws if something is wrong. It is the path of a module, or
-   * a self-contained function like `Main`.
+   * A check on all records at the end, which throws or returns false if something is wrong. It is the path
+   * of a module, or a self-contained function like `Main`.
    */
   readonly judge?: string | ((topics: JudgedTopics) => unknown);
   /** Excuses the harm of Kafka's known bugs, like `--allow-known-bugs`. */
@@ -76,6 +76,7 @@ const OPTIONS = [
 /**
  * An application written as a function. It is loaded from its source text inside the simulation, so it
  * cannot use variables from the surrounding scope. It gets its libraries with `require` or `import()`.
+ * The trial fails if it returns false.
  */
 export type Main = (machine: { readonly brokers: string[]; readonly name: string }) => unknown;
 
