@@ -1,4 +1,4 @@
-/** Records what a Node application loads: the version of each package, and a digest of each of its own modules. */
+/** Records the version of each package that a Node application loads, and a digest of each other module. */
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { OWN_MODULE } from "../../../src/trial/applications/records.ts";

@@ -1,5 +1,6 @@
 /** The replay of another build's file shows a fix only if a Node application is known to have changed. */
 import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestFolder } from "../../../entries/testing/captured.ts";
 
@@ -11,7 +12,9 @@ producers: [{ rate: 5 }]
 apps: [{ module: app.cjs }]
 `;
 const APP = `console.assert(require("./limit.cjs") > 1, "too low");
-setInterval(() => {}, 1000);
+const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve("kafkajs"))});
+const producer = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(",") }).producer();
+producer.connect().then(() => producer.send({ topic: "orders", messages: [{ value: "mine" }] }));
 `;
 
 const folder = new TestFolder();

@@ -2,7 +2,8 @@
 import { type CheckName, isCustomCheck } from "../../checks/catalogue.ts";
 import { applicationNames } from "../../scenario/facts.ts";
 import { OWN_MODULE } from "../../trial/applications/records.ts";
-import { type FailOn, isOfReaders, parseFailOn } from "../../trial/failure/conditions.ts";
+import { conditionKind } from "../../trial/conditions/index.ts";
+import { type FailOn, parseFailOn } from "../../trial/failure/conditions.ts";
 import { conditionsIn } from "../../trial/failure/requirements.ts";
 import type { ScopeOutcome } from "../../trial/outcome/outcome.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -99,13 +100,21 @@ function mayBeAboutPrograms(file: FailureFile, now: Rerun, hasOwnClients: boolea
     ),
     ...conditionsIn(failOn).map((text) => {
       const condition = parseFailOn(text) as FailOn;
-      if (!isOwn({ scope: condition.scope, isOfReaders: isOfReaders(condition) })) return false;
-      const { of } = condition;
-      // Only the scenario's producers measure latency.
-      return of === "latency" ? hasOwnClients : !["health", "resync", "disk"].includes(of);
+      const isOfReaders = conditionKind(condition).needs(condition).records === "read";
+      return (
+        mayBeOfPrograms(condition, hasOwnClients) && isOwn({ scope: condition.scope, isOfReaders })
+      );
     }),
   ];
   return areOfClients.length === 0 ? isOwn({}) : areOfClients.includes(true);
+}
+
+/** A real client library takes the place of the scenario's producers. */
+function mayBeOfPrograms(failOn: FailOn, hasOwnClients: boolean): boolean {
+  const { needs, aspects } = conditionKind(failOn);
+  const { sources } = needs(failOn);
+  if (sources.length === 0) return aspects.some((aspect) => aspect !== "health");
+  return hasOwnClients || sources.includes("apps");
 }
 
 /** True if a figure of the outcome can count what an application wrote or read. */

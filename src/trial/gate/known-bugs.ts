@@ -15,7 +15,7 @@ import type { Outcome } from "../outcome/outcome.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
 import { amountIn, formatAmount, sumAmounts, type Volumes, without } from "../volume.ts";
 import { type Bound, withoutStalls } from "./bug-stalls.ts";
-import { NO_LOSS_TO_BUGS } from "./decide.ts";
+import { conditionName, NO_LOSS_TO_BUGS } from "./decide.ts";
 
 type Harmed = Pick<TrialResult, "verdict" | "outcome" | "outside" | "harmedRecords" | "znodes">;
 
@@ -97,7 +97,7 @@ export function withoutBugHarm<Trial extends Harmed>(
 
 /** For a condition that is met only by harm which a known bug may or may not have caused. */
 export function undividedCondition(condition: string): UntestedRequirement {
-  const name = `--fail-on ${condition}`;
+  const name = conditionName(condition);
   return untested(
     { kind: "condition", name },
     {
