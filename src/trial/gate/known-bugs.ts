@@ -9,7 +9,6 @@ import {
 } from "../../scenario/requirement.ts";
 import type { HarmedRecords } from "../judge/lost-records.ts";
 import { endedBeforeReadBack } from "../judge/status-rules.ts";
-import { type ExistingLoss, existingDamage, withLosses } from "../outcome/existing-outcome.ts";
 import { HARM_OF_FIGURE, RECORD_FIGURES } from "../outcome/harm-names.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
@@ -50,7 +49,7 @@ export function lossToBugs(trial: Harmed, expected: readonly string[] = []): Fai
     .filter(({ figure, cause }) => HARM_OF_FIGURE[figure] === "loss" && counts(cause?.name))
     .filter(({ figure }) => figure === "lost" || !endedBeforeReadBack(trial));
   const bugs = [...parts.map(({ cause }) => cause?.name), bugOfZnodes(trial)].filter(counts);
-  if (bugs.length === 0) return existingLossToBugs(trial, counts);
+  if (bugs.length === 0) return [];
   const amount = sumAmounts(parts);
   const { records } = amount;
   const what = records === 0 ? "writes to ZooKeeper" : formatAmount(amount);
@@ -58,18 +57,6 @@ export function lossToBugs(trial: Harmed, expected: readonly string[] = []): Fai
   const harm = isUnreadable ? `left ${what} unreadable` : `lost ${what}`;
   const reason = `${[...new Set(bugs)].join(" and ")} ${harm}`;
   return [failed({ kind: "check", name: NO_LOSS_TO_BUGS }, reason)];
-}
-
-function isOfBug({ cause }: ExistingLoss): boolean {
-  return cause?.status === "known-bug";
-}
-
-function existingLossToBugs(trial: Harmed, counts: (bug?: string) => boolean): FailedRequirement[] {
-  if (bugFindings(trial).length === 0) return [];
-  const outcome = withLosses(trial.outcome, (loss) => isOfBug(loss) && counts(loss.cause?.name));
-  const bugs = new Set(outcome.existing?.losses.map(({ cause }) => cause?.name));
-  const reason = `${existingDamage(outcome)} because of ${[...bugs].join(" and ")}`;
-  return bugs.size === 0 ? [] : [failed({ kind: "check", name: NO_LOSS_TO_BUGS }, reason)];
 }
 
 /**
@@ -83,8 +70,7 @@ export function withoutBugHarm<Trial extends Harmed>(
 ): Trial {
   const findings = bugFindings(trial);
   if (findings.length === 0) return trial;
-  const others = withLosses(trial.outcome, (loss) => !isOfBug(loss));
-  const counted = withoutRecords(others, recordsOfBugs(trial), bound);
+  const counted = withoutRecords(trial.outcome, recordsOfBugs(trial), bound);
   const outcome = withoutStalls(counted, findings, bound, hasAllOutages);
   const outside = trial.outside.filter((finding) => !findings.includes(finding));
   // The writes to ZooKeeper have one count for all causes.
