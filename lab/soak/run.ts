@@ -85,7 +85,11 @@ async function runForBudget(setup: Setup, request: Request, freshSeed: number): 
 async function runOnce(setup: Setup, request: Request, freshSeed: number): Promise<number> {
   const { passed, failed, unfinished } = await soakOnce({
     ...setup,
-    jobsFrom: (firstSeed) => jobsOnce(ROOT, request.names, firstSeed),
+    // A file has the same seeds whichever others are chosen.
+    jobsFrom: (firstSeed) =>
+      jobsOnce(ROOT, sampledFiles(ROOT), firstSeed).filter(({ name }) =>
+        request.names.includes(name),
+      ),
     chosenSeed: request.chosenSeed,
     freshSeed,
   });
