@@ -1,9 +1,12 @@
 /** The one path from a scenario and its options to a trial, for commands, workers and the API. */
 
-import type { Override } from "../scenario/overrides.ts";
-import { type ResolvedScenario, resolveScenario } from "../scenario/scenario.ts";
+import { type Override, overrideAt } from "../scenario/overrides.ts";
+import { type ResolvedScenario, resolveScenario, type Scenario } from "../scenario/scenario.ts";
+import { ScenarioError } from "../scenario/scenario-error.ts";
 import { parseScenarioFile, type ScenarioFile } from "../scenario/scenario-file.ts";
 import { type SettingNote, warningNote } from "../scenario/settings/read-settings.ts";
+import { whyInvalid } from "../trial/failure/conditions.ts";
+import { conditionsIn } from "../trial/failure/requirements.ts";
 import type { Extension } from "./extension.ts";
 import { parseSource, type ScenarioSource } from "./library.ts";
 import { memoryError } from "./memory.ts";
@@ -53,6 +56,7 @@ export function prepare(
     .concat(ofFiles);
   const scenarioFor = (seed: string): ResolvedScenario => {
     const resolved = resolveScenario(file, seed, overrides, notes, variant);
+    checkConditions(resolved.scenario, file, overrides);
     for (const extension of extensions) extension.requirePlatform?.(resolved.scenario);
     return resolved;
   };
@@ -70,6 +74,24 @@ export function prepare(
     return { scenario: { ...scenario, notes: warned }, seed, variant, extensions };
   };
   return { file, notes, scenarioFor, trialFor };
+}
+
+/** Throws ScenarioError. */
+function checkConditions(
+  { failOn = [] }: Scenario,
+  { file, lineOf }: ScenarioFile,
+  overrides: readonly Override[],
+): void {
+  for (const [i, entry] of failOn.entries()) {
+    for (const condition of conditionsIn([entry])) {
+      const problem = whyInvalid(condition);
+      if (problem === null) continue;
+      const message = `${JSON.stringify(condition)}: ${problem}`;
+      if (overrideAt(["failOn", i], overrides) !== null)
+        throw new ScenarioError("--set", null, "failOn", message);
+      throw new ScenarioError(file, lineOf(["failOn", i]), `failOn[${i}]`, message);
+    }
+  }
 }
 
 /** Prepares a scenario that has no file, and so no paths to resolve. `name` is for messages. */

@@ -1,6 +1,6 @@
 /** Rejects a question before its trials run, if the input alone shows that they could not answer it. */
 import type { ResolvedScenario } from "../scenario/scenario.ts";
-import { conditionsIn } from "../trial/failure/requirements.ts";
+import { conditionsFor } from "../trial/failure/requirements.ts";
 import { whyUntestable } from "../trial/gate/before-run.ts";
 import { UsageError } from "../util/usage-error.ts";
 
@@ -10,7 +10,7 @@ export function rejectUntestable(
   samples: readonly ResolvedScenario[],
 ): void {
   const [first = [], ...others] = samples.map((sample) =>
-    whyUntestable(conditionsIn(failOn), sample),
+    whyUntestable(conditionsFor(sample.scenario, failOn), sample),
   );
   const lacking = first.find(({ name }) =>
     others.every((other) => other.some((requirement) => requirement.name === name)),

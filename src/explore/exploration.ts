@@ -2,19 +2,23 @@
  * Runs the searches for a user's request until they end or must stop. The command and the test API
  * both use it.
  */
+
 import { availableParallelism } from "node:os";
 import type { Store } from "../campaign/files/store.ts";
-import { type Aspect, bearingOn, GUARANTEED } from "../scenario/requirement.ts";
+import { type Aspect, bearingOn } from "../scenario/requirement.ts";
+import type { Scenario } from "../scenario/scenario.ts";
 import {
   rejectIgnoredInput,
   settingRemarks,
   untestedSettings,
 } from "../scenario/settings/setting-requirements.ts";
+import { conditionsFor } from "../trial/failure/requirements.ts";
+import { aspectsOfQuestion } from "../trial/gate/question.ts";
 import { notesOfTrial } from "../trial/judge/settings.ts";
 import type { Variant } from "../trial/variant/variant.ts";
 import { getOrCreate } from "../util/maps.ts";
 import { UsageError } from "../util/usage-error.ts";
-import { isOutage } from "./engine/answer.ts";
+import { isOfCondition, isOutage } from "./engine/answer.ts";
 import type { Stop } from "./engine/doubts.ts";
 import {
   type Demand,
@@ -25,7 +29,7 @@ import {
   UNAVAILABLE,
 } from "./engine/inquiry.ts";
 import type { UnsavedFailure } from "./engine/report.ts";
-import { readFailOn } from "./partition/fail-on.ts";
+import { readFailOn, searchedConditions } from "./partition/fail-on.ts";
 import { questionsOf } from "./partition/question.ts";
 import { scenarioDoubts } from "./partition/reach.ts";
 import { type PremiseRequest, readPremise, rejectFaultFlags } from "./partition/read-premise.ts";
@@ -86,8 +90,9 @@ const DEEP_FAULTS = 3;
 /** Worst first. */
 export const VERDICT_ORDER: readonly AnyAnswer["verdict"][] = ["violated", "unknown", "held"];
 
-function aspectsOf({ sought }: Inquiry<AnyAnswer>): readonly Aspect[] {
-  return sought.some(isOutage) ? [...GUARANTEED, "outage"] : GUARANTEED;
+function aspectsOf({ sought }: Inquiry<AnyAnswer>, scenario: Scenario): readonly Aspect[] {
+  const aspects = aspectsOfQuestion({ failOn: conditionsFor(scenario) });
+  return sought.some(isOutage) ? [...aspects, "outage"] : aspects;
 }
 
 export class Exploration {
@@ -112,9 +117,7 @@ export class Exploration {
   constructor(request: ExplorationRequest) {
     const { variant, budgetMs, faults, property = null } = request;
     this.#request = request;
-    const failOn = readFailOn(request.failOn);
-    if (request.down !== undefined && variant === null && !failOn.includes(UNAVAILABLE))
-      throw new UsageError("--down: needs --fail-on unavailable, or a variant");
+    const flags = readFailOn(request.failOn);
     if (request.down !== undefined && faults !== null && request.down > faults)
       throw new UsageError(
         `--faults ${faults} is too few for --down ${request.down}, because each crash is a fault`,
@@ -123,8 +126,12 @@ export class Exploration {
     this.#deadline = new Deadline(budgetMs);
     const located = loadCode({ variant, property }, this.#deadline);
     this.#savesFailures = located?.file !== null && typeof property !== "function";
+    const searched = scenarioOf(request, located);
+    const failOn = [...new Set([...searchedConditions(searched.resolved.scenario), ...flags])];
+    if (request.down !== undefined && variant === null && !failOn.includes(UNAVAILABLE))
+      throw new UsageError("--down: needs --fail-on unavailable, or a variant");
     this.#plan = {
-      ...scenarioOf(request, located),
+      ...searched,
       failOn,
       allowKnownBugs: request.allowKnownBugs,
       variant,
@@ -233,7 +240,9 @@ export class Exploration {
         fileSample: inquiry.sought.length === 0 ? undefined : sampleOf(index),
         stop,
         doubts: scenarioDoubts(resolved),
-        untested: bearingOn(aspectsOf(inquiry), settings).filter((one) => one.state === "untested"),
+        untested: bearingOn(aspectsOf(inquiry, resolved.scenario), settings).filter(
+          (one) => one.state === "untested",
+        ),
         notes: [...unknowns, ...settingRemarks(notes)],
         warnings,
         allowKnownBugs,
@@ -315,7 +324,9 @@ export class Exploration {
     const samples = this.#sample.reports;
     if (samples === null) return;
     for (const [index, { inquiry, tracker }] of this.#inquiries.entries()) {
-      const refuting = (samples[index]?.findings ?? []).filter(({ isTolerated }) => !isTolerated);
+      const refuting = (samples[index]?.findings ?? []).filter(
+        (found) => !found.isTolerated && !isOfCondition(found),
+      );
       const bound = Math.min(...inquiry.sought.map(({ limits }) => limits.requiredFaults));
       tracker.noteSample(refuting.filter(({ faults }) => faults <= bound));
     }

@@ -11,7 +11,7 @@ import {
   type ExplorationRequest,
   VERDICT_ORDER,
 } from "./exploration.ts";
-import { readFailOn } from "./partition/fail-on.ts";
+import { readFailOn, searchedConditions } from "./partition/fail-on.ts";
 import { type AnyAnswer, scenarioOf } from "./plan.ts";
 
 type Way = Ambiguity["ways"][number];
@@ -32,7 +32,9 @@ export class Explorations {
   constructor(request: ExplorationRequest, ambiguity: Ambiguity | undefined) {
     const { notes = [], budgetMs, variant, failOn } = request;
     this.#ways = possibleWays(request, ambiguity?.ways ?? []);
-    const seeksOutages = variant !== null || readFailOn(failOn).includes(UNAVAILABLE);
+    const own = (): string[] => searchedConditions(scenarioOf(request, null).resolved.scenario);
+    const asked = [...readFailOn(failOn), ...(this.#ways.length === 0 ? [] : own())];
+    const seeksOutages = variant !== null || asked.includes(UNAVAILABLE);
     const searched = (this.#ways.length === 0 ? [] : (ambiguity?.keys ?? [])).filter(
       (key) => !(seeksOutages && MINIMUM.test(key)),
     );

@@ -61,7 +61,7 @@ export class Confirmation {
     for (const reason of reasonsOf(trial)) {
       if (!this.#losses.has(reason)) this.#losses.set(reason, { reason, trial });
     }
-    for (const condition of this.#conditions) {
+    for (const condition of conditionsIn([...(trial.failOn ?? []), ...this.#conditions])) {
       if (!this.#met.has(condition) && howMet(condition, trial) !== undefined)
         this.#met.set(condition, { reason: condition, trial, condition });
     }

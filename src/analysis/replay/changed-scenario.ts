@@ -24,7 +24,7 @@ export interface ChangedScenario {
 }
 
 /** A replay takes its faults and its requirement from the recording. */
-const RECORDED_FIELDS = /^(faults|nemesis|steps|quorumSteps|stepCheck|stepStates|expect)\b/;
+const RECORDED_FIELDS = /^(faults|nemesis|steps|quorumSteps|stepCheck|stepStates|expect|failOn)\b/;
 
 type Recording = Pick<FailureFile, "scenario" | "seed" | "real">;
 type Source = Pick<ScenarioFile, "file" | "isShipped">;

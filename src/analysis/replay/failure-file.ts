@@ -30,7 +30,7 @@ import { untestedSettings } from "../../scenario/settings/setting-requirements.t
 import type { Dependencies, ServiceEngine } from "../../trial/applications/records.ts";
 import { FAIL_ON_FORMS, parseFailOn } from "../../trial/failure/conditions.ts";
 import type { PropertyFailure } from "../../trial/failure/property.ts";
-import { unmetDemands } from "../../trial/failure/requirements.ts";
+import { conditionsIn, unmetDemands } from "../../trial/failure/requirements.ts";
 import { notesOfTrial } from "../../trial/judge/settings.ts";
 import { HARM_NAMES } from "../../trial/outcome/harm-names.ts";
 import type { OutsideInput } from "../../trial/outside-clients.ts";
@@ -190,7 +190,10 @@ export const failureFileSchema = z.strictObject({
   plan: faultPlanSchema.extend({
     otherBoot: z.strictObject({ awaitedFetches: z.boolean() }).optional(),
   }),
-  scenario: scenarioSchema,
+  scenario: scenarioSchema.refine(
+    ({ failOn }) => conditionsIn(failOn).every((text) => parseFailOn(text) !== null),
+    { path: ["failOn"], error: `expected one of ${FAIL_ON_FORMS}` },
+  ),
   scenarioDigest: z.string().optional(),
   isShipped: z.literal(true).optional(),
   isOfEarlierModel: z.literal(true).optional(),

@@ -16,6 +16,7 @@ import type { Fault, FaultPlan } from "../../faults/plan.ts";
 import { withOwnRelease } from "../../scenario/cluster/kafka-release.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { contradictions } from "../../scenario/validation/contradictions.ts";
+import { conditionsIn } from "../../trial/failure/requirements.ts";
 import type { TrialExtension } from "../../trial/options.ts";
 import {
   type Attempted,
@@ -317,13 +318,15 @@ export class Shrinker {
     }
   }
 
-  /** Gives the shrunk scenario its own name and description. */
-  #described(scenario: Scenario, { check, observed }: PublicFinding): Scenario {
+  /** Gives the shrunk scenario its own name and description. It keeps no condition but that of the target. */
+  #described({ failOn, ...scenario }: Scenario, { check, observed }: PublicFinding): Scenario {
     const { target, seed } = this.#request;
     const name = scenario.name.replace(/-shrunk$/, "");
     const under = target.clause === null ? "" : ` (${target.clause})`;
     return {
       ...scenario,
+      ...(target.failOn &&
+        conditionsIn(failOn).includes(target.failOn) && { failOn: [target.failOn] }),
       name: `${name}-shrunk`,
       description: `Shrunk from ${name}, seed ${seed}, to a minimal case for ${check}${under}: ${observed}`,
       // The scenario is expected to hold without the variant, or once the bug is fixed.

@@ -1,8 +1,10 @@
 /** Stores the counterexamples of properties. */
+
 import { createHash } from "node:crypto";
 import { dirname } from "node:path";
 import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
 import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
+import { withTestedConditions } from "../../analysis/replay/untested-file.ts";
 import { withDecision } from "../../analysis/summary/decided-summary.ts";
 import { inBriefForm } from "../../analysis/summary/row.ts";
 import {
@@ -25,8 +27,10 @@ import type { TrialResult } from "../../trial/result.ts";
 import { TRIAL_COMMAND } from "../../util/trial-command.ts";
 import { inlineVariantLines } from "../test-options.ts";
 import { type GeneratedTrial, SCENARIO_NAME } from "./generated-scenario.ts";
-import { blameBugs } from "./known-bugs.ts";
+import { type AllowedBugs, blameBugs } from "./known-bugs.ts";
 import { ownPartLines } from "./own-parts.ts";
+import type { TrialPropertyOptions } from "./property-options.ts";
+import { brokenConditions } from "./scenario/file-conditions.ts";
 
 const WITHOUT_PROPERTY = "This runs without the property, so it does not report the failure.";
 
@@ -58,10 +62,10 @@ export function saveCounterexample(
   folder: string,
   { generated, text, result, code, knownBugs }: Counterexample,
   property: PropertyFailure | null,
-  options: { readonly cwd?: string; readonly real?: boolean | string },
+  options: Pick<TrialPropertyOptions, "cwd" | "real" | "allowKnownBugs">,
 ): Saved {
-  const { cwd = process.cwd(), real } = options;
-  const summary = summaryOf(result, property, knownBugs);
+  const { cwd = process.cwd(), real, allowKnownBugs } = options;
+  const summary = summaryOf(result, property, knownBugs, allowKnownBugs);
   const parts = ownPartLines(generated);
   const hints = inlineVariantLines(result);
   // A file cannot hold functions, and would replay another trial without them.
@@ -77,11 +81,13 @@ export function saveCounterexample(
     return { report: formatSummary({ ...summary, rows: [...summary.rows, ...rows] }), file: null };
   }
   const store = new Store(cwd);
+  const failOn = brokenConditions(result, allowKnownBugs).flatMap((unmet) => unmet.condition ?? []);
+  const recorded = withTestedConditions(failureFile(result, TOOL, [], undefined, failOn), result);
   const file = store.writeCounterexample(
     SCENARIO_NAME,
     folder,
     text,
-    formatFailureFile({ ...failureFile(result, TOOL), ...(property && { property }), generated }),
+    formatFailureFile({ ...recorded, ...(property && { property }), generated }),
     code && propertyText(code),
   );
   if (file === null) {
@@ -117,8 +123,10 @@ export function summaryOf(
   result: TrialResult,
   property: PropertyFailure | null,
   knownBugs?: readonly string[],
+  allowed?: AllowedBugs,
 ): Summary {
-  const whole = summarize(result, false, { property: property ?? undefined });
+  const failOn = brokenConditions(result, allowed).flatMap((unmet) => unmet.condition ?? []);
+  const whole = summarize(result, false, { failOn, property: property ?? undefined });
   const isOfLoss = result.outcome.lost > 0 && property?.harm !== "outage";
   const rows = whole.rows
     // The headline is enough for outages that merely accompany a loss.
@@ -128,8 +136,7 @@ export function summaryOf(
     )
     .map(inBriefForm);
   if (property === null) {
-    // Without conditions, the only demand is that no procedure gives up.
-    const requirements = unmetDemands({}, result).map(failedDemand);
+    const requirements = unmetDemands({ failOn }, result).map(failedDemand);
     const plain = { ...whole, rows };
     if (requirements.length === 0) return plain;
     return withDecision(plain, decide({ status: result.status, requirements }));

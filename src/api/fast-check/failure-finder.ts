@@ -39,6 +39,7 @@ import {
   missingLayer,
   PredicateQuestions,
 } from "./property-requirements.ts";
+import { brokenConditions, unmeasuredConditions } from "./scenario/file-conditions.ts";
 import type { Run, TrialRunner } from "./trial-runner.ts";
 
 export interface Failure {
@@ -180,6 +181,11 @@ export class FailureFinder {
     const [stuck] = hasWaits(result.scenario) ? (result.outcome.stuckProcedures ?? []) : [];
     if (stuck !== undefined)
       return { signature: PATIENCE, error: new Error(stuck.description), property: null };
+    const [broken] = brokenConditions(result, this.#options.allowKnownBugs);
+    if (broken !== undefined) {
+      const message = `The trial meets ${broken.condition}, which is in the scenario's failOn: ${broken.observed}`;
+      return { signature: broken.check, error: new Error(message), property: null };
+    }
     if (result.verdict !== "unknown") return null;
     const failure = { ...unproven(`The trial is inconclusive: ${result.why}`), property: null };
     return result.why === NOT_COMPARED ? { ...failure, mayYield: true } : failure;
@@ -238,6 +244,7 @@ export class FailureFinder {
     const required = this.#required(attempts);
     return [
       ...this.questions.requirementsOf(result),
+      ...unmeasuredConditions(result),
       ...this.#effectiveness.impossibleObservations(generated, this.#runner.observed),
       ...this.#effectiveness.futileOptions(required),
       ...missedAttempts(required),

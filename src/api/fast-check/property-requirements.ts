@@ -8,6 +8,8 @@ import {
   type Requirement,
   untested,
 } from "../../scenario/requirement.ts";
+import { conditionsFor } from "../../trial/failure/requirements.ts";
+import { aspectsOf } from "../../trial/gate/conditions.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { Attempt } from "./effectiveness.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
@@ -51,8 +53,9 @@ export class PredicateQuestions {
   requirementsOf(result: TrialResult): Requirement[] {
     // A trial cannot tell written faults and actions from generated ones, so the property lists them.
     const own = this.#unanswered.get(result);
+    const aspects = [...this.#aspects, ...aspectsOf(conditionsFor(result.scenario))];
     return [
-      ...bearingOn([...this.#aspects], result.requirements).filter((one) => !isMiss(one)),
+      ...bearingOn(aspects, result.requirements).filter((one) => !isMiss(one)),
       ...(own === undefined ? [] : [own]),
     ];
   }

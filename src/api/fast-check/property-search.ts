@@ -365,7 +365,10 @@ export class PropertySearch {
     const result = runner.runStored(file);
     const failure = finder.claimFailure({ result, generated }) ?? finder.idleness(result);
     if (failure !== null) {
-      const summary = formatSummary(summaryOf(result, failure.property, failure.knownBugs));
+      const { property, knownBugs } = failure;
+      const summary = formatSummary(
+        summaryOf(result, property, knownBugs, this.#options.allowKnownBugs),
+      );
       describeAs(generated, () => `${path}\n\n${summary}`);
       throw failure.error;
     }

@@ -18,7 +18,7 @@ import { parseDuration } from "../../sim/index.ts";
 import { expectedAnywhere } from "../../trial/failure/requirements.ts";
 import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
 import { type Decision, decide } from "../../trial/gate/decide.ts";
-import { type Question, requirementsOf } from "../../trial/gate/question.ts";
+import { demandsOn, type Question, requirementsOf } from "../../trial/gate/question.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -365,7 +365,7 @@ class TestTrials {
       ];
     }
     const text = formatFailureFile(
-      failureFile(result, TOOL, this.#overrides, process.cwd(), question.failOn),
+      failureFile(result, TOOL, this.#overrides, process.cwd(), demandsOn(question, result).failOn),
     );
     const file = new Store(process.cwd()).writeFailure(scenario.name, seed, variant, text);
     const replay =

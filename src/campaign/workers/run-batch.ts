@@ -13,6 +13,7 @@ import { formatUnexpectedError } from "../../analysis/summary/format-real.ts";
 import { applicationFlaws } from "../../analysis/summary/headline.ts";
 import { formatModelCheck } from "../../analysis/summary/model-checks.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { nameFromFile } from "../../scenario/scenario-name.ts";
 import { expectedOfEach, unmetDemands } from "../../trial/failure/requirements.ts";
@@ -71,7 +72,9 @@ export function runBatch(
     const whole = stored.length === 0 ? batch : { ...batch, verdictOnly: false };
     const run: Run = (optionsOf) =>
       runSeed(name, () => ({ ...optionsOf(), ...otherwise }), whole, task, runCompared);
-    const reruns = stored.map((trial) => rerunStored(trial, run, otherwise));
+    const rerun: Run = (optionsOf) =>
+      run(() => withConditionsOf(prepared.scenarioFor(seed).scenario, optionsOf()));
+    const reruns = stored.map((trial) => rerunStored(trial, rerun, otherwise));
     return storedOnly
       ? reruns
       : withPresent(
@@ -79,6 +82,13 @@ export function runBatch(
           run(() => prepared.trialFor(seed)),
         );
   });
+}
+
+/** A stored failure is held to the scenario's present conditions, and not to those that it recorded. */
+function withConditionsOf({ failOn }: Scenario, options: TrialOptions): TrialOptions {
+  const { failOn: _, ...recorded } = options.scenario.scenario;
+  const scenario = { ...recorded, ...(failOn && { failOn }) };
+  return { ...options, scenario: { ...options.scenario, scenario } };
 }
 
 /** Adds the seed's present trial, which counts only once if it is also a stored one. */
@@ -142,6 +152,7 @@ function runSeed(
       known,
       status: result.status,
       verdict,
+      ...(result.scenario.failOn && { failOn: result.scenario.failOn }),
       coverage: coverageInShort(result.coverage),
       ...(endedEarly ? { requirements: [] } : openRequirements(question, result)),
       ...besideResult(result, failed),

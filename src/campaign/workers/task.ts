@@ -95,6 +95,8 @@ export interface TrialSummary {
   readonly coverage: Pick<Coverage, "evaluated" | "partial" | "exposure"> | null;
   /** The requirements that it failed or left untested, apart from its demands. */
   readonly requirements: readonly Requirement[];
+  /** The conditions in its scenario's `failOn`. Absent if there are none. */
+  readonly failOn?: readonly string[];
   /** The conditions that only harm broke which `--allow-known-bugs` excuses. Absent if there are none. */
   readonly excused?: readonly string[];
   readonly warnings: readonly string[];

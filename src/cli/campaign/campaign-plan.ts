@@ -65,6 +65,7 @@ import {
   rejectIgnoredInput,
 } from "../../scenario/settings/setting-requirements.ts";
 import type { ServiceEngine } from "../../trial/applications/records.ts";
+import { conditionsFor } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";
@@ -347,12 +348,13 @@ function load(
     if (under.isNew)
       printWarnings(sizeWarnings(scenario, undefined, overrides.some(isFitReal)), io);
     // Another seed of a scenario with random choices may have other clients.
-    const seeds = drawn.length > 0 && under.failOn?.length ? SAMPLED_SEEDS : 1;
+    const failOn = conditionsFor(scenario, under.failOn);
+    const seeds = drawn.length > 0 && failOn.length > 0 ? SAMPLED_SEEDS : 1;
     const samples = Array.from({ length: seeds }, (_, i) =>
       i === 0 ? first : scenarioFor(String(Math.min(range.from + i, range.to))),
     );
     if (under.isNew && !under.isTour) rejectUntestable(under.failOn, samples);
-    const known = () => knownFailures(cwd, name, { ...under, overrides });
+    const known = () => knownFailures(cwd, name, { ...under, overrides, failOn });
     const ownFor = (seed: string) => ({ ...under.kafka, scenario: scenarioFor(seed).scenario });
     scenarios.push({
       name,

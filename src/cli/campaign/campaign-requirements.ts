@@ -56,6 +56,8 @@ class ScenarioEvidence {
   /** The trials that did not end with the verdict that the scenario expects. */
   readonly unexpected: StatusCounts = noStatuses();
   readonly failed: FailedRequirement[] = [];
+  /** The conditions of its trials. */
+  readonly conditions = new Set<string>();
 }
 
 /** Maximum number of trials to name. */
@@ -138,7 +140,7 @@ export class CampaignRequirements {
 
   failedBy(trial: TrialSummary): FailedRequirement[] {
     const scenario = this.#scenarios.find(({ name }) => name === trial.scenario);
-    const failOn = conditionsIn(this.question.failOn).filter(
+    const failOn = this.#conditionsOf(trial).filter(
       (condition) => !trial.excused?.includes(condition),
     );
     const demands = { failOn, expected: expectedOfEach(scenario?.expected) };
@@ -165,10 +167,14 @@ export class CampaignRequirements {
       this.#unmet++;
       if (file !== null) this.#files.push({ scenario, seed, file });
     }
+    for (const condition of this.#conditionsOf(trial)) evidence.conditions.add(condition);
     this.#addFigures(trial);
     const stored = trial.rerun?.isExtra ? trial.rerun.file : null;
     // A stored failure is another trial than the scenario describes, so it tests none of its requirements.
-    const requirements = bearingOn(aspectsOfQuestion(this.question), trial.requirements);
+    const requirements = bearingOn(
+      aspectsOfQuestion({ failOn: this.#conditionsOf(trial) }),
+      trial.requirements,
+    );
     if (stored === null) evidence.untested.add(requirements);
     else this.#stored++;
     const ofEach = requirements.filter(
@@ -193,8 +199,12 @@ export class CampaignRequirements {
     return decision;
   }
 
+  #conditionsOf({ failOn = [] }: TrialSummary): string[] {
+    return conditionsIn([...failOn, ...(this.question.failOn ?? [])]);
+  }
+
   #addFigures(trial: TrialSummary): void {
-    const figures = conditionFigures(this.question.failOn, trial);
+    const figures = conditionFigures(this.#conditionsOf(trial), trial);
     for (const figure of testedFigures(figures, trial.requirements)) {
       const { condition } = figure;
       this.#figures.set(condition, worseFigure(this.#figures.get(condition) ?? figure, figure));
@@ -238,9 +248,10 @@ export class CampaignRequirements {
     if (summary.isUntrusted || summary.trials === 0)
       unexpected.push({ ...noStatuses(), inconclusive: 1 });
     summary.decisions = this.#decisions;
-    const figures = conditionsIn(this.question.failOn).flatMap(
-      (condition) => this.#figures.get(condition) ?? [],
-    );
+    const conditions = this.#scenarios.flatMap(({ name }) => [
+      ...this.#evidenceOf(name).conditions,
+    ]);
+    const figures = conditionsIn(conditions).flatMap((text) => this.#figures.get(text) ?? []);
     const requirements = [...this.#summed(), ...whole, ...untested];
     summary.decision = decideOn(summary.status, unexpected, requirements, figures);
     return summary.decision;

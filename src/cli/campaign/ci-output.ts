@@ -5,12 +5,7 @@ import xmlbuilder from "xmlbuilder";
 import { JUNIT } from "../../campaign/files/output-kinds.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
 import { areOfZooKeeper } from "../../checks/bugs/releases.ts";
-import {
-  FAIL_ON_FORMS,
-  type FailOn,
-  parseFailOn,
-  whyUnscoped,
-} from "../../trial/failure/conditions.ts";
+import { type FailOn, parseFailOn, whyInvalid } from "../../trial/failure/conditions.ts";
 import { conditionsIn } from "../../trial/failure/requirements.ts";
 import type { Decision } from "../../trial/gate/decide.ts";
 import { areSuspected, knownBugsOf } from "../../trial/judge/status-rules.ts";
@@ -29,11 +24,7 @@ export function readFailOn(values: readonly string[] = [], allowKnownBugs = fals
   return conditionsIn(values).map((text) => {
     const failOn = parseFailOn(text);
     if (failOn !== null) return failOn;
-    const unscoped = whyUnscoped(text);
-    if (unscoped !== null) throw new UsageError(`--fail-on ${text}: ${unscoped}`);
-    const lacksUnit = /\d$/.test(text) && parseFailOn(`${text}s`) !== null;
-    const expected = lacksUnit ? `a unit, as in ${text}ms or ${text}s` : `one of ${FAIL_ON_FORMS}`;
-    throw new UsageError(`--fail-on ${text}: expected ${expected}`);
+    throw new UsageError(`--fail-on ${text}: ${whyInvalid(text)}`);
   });
 }
 

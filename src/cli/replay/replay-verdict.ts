@@ -23,7 +23,7 @@ import {
 } from "../../scenario/requirement.ts";
 import { type Decision, decide } from "../../trial/gate/decide.ts";
 import { conditionFigures } from "../../trial/gate/figures.ts";
-import { requirementsOf } from "../../trial/gate/question.ts";
+import { conditionsOf, requirementsOf } from "../../trial/gate/question.ts";
 import type { TrialResult, Verdict } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
@@ -65,7 +65,7 @@ export async function judgeReplay(
   const { file, result, conditions, hasFailed } = replay;
   const failures = failedConditions(conditions, result);
   const untested = requirementsOf(conditions, result).filter(({ state }) => state === "untested");
-  const figures = conditionFigures(conditions.failOn, result);
+  const figures = conditionFigures(conditionsOf(conditions, result), result);
   const verdictOn = (
     summary: Summary,
     variations: Variations | null = null,

@@ -22,7 +22,7 @@ import {
   type PropertyFailure,
 } from "../../trial/failure/property.ts";
 import { predicateFailure, predicateSignature } from "../../trial/failure/property-code.ts";
-import type { Demands } from "../../trial/failure/requirements.ts";
+import { conditionsIn, type Demands } from "../../trial/failure/requirements.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
@@ -54,7 +54,9 @@ export function readFailure(
   io: Io,
 ): NamedFailure {
   const result = file === null ? runAndWarn(trial, io) : runTrial(trial);
-  const demands = { failOn: file?.failOn, expected: (file ?? trial.scenario).expected };
+  // The conditions that a file has recorded come first, so that its failure is the one to follow.
+  const failOn = conditionsIn([...(file?.failOn ?? []), ...(result.scenario.failOn ?? [])]);
+  const demands = { failOn, expected: (file ?? trial.scenario).expected };
   // Any trial that is cut short would miss an expectation in the same way as an inconclusive one.
   const findings = findingsOf(result, demands).filter(
     ({ kind, figure }) =>

@@ -49,6 +49,7 @@ export function doubtText(doubt: Doubt): string {
     case "unfinished-cover":
       return `the trial ${trialPhrase(doubt)} was inconclusive: ${doubt.why}`;
     case "missed-input":
+    case "untested-condition":
       return `in the ordinary trials, ${doubt.reason}`;
     case "idle-trials":
       return "no write was acknowledged in any ordinary trial";

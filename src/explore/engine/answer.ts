@@ -73,7 +73,7 @@ export interface AnswerRow<Found = Counterexample> {
 /** The harm of an ordinary trial, after shrinking. */
 export interface SampledHarm
   extends Pick<
-    Counterexample<Harm | BrokenClaim | "divergence">,
+    Counterexample<Harm | BrokenClaim | "divergence" | "condition">,
     "harm" | "description" | "faults" | "cause" | "file"
   > {
   /** True for a known bug that is allowed, or that loses nothing and is not named in `--fail-on`. */
@@ -83,6 +83,11 @@ export interface SampledHarm
    * outage also needs `--fail-on unavailable`.
    */
   readonly decides: boolean;
+}
+
+/** True for a condition in the scenario's `failOn`, which holds in every ordinary trial, whatever its faults are. */
+export function isOfCondition({ harm }: { readonly harm: string }): boolean {
+  return harm === "condition";
 }
 
 export function isOutage({ harm }: { readonly harm: string }): boolean {

@@ -54,7 +54,11 @@ export type Doubt =
       readonly field: string;
       readonly size: number;
     }
-  | { readonly kind: "missed-input"; readonly reason: string; readonly remedy: string }
+  | {
+      readonly kind: "missed-input" | "untested-condition";
+      readonly reason: string;
+      readonly remedy: string;
+    }
   | { readonly kind: "uncalled-decisions"; readonly decisions: readonly string[] }
   | { readonly kind: "brokers-differ"; readonly settings: readonly string[] }
   /** Without `settings`, the file has a part that could change any. */

@@ -1,6 +1,7 @@
 /** What one search has found so far. It is plain data, so that it can pass between threads. */
 
 import { failureFile, formatFailureFile } from "../../analysis/replay/failure-file.ts";
+import { withTestedConditions } from "../../analysis/replay/untested-file.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { DecisionCount } from "../../trial/variant/report.ts";
@@ -77,6 +78,7 @@ export function unsavedFailure(
   failOn: readonly string[],
   label: string,
 ): UnsavedFailure {
-  const text = formatFailureFile(failureFile(result, TOOL, [], undefined, failOn));
+  const file = failureFile(result, TOOL, [], undefined, failOn);
+  const text = formatFailureFile(withTestedConditions(file, result));
   return { label, variant: result.variant, text };
 }

@@ -1,5 +1,11 @@
 /** Joins the ordinary trials of an inquiry into the part of its answer that tells of them. */
-import { type AnswerRow, isOutage, type Sample, type SampledHarm } from "./answer.ts";
+import {
+  type AnswerRow,
+  isOfCondition,
+  isOutage,
+  type Sample,
+  type SampledHarm,
+} from "./answer.ts";
 import type { Results } from "./inquiry.ts";
 import type { SampleReport } from "./sought.ts";
 
@@ -23,7 +29,8 @@ export function joinedSample(
     .flatMap(({ findings }) => findings)
     .map(({ failure, ...found }): SampledHarm => {
       const isAsked = !isOutage(found) || (outages?.decides ?? true);
-      const decides = found.faults <= bound && isAsked && !found.isTolerated;
+      const decides =
+        (found.faults <= bound || isOfCondition(found)) && isAsked && !found.isTolerated;
       return { ...found, decides, file: save(failure) };
     })
     .sort(

@@ -1,4 +1,5 @@
 /** What an inquiry asks of the ordinary trials that attack its answer, and what they return to it. */
+import type { UntestedRequirement } from "../../scenario/requirement.ts";
 import type { Damage, Sample, SampledHarm } from "./answer.ts";
 import type { Doubt } from "./doubts.ts";
 
@@ -40,10 +41,21 @@ export interface SampleReport extends Pick<Sample, "trials" | "tried" | "reducti
   readonly doubts: readonly Doubt[];
 }
 
+/** What some ordinary trials showed of the conditions in the scenario's `failOn`. */
+export interface SampledConditions {
+  /** The inquiry whose answer reports them. */
+  readonly inquiry: number;
+  /** The first trial that met one. */
+  readonly broken: UnsavedHarm | null;
+  /** Those that none of the trials measured. Null if no trial applied them. */
+  readonly untested: readonly UntestedRequirement[] | null;
+}
+
 /** The result of one of the jobs that run the ordinary trials of the whole scenario. */
 export interface SamplePart {
   /** For each inquiry. */
   readonly reports: readonly SampleReport[];
   /** True if no further trial could make an answer worse. */
   readonly refutesAll: boolean;
+  readonly conditions: SampledConditions;
 }

@@ -21,6 +21,7 @@ const KINDS: { readonly [Kind in Doubt["kind"]]?: Needed["kind"] } = {
   "undecided-outage": "condition",
   "real-bug": "condition",
   "idle-trials": "condition",
+  "untested-condition": "condition",
   "no-lost-disks": "fault",
   "missed-input": "fault",
   "unfinished-cover": "fault",
@@ -77,6 +78,7 @@ function remedyOf(doubt: Doubt): string {
     case "real-bug":
       return remedyOfBug(doubt.name);
     case "missed-input":
+    case "untested-condition":
       return doubt.remedy;
     case "unfinished-cover":
       if (doubt.bug !== undefined) return remedyOfBug(doubt.bug);

@@ -8,6 +8,7 @@ import {
   type CommonAnswer,
   type Counterexample,
   isKnownBug,
+  isOfCondition,
   type Sample,
 } from "./answer.ts";
 import { doubtText } from "./answer-text.ts";
@@ -125,7 +126,7 @@ function sampleIn({ reports, fileSample, rows, outages, limits, save }: Evidence
   // The scenario's own faults may be more than the answer speaks of.
   const ofFile = fileSample && {
     ...fileSample,
-    findings: fileSample.findings.filter(({ faults }) => faults <= bound),
+    findings: fileSample.findings.filter((found) => found.faults <= bound || isOfCondition(found)),
   };
   const samples = [...reports.map(({ sample }) => sample), ofFile].flatMap((one) => one ?? []);
   return joinedSample(samples, bound, outages?.row, save);

@@ -1,7 +1,9 @@
 /** Reads `--fail-on` for a search: the harms to look for, and the known bugs that must fail it. */
+
 import { bugsThatDo, isBugName } from "../../checks/bugs/catalog.ts";
-import { parseFailOn } from "../../trial/failure/conditions.ts";
-import { conditionsIn } from "../../trial/failure/requirements.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { type FailOn, harmOf, parseFailOn } from "../../trial/failure/conditions.ts";
+import { conditionsFor, conditionsIn } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { isKnownBug, isOutage } from "../engine/answer.ts";
 import { type Demand, UNAVAILABLE } from "../engine/inquiry.ts";
@@ -32,6 +34,21 @@ export function readFailOn(values: readonly string[]): string[] {
         `--fail-on ${word}: the search cannot measure this, but trial run and trial campaign can. Here, expected one of ${words.join(", ")}`,
       );
     return oneOf(words, word, "--fail-on");
+  });
+}
+
+/**
+ * Returns what the search can look for among the scenario's own conditions. An outage that never ends exceeds any
+ * limit. The search takes all topics, so a condition that is limited to one of several is left to the trials.
+ */
+export function searchedConditions(scenario: Scenario): string[] {
+  const topics = scenario.topics.map(({ name }) => name);
+  return conditionsFor(scenario).flatMap((text) => {
+    const condition = parseFailOn(text) as FailOn;
+    if (topics.some((topic) => topic !== (condition.scope ?? topic))) return [];
+    const harm = harmOf(condition);
+    if (harm === "outage") return UNAVAILABLE;
+    return RECORD_HARMS.find(({ name }) => name === harm)?.name ?? (text === ANY_BUG ? text : []);
   });
 }
 

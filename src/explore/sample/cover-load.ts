@@ -12,7 +12,14 @@ import { distinctBy } from "../../util/group-by.ts";
 import { withFaults } from "./file-runner.ts";
 import { withWriters } from "./sampled-scenario.ts";
 import { longestTimeoutsOf } from "./timeouts.ts";
-import { durationOf, endOf, shortened, timeOf, withDuration } from "./trial-size.ts";
+import {
+  durationOf,
+  endOf,
+  needsWholeLoad,
+  shortened,
+  timeOf,
+  withDuration,
+} from "./trial-size.ts";
 
 /** In each session timeout, a group of clients sends at most this many records, or two to each partition. */
 const MOST_RECORDS = 40;
@@ -20,10 +27,10 @@ const MOST_TRANSFERS = 10;
 /** A trial keeps the scenario's duration up to this many session timeouts, or twice that with actions. */
 const MOST_SESSIONS = 4;
 
-/** The scenario without its faults. Without a capacity or a wait, it is lighter, and may be shorter. */
+/** The scenario without its faults. Unless it needs its whole load or has a wait, it is lighter, and may be shorter. */
 export function coverScenario(whole: Scenario): Scenario {
   const calm = withFaults({ scenario: withWriters(whole), seed: "" }, []).scenario;
-  if (calm.capacity !== undefined || hasWaits(calm)) return calm;
+  if (needsWholeLoad(calm) || hasWaits(calm)) return calm;
   const { session } = longestTimeoutsOf(calm);
   const sessions = calm.admin.length > 0 ? 2 * MOST_SESSIONS : MOST_SESSIONS;
   const usual = Math.min(durationOf(calm), sessions * session);

@@ -14,6 +14,7 @@ import { unsavedFailure } from "../engine/report.ts";
 import type { SamplePart, UnsavedHarm } from "../engine/sought.ts";
 import { isTolerated } from "../partition/fail-on.ts";
 import { allowedFaults, type FaultQuestion } from "./allowed-faults.ts";
+import { FileConditions } from "./file-conditions.ts";
 import { FileRunner, type Running, type TrialInput, withFaults } from "./file-runner.ts";
 import { injectedFaults } from "./injected-faults.ts";
 import { withWriters } from "./sampled-scenario.ts";
@@ -42,6 +43,7 @@ class FileSample {
   /** They look for a known bug's loss in the trials of other questions, and get no trials of their own. */
   readonly #ofBugs = new Set<FaultQuestion>();
   readonly #undecided = new Map<FaultQuestion, Doubt>();
+  readonly #conditions: FileConditions;
   readonly #ownInput = new UntestedAcrossTrials();
   /** The listed trials that have run, each with the reason for which it shows nothing, or null. */
   readonly #ran: (ListedTrial & { readonly why: string | null })[] = [];
@@ -55,6 +57,7 @@ class FileSample {
     this.#request = request;
     this.#list = list;
     this.#runner = new FileRunner(request);
+    this.#conditions = new FileConditions(request);
     const asksLoss = request.sought
       .flat()
       .some(({ harm, inputs }) => harm === "loss" && inputs !== null);
@@ -88,12 +91,13 @@ class FileSample {
         ...this.#doubtsAbout(questions),
       ],
     }));
-    return { reports, refutesAll: this.#open.length === 0 };
+    return { reports, refutesAll: this.#open.length === 0, conditions: this.#conditions.sampled };
   }
 
   *#runListed(trial: ListedTrial): Running<void> {
     const result = yield* this.#attack({ scenario: trial.scenario, seed: trial.bug?.seed ?? SEED });
     if (result === null) return;
+    if (trial.bug === undefined) this.#conditions.add(result);
     // A reproducer may aim at a role that nobody has on this cluster.
     const isMissed =
       trial.bug === undefined && injectedFaults(result).length < trial.scenario.faults.length;
@@ -160,6 +164,7 @@ class FileSample {
     for (let seed = 1; seed <= OWN_SEEDS && this.#open.length > 0; seed++) {
       if (this.#runner.cost >= OWN_BUDGET) return;
       const result = yield* this.#attack({ scenario, seed: String(seed), written });
+      if (result !== null) this.#conditions.add(result);
       this.#ownInput.add([
         ...(result?.requirements.filter(({ kind }) => kind === "fault" || kind === "action") ?? []),
         ...(result === null ? [] : givenUp(result)),

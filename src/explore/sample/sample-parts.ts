@@ -1,6 +1,8 @@
 /** Joins the jobs that run a scenario's ordinary trials, in their order and whichever of them was faster. */
+
 import { distinctBy } from "../../util/group-by.ts";
 import type { SamplePart, SampleReport, UnsavedHarm } from "../engine/sought.ts";
+import { conditionsReport } from "./file-conditions.ts";
 
 export class SampleParts {
   readonly #parts: (SamplePart | null)[];
@@ -34,16 +36,18 @@ export class SampleParts {
       };
       return { ...finding, failure };
     };
+    const conditions = parts.map((part) => part.conditions);
     return (parts[0]?.reports ?? []).map(({ reductions }, inquiry) => {
       const own = parts.flatMap(({ reports }) => reports[inquiry] ?? []);
-      const findings = own.flatMap((one) => one.findings).sort((a, b) => a.faults - b.faults);
+      const all = [...own, conditionsReport(conditions, inquiry)];
+      const findings = all.flatMap((one) => one.findings).sort((a, b) => a.faults - b.faults);
       return {
         trials: own.reduce((sum, { trials }) => sum + trials, 0),
         tried: own.flatMap(({ tried }) => tried),
         reductions,
         findings: distinctBy(findings, ({ harm, cause }) => `${harm} ${cause}`).map(labeled),
         doubts: distinctBy(
-          own.flatMap(({ doubts }) => doubts),
+          all.flatMap(({ doubts }) => doubts),
           (doubt) => (doubt.kind === "unfinished-cover" ? doubt.kind : JSON.stringify(doubt)),
         ),
       };

@@ -1,8 +1,9 @@
-/** Lowers the rates and the duration of a scenario that sets no capacity, and says by how much. */
+/** Lowers the rates and the duration of a scenario that can spare them, and says by how much. */
 
 import type { Fault } from "../../faults/plan.ts";
 import { atRate } from "../../scenario/clients/throughput.ts";
 import { scaleOf } from "../../scenario/cluster/timeouts.ts";
+import { GUARANTEED } from "../../scenario/requirement.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import {
   formatDuration,
@@ -12,6 +13,8 @@ import {
   SECOND,
 } from "../../sim/index.ts";
 import { EVENTS_OF_A_RECORD, sizeOf } from "../../trial/assemble/size.ts";
+import { conditionsFor } from "../../trial/failure/requirements.ts";
+import { aspectsOf } from "../../trial/gate/conditions.ts";
 
 type Producer = Scenario["producers"][number];
 
@@ -26,6 +29,12 @@ const IDLE_EVENTS = 15;
 const EVENTS_OF_A_TRANSFER = 60;
 /** Timers do not shrink with a scenario, so the harm of its own faults can depend on their times. */
 const TIMELINE_FACTOR = 10;
+
+/** True if the answer depends on the amount of load, because of a capacity or of a condition such as a lag. */
+export function needsWholeLoad(scenario: Scenario): boolean {
+  const aspects = aspectsOf(conditionsFor(scenario));
+  return scenario.capacity !== undefined || aspects.some((aspect) => !GUARANTEED.includes(aspect));
+}
 
 export function durationOf({ duration }: Pick<Scenario, "duration">): Micros {
   return parseDuration(duration) as Micros;
@@ -50,7 +59,7 @@ export function reduced(whole: Scenario, events: number): Reduced {
 /** Compresses a scenario that takes longer than `usual`, or far longer if it has faults or actions. */
 export function shortened(scenario: Scenario, usual: Micros): Scenario {
   const longest = hasTimeline(scenario) ? usual * TIMELINE_FACTOR : usual;
-  const fits = durationOf(scenario) <= longest || scenario.capacity !== undefined;
+  const fits = durationOf(scenario) <= longest || needsWholeLoad(scenario);
   return fits ? scenario : compressed(scenario, longest);
 }
 
@@ -133,7 +142,7 @@ function compressed(scenario: Scenario, duration: Micros): Scenario {
 /** Lowers all rates by the same factor, until the load takes about this many events. */
 export function thinned(scenario: Scenario, events: number): Scenario {
   const factor = events / loadEventsOf(scenario);
-  if (factor >= 1 || scenario.capacity !== undefined) return scenario;
+  if (factor >= 1 || needsWholeLoad(scenario)) return scenario;
   const { transfers, zookeeperClients } = scenario;
   const slower = <Client extends { readonly rate: number }>(client: Client): Client =>
     atRate(

@@ -26,6 +26,14 @@ export function endingFields(wrap: <T extends z.ZodType>(schema: T) => T) {
   };
 }
 
+/** The conditions are validated where a trial is prepared, because only that layer knows them. */
+export const failOnSchema = z
+  .preprocess((value) => (typeof value === "string" ? [value] : value), z.array(z.string()))
+  .optional()
+  .describe(
+    "Conditions that fail a trial, as for --fail-on, such as [loss, unavailable>30s]. The flag adds to them",
+  );
+
 export function expectSchema() {
   return z
     .strictObject({

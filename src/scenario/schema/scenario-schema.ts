@@ -39,7 +39,7 @@ import { adminSchema, maintenanceSchema } from "./admin-schema.ts";
 import { atomicFilesSchema } from "./atomic-files-schema.ts";
 import { behindSchema, REPLICAS, sizeSchema } from "./data-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
-import { endingFields, expectSchema } from "./ending-schema.ts";
+import { endingFields, expectSchema, failOnSchema } from "./ending-schema.ts";
 import { generationFields } from "./generation-schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { owedSchema } from "./owed-schema.ts";
@@ -542,6 +542,7 @@ function build(wrap: Wrap, forFile: boolean) {
       rollout: rolloutSchema.optional(),
       nemesis: nemesisSchema(wrap),
       owed: owedSchema.optional(),
+      failOn: failOnSchema,
       expect: expectSchema(),
     })
     .describe("A kafka-trial scenario");

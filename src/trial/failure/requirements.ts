@@ -2,7 +2,7 @@
 
 import type { PublicFinding } from "../../checks/finding.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
-import type { Expected } from "../../scenario/scenario.ts";
+import type { Expected, Scenario } from "../../scenario/scenario.ts";
 import { conditionKind } from "../conditions/index.ts";
 import type { HarmName } from "../outcome/harm-names.ts";
 import type { TrialResult } from "../result.ts";
@@ -36,6 +36,14 @@ export interface Unmet extends Pick<PublicFinding, "check" | "description" | "ob
 /** Splits the values of `--fail-on`, which may be lists. */
 export function conditionsIn(failOn: readonly string[] = []): string[] {
   return [...new Set(failOn.flatMap((value) => value.split(",")).map((text) => text.trim()))];
+}
+
+/** Returns the conditions in a scenario's `failOn`, and then those that a command adds. */
+export function conditionsFor(
+  { failOn: own = [] }: Pick<Scenario, "failOn">,
+  added: readonly string[] = [],
+): string[] {
+  return conditionsIn([...own, ...added]);
 }
 
 type Seen = Pick<TrialResult, "status" | "verdict" | "violations" | "outside" | "variantReport">;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { brokenBy, parseFailOn, whyUnscoped } from "../failure/conditions.ts";
+import { brokenBy, parseFailOn, whyInvalid } from "../failure/conditions.ts";
 import { findingsOf } from "../failure/findings.ts";
 import { runTrial } from "../trial.ts";
 import { whyUntestable } from "./before-run.ts";
@@ -210,7 +210,7 @@ it("limits a condition to a topic, and holds a limit on latency for each", () =>
   expect(findingsOf(result, { failOn: ["pay:unavailable"] })[0].topic).toBe("pay");
   expect(untestedConditions(["orders:skip"], result)).toMatchObject([{ isOnceEnough: true }]);
   expect(parseFailOn("pay:no-quorum")).toBeNull();
-  expect(whyUnscoped("pay:no-quorum")).toContain("whole cluster");
+  expect(whyInvalid("pay:no-quorum")).toContain("whole cluster");
   expect(aspectsOf(["pay:p99>1s,unavailable", "offline"])).toEqual(["latency", "outage", "health"]);
 });
 

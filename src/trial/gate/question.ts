@@ -10,7 +10,7 @@ import {
   type Requirement,
 } from "../../scenario/requirement.ts";
 import {
-  conditionsIn,
+  conditionsFor,
   type Demands,
   metCondition,
   type Unmet,
@@ -32,9 +32,18 @@ export interface Question extends Demands {
 
 type Result = Omit<TrialResult, "history">;
 
+/** Every question has the conditions of the trial's own scenario too. */
+export function conditionsOf(
+  { failOn }: Question,
+  { scenario }: Pick<Result, "scenario">,
+): string[] {
+  return conditionsFor(scenario, failOn);
+}
+
 /** Returns the conditions that hold only because `--allow-known-bugs` excuses the harm that broke them. */
-export function excusedConditions({ failOn, allowKnownBugs }: Question, result: Result): string[] {
-  if (allowKnownBugs !== true) return [];
+export function excusedConditions(question: Question, result: Result): string[] {
+  if (question.allowKnownBugs !== true) return [];
+  const failOn = conditionsOf(question, result);
   const excused = withoutBugHarm(result);
   return unmetDemands({ failOn }, result)
     .flatMap(({ condition }) => condition ?? [])
@@ -44,7 +53,7 @@ export function excusedConditions({ failOn, allowKnownBugs }: Question, result: 
 /** Returns the demands that can fail this trial. */
 export function demandsOn(question: Question, result: Result): Demands {
   const excused = excusedConditions(question, result);
-  const failOn = conditionsIn(question.failOn).filter((condition) => !excused.includes(condition));
+  const failOn = conditionsOf(question, result).filter((condition) => !excused.includes(condition));
   return { failOn, expected: question.expected };
 }
 
@@ -65,18 +74,18 @@ export function requirementsBesideDemands(question: Question, result: Result): R
   return [
     ...forbiddenLossToBugs(question, result),
     ...result.requirements,
-    ...untestedConditions(question.failOn ?? [], result),
+    ...untestedConditions(conditionsOf(question, result), result),
   ];
 }
 
 export function requirementsOf(question: Question, result: Result): Requirement[] {
   const unmet = unmetDemands(demandsOn(question, result), result).map(failedDemand);
   const others = bearingOn(
-    aspectsOfQuestion(question),
+    aspectsOfQuestion({ failOn: conditionsOf(question, result) }),
     requirementsBesideDemands(question, result),
   ).filter(({ name }) => !unmet.some((demand) => demand.name === name));
   const listed = [...unmet, ...others];
-  const held = conditionsIn(question.failOn)
+  const held = conditionsOf(question, result)
     .map((condition) => met({ kind: "condition", name: conditionName(condition) }))
     .filter(({ name }) => !listed.some((other) => other.name === name));
   return [...listed, ...held];
@@ -92,7 +101,7 @@ export function decideTrial(
     status: result.status,
     requirements: [...others, ...requirementsOf(question, result)],
     isExpected: question.expected?.verdict === result.verdict,
-    figures: conditionFigures(question.failOn, result),
+    figures: conditionFigures(conditionsOf(question, result), result),
   });
 }
 
