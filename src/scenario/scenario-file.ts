@@ -14,6 +14,8 @@ export interface ScenarioFile {
   readonly file: string;
   /** True for a scenario that comes with kafka-trial. Settings files override its values. */
   readonly isShipped?: boolean | undefined;
+  /** True if a property has generated it. The property then checks its own faults, actions and settings. */
+  readonly isGenerated?: boolean | undefined;
   /** The file's contents, before validation. */
   readonly value: { readonly [key: string]: unknown };
   /** Returns the line of the value at `path`, or of its nearest existing parent. */

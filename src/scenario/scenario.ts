@@ -86,6 +86,8 @@ export interface ResolvedScenario {
   readonly expected?: Expected;
   /** True if it was resolved from a scenario that comes with kafka-trial. */
   readonly isShipped?: boolean | undefined;
+  /** True if a property has generated it. */
+  readonly isGenerated?: boolean | undefined;
   /** Where the file has the faults and actions that a pass needs. Without it, all of them may miss. */
   readonly written?: WrittenInput | undefined;
 }
@@ -233,7 +235,7 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
     locate: (path) => locate(settled.written(path)),
     fitsReal: isReal,
   });
-  left.push(...unapplied);
+  if (!file.isGenerated) left.push(...unapplied);
   const isWritten = (key: string): boolean =>
     isUsers || overrideAt(["cluster", "config", key], changes) !== null;
   const origin = { written: value as Fields, focus: rounds?.name, changes, isReal };
@@ -244,7 +246,11 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   const scenario = withUnknownZones(withRecordSizes(maintained, value, refuse));
   const isElsewhere = isShipped && meant !== own;
   const expected = expectationsFor(writtenOf(resolved, scenario.expect), isElsewhere);
-  const input = { isShipped, written: writtenInput(parsed, file, drawn, value as Fields) };
+  const input = {
+    isShipped,
+    isGenerated: file.isGenerated,
+    written: writtenInput(parsed, file, drawn, value as Fields),
+  };
   const all = [...notes, ...settled.notes, ...left].map((one) => withRemovedClass(one, scenario));
   return { scenario, drawn, notes: all, expected, ...input };
 }

@@ -8,7 +8,6 @@ import type { Needed } from "./requirement.ts";
 import type { ScenarioFile } from "./scenario-file.ts";
 import type { AdminEntry } from "./schema/admin-schema.ts";
 import { DEFAULT_DURATION, type ParsedScenario } from "./schema/scenario-schema.ts";
-import { PROPERTY_DESCRIPTION } from "./unapplied/index.ts";
 
 /** Where the input has its faults and actions, as in `shop.yaml:7`. A generated entry has null. */
 export interface WrittenInput {
@@ -44,7 +43,7 @@ export function writtenInput(
 ): WrittenInput | undefined {
   const isDrawn = (...paths: string[]): boolean => drawn.some(({ path }) => paths.includes(path));
   // A property mixes written and generated input, and tells them apart itself.
-  if (scenario.description === PROPERTY_DESCRIPTION || isDrawn(...GENERATORS)) return undefined;
+  if (file.isGenerated || isDrawn(...GENERATORS)) return undefined;
   const placeOf = (...path: [string] | [string, number]): string => {
     const line = path[0] in file.value ? file.lineOf(path) : null;
     return line === null ? file.file : `${file.file}:${line}`;

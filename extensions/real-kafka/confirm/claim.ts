@@ -2,11 +2,7 @@
 
 import type { Expected } from "../../../src/scenario/scenario.ts";
 import { HARMS } from "../../../src/trial/failure/harms.ts";
-import {
-  failedCheckOf,
-  failedInvariant,
-  type PropertyFailure,
-} from "../../../src/trial/failure/property.ts";
+import { failedInvariant, type PropertyFailure } from "../../../src/trial/failure/property.ts";
 import {
   type PropertyCode,
   predicateFailure,
@@ -70,7 +66,7 @@ export function claimOf(main: TrialFinding, { property, expected, code }: Source
     };
   }
   // A waived finding does not confirm a violation, unless `assertChecksHeld` rejects both.
-  const isAsserted = property !== undefined && failedCheckOf(property) !== null;
+  const isAsserted = property?.check !== undefined;
   const countsWaived = kind === "waived" || isAsserted;
   return {
     text: `${check} ${countsWaived ? "fails" : "is violated"}`,

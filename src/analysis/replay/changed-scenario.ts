@@ -39,8 +39,7 @@ export function applyOverrides(
   source: Source,
 ): ChangedScenario {
   const written = writtenScenario(withoutImpliedChangelog(recorded));
-  // With a property's description, settings that have no effect would get no warning.
-  const value = { ...written, description: "A replay.", fit: real && "real" };
+  const value = { ...written, fit: real && "real" };
   const file = { ...source, value: JSON.parse(JSON.stringify(value)), lineOf: () => null };
   const before = resolveScenario(file, seed);
   // A recording gets no further topics or clients from the files.

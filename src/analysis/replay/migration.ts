@@ -38,8 +38,16 @@ export function migrateFailureFile(stored: Fields): Fields {
   const otherBoot = { awaitedFetches: stored["timingAsKafka"] === true };
   return changed(
     { ...file, isOfEarlierModel },
-    { plan: ofFields((plan) => ({ ...plan, otherBoot })) },
+    { plan: ofFields((plan) => ({ ...plan, otherBoot })), property: ofFields(withFailedCheck) },
   );
+}
+
+/** Early files name the check that `assertChecksHeld` reported only in this sentence. */
+function withFailedCheck(property: Fields): Fields {
+  const check = /^The predicate threw: (\S+) failed at \d\S*: /.exec(
+    String(property["message"]),
+  )?.[1];
+  return check === undefined ? property : { check, ...property };
 }
 
 /** For the overrides that a journal or a failure file has recorded. */

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { prepareText } from "../../campaign/trial-request.ts";
+import { prepare } from "../../campaign/trial-request.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { prepareGenerated, scenarioTextOf } from "./generated-scenario.ts";
 import { faultPlans, workloads } from "./index.ts";
 import { Trials } from "./trials.ts";
@@ -23,8 +24,14 @@ test("a generated trial gives the same scenario or the same error as its text", 
     ),
   });
   for (const trial of fc.sample(trials, { seed: 1, numRuns: 30 })) {
+    const source = (text) => ({ argument: "generated scenario", file: "generated scenario", text });
+    const fromText = (text) =>
+      prepare(
+        { source: source(text) },
+        { ...parseScenarioFile(text, "generated scenario"), isGenerated: true },
+      );
     expect(outcomeOf(() => prepareGenerated(trial))).toBe(
-      outcomeOf(() => prepareText(scenarioTextOf(trial), "generated scenario")),
+      outcomeOf(() => fromText(scenarioTextOf(trial))),
     );
   }
 });

@@ -12,7 +12,6 @@ import { parseScenarioFile, type ScenarioFile } from "../../scenario/scenario-fi
 import { DEFAULT_DURATION } from "../../scenario/schema/scenario-schema.ts";
 import { FOLLOWED } from "../../scenario/settings/names/spelling.ts";
 import { type Micros, parseDuration, RandomStreams } from "../../sim/index.ts";
-import { PROPERTY_DESCRIPTION } from "../../trial/judge/warnings.ts";
 import type { OwnFault, OwnWorkload } from "../../trial/own-parts.ts";
 import type { ClusterShape, KafkaSettings } from "./generators.ts";
 import type { OperatorAction } from "./operator-actions.ts";
@@ -109,7 +108,7 @@ export function scenarioTextOf(trial: GeneratedTrial, options: TextOptions = {})
   return yamlOf(fieldsOf(trial, options));
 }
 
-/** Has the same effect as preparing the trial's text. */
+/** Has the same effect as preparing the trial's text, apart from marking it as generated. */
 export function prepareGenerated(
   trial: GeneratedTrial,
   options: TextOptions = {},
@@ -128,6 +127,7 @@ export function prepareGenerated(
   const parsed = (): ScenarioFile => parseScenarioFile(source.text, name);
   const file: ScenarioFile = {
     file: name,
+    isGenerated: true,
     value: isJson(fields) ? JSON.parse(JSON.stringify(fields)) : parsed().value,
     lineOf: (path) => parsed().lineOf(path),
   };
@@ -151,7 +151,6 @@ function fieldsOf(
   const { kafka, mode, brokers, quorum, partitions, replicationFactor, extras = [] } = cluster;
   const withZooKeeper = {
     name: SCENARIO_NAME,
-    description: PROPERTY_DESCRIPTION,
     kafka,
     ...(clients !== undefined && { clients }),
     timeouts: timeoutsOf(cluster),
@@ -195,11 +194,6 @@ export function yamlOf(fields: unknown): string {
     },
   });
   return document.toString({ lineWidth: 0 });
-}
-
-/** The text as an ordinary scenario, which gets all warnings when its user edits and runs it. */
-export function asOwnScenario(text: string): string {
-  return text.replace(`description: ${PROPERTY_DESCRIPTION}\n`, "");
 }
 
 /** Triggered faults have no time and go last. */

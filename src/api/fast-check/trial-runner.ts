@@ -16,7 +16,7 @@ import { firstLineOf } from "../../util/first-line.ts";
 import { noteBlocking } from "../blocked-worker.ts";
 import { countTrial } from "../warm-up.ts";
 import { type Attempt, watchAttempts } from "./effectiveness.ts";
-import { asOwnScenario, type GeneratedTrial, prepareGenerated } from "./generated-scenario.ts";
+import { type GeneratedTrial, prepareGenerated } from "./generated-scenario.ts";
 import { realKafkaOverrides, withImpliedSettings } from "./implied-settings.ts";
 import { ownChecksOf } from "./invariants.ts";
 import { isMistake } from "./mistakes.ts";
@@ -131,7 +131,7 @@ export class TrialRunner {
       { clients, scaleTcp: true, scaleReconnects: !real && !isDense },
       { overrides, variant, extensions },
     );
-    return { seeded: trialFor(String(generated.seed)), textOf: () => asOwnScenario(source.text) };
+    return { seeded: trialFor(String(generated.seed)), textOf: () => source.text };
   }
 
   /** Runs a failure file's trial under the property's present variant and invariants. */

@@ -5,7 +5,13 @@ import type { Micros } from "../../sim/index.ts";
 import { withExistingData } from "../../trial/outcome/existing-counts.ts";
 import type { ExistingSkip } from "../../trial/outcome/existing-outcome.ts";
 import { withCauses } from "../../trial/outcome/outages/outages.ts";
-import type { BlockedSpan, Cause, Outage, Outcome } from "../../trial/outcome/outcome.ts";
+import type {
+  BlockedSpan,
+  Cause,
+  Outage,
+  Outcome,
+  ScopeOutcome,
+} from "../../trial/outcome/outcome.ts";
 
 type Lacking<Whole, Name extends keyof Whole> = Omit<Whole, Name> & Partial<Pick<Whole, Name>>;
 
@@ -63,9 +69,20 @@ function withAddedFields(stored: StoredOutcome): Outcome {
     downtime: { writes: timeWithout("writes"), reads: timeWithout("reads") },
     // The stored share of reads leaves out the time without a leader, and would mislead.
     actuallyAvailable: { writes: stored.available.writes, reads: null },
+    ...(stored.health && !stored.topicHealth && { isHealthUndivided: true }),
+    ...(stored.load && !stored.scopes && { scopes: [wholeLoadOf(stored)] }),
     ...stored,
     outages,
   };
+}
+
+/** A limit on latency holds for each topic. An outcome without topics has its load as that of a nameless one. */
+function wholeLoadOf(stored: StoredOutcome): ScopeOutcome {
+  const { acknowledged, lost, unreadable, duplicated, outOfOrder, skipped, load } = stored;
+  const { reprocessed = 0, refused, indeterminate, lag = null, longestOutage } = stored;
+  const counts = { acknowledged, lost, unreadable, duplicated, outOfOrder, skipped, reprocessed };
+  const figures = { ...counts, refused, indeterminate, lag, longestOutage, ...(load && { load }) };
+  return { kind: "topic", name: "", related: [], figures };
 }
 
 function outageOf({ spans, causes: stored, ...outage }: FormerOutage): Outage {

@@ -64,6 +64,8 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly actualHealth?: Health;
   /** The same for the user's topics and the internal ones. Absent if a journal lacks them. */
   readonly topicHealth?: TopicHealth;
+  /** Set in place of that. */
+  readonly isHealthUndivided?: true;
   /** The longest absence of each voter in any one trial. Absent if there was none. */
   readonly absentVoters?: readonly AbsentVoter[];
   /** The restarted broker that took longest to be in sync in any trial. Absent if none restarted. */
@@ -102,7 +104,7 @@ export class OutcomeSum {
   #actualHealth: Health | undefined;
   #topicHealth: TopicHealth | undefined;
   #existing: ExistingBytes | undefined;
-  #lacksTopicHealth = false;
+  #isHealthUndivided = false;
   readonly #absentVoters = new Map<string, AbsentVoter>();
   #resync: Resync | undefined;
   #trials = 0;
@@ -141,7 +143,7 @@ export class OutcomeSum {
     const actual = healthOf(outcome);
     if (actual) this.#actualHealth = highestOf(actual, this.#actualHealth);
     if (outcome.topicHealth) this.#topicHealth = highestOf(outcome.topicHealth, this.#topicHealth);
-    else if (actual) this.#lacksTopicHealth = true;
+    if (outcome.isHealthUndivided) this.#isHealthUndivided = true;
     for (const voter of outcome.absentVoters ?? []) {
       const key = `${voter.server} ${voter.limits}`;
       if (voter.time > (this.#absentVoters.get(key)?.time ?? 0)) this.#absentVoters.set(key, voter);
@@ -179,7 +181,9 @@ export class OutcomeSum {
       ...(this.#load && { load: this.#load }),
       ...(this.#health && { health: this.#health }),
       ...(this.#actualHealth && { actualHealth: this.#actualHealth }),
-      ...(this.#topicHealth && !this.#lacksTopicHealth && { topicHealth: this.#topicHealth }),
+      ...(this.#isHealthUndivided
+        ? { isHealthUndivided: true }
+        : this.#topicHealth && { topicHealth: this.#topicHealth }),
       ...(absentVoters.length > 0 && { absentVoters }),
       ...(this.#resync && { resync: this.#resync }),
     };

@@ -3,7 +3,6 @@ import { existsSync } from "node:fs";
 import { harmFindings } from "../../trial/failure/findings.ts";
 import {
   FailedCheck,
-  failedCheckOf,
   failedInvariant,
   type PropertyFailure,
 } from "../../trial/failure/property.ts";
@@ -35,8 +34,8 @@ export interface Recheck {
 
 /** The checks for which `assertChecksHeld` failed. The list is empty if the property's own code failed. */
 export function assertedChecks(failure: PropertyFailure): string[] {
-  const check = failedCheckOf(failure);
-  return [...(check === null ? [] : [check]), ...(failure.unevaluated ?? [])];
+  const { check, unevaluated = [] } = failure;
+  return check === undefined ? [...unevaluated] : [check, ...unevaluated];
 }
 
 /**

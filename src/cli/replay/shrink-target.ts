@@ -10,7 +10,6 @@ import { parseFailOn } from "../../trial/failure/conditions.ts";
 import { harmFindings, ofCheck, type TrialFinding } from "../../trial/failure/findings.ts";
 import {
   FailedCheck,
-  failedCheckOf,
   failedInvariant,
   type PropertyFailure,
 } from "../../trial/failure/property.ts";
@@ -93,7 +92,7 @@ export function chooseTarget(
   const keepSettings = needsWholeTrial(target) && target.clause === null;
   if (property === undefined)
     return { target, keepSettings, ...(isDefault && scopeOf(finding, failure.result)) };
-  const refutes = code !== undefined || target.check === failedCheckOf(property);
+  const refutes = code !== undefined || target.check === property.check;
   const caveat = refutes ? "" : " instead, so the result may not refute the property";
   return {
     ...loaded,

@@ -16,11 +16,7 @@ import {
   ofCheck,
   type TrialFinding,
 } from "../../trial/failure/findings.ts";
-import {
-  failedCheckOf,
-  failedInvariant,
-  type PropertyFailure,
-} from "../../trial/failure/property.ts";
+import { failedInvariant, type PropertyFailure } from "../../trial/failure/property.ts";
 import { predicateFailure, predicateSignature } from "../../trial/failure/property-code.ts";
 import { conditionsIn, type Demands } from "../../trial/failure/requirements.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -102,8 +98,8 @@ function followProperty(
 ): Pick<NamedFailure, "main" | "code" | "isUnrepeatable" | "note"> {
   const { result } = replayed;
   const path = propertyPathOf(argument);
-  const asserted = failedCheckOf(property);
-  if (asserted !== null) {
+  const asserted = property.check;
+  if (asserted !== undefined) {
     const reported = findingsOf(result, { property })[0]?.reported;
     return reported === undefined
       ? { main: undefined, note: `The trial no longer has a finding of ${asserted}.` }

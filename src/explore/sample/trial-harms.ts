@@ -13,7 +13,6 @@ import { type HarmName, mainFigureOf } from "../../trial/outcome/harm-names.ts";
 import { ZOOKEEPER } from "../../trial/outcome/outages/outages.ts";
 import type { Outage, StuckClient } from "../../trial/outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../../trial/outcome/records/topic-incarnations.ts";
-import { describeDeleted } from "../../trial/outcome/spans/partition.ts";
 import { formatStuckState } from "../../trial/phrases.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { CLUSTER_DOWN, NO_PARTITION } from "../../trial/settle/stuck.ts";
@@ -226,7 +225,7 @@ function lacksTopic({ partition, reason }: StuckClient, { admin }: Scenario): bo
 
 function endsDeleted({ partition, spans }: Outage, end: Micros): boolean {
   const last = spans.findLast(({ from }) => from < end);
-  return last?.description === describeDeleted(partition);
+  return last?.isDeleted === true && last.partition === partition;
 }
 
 function isOpenAt({ from, to }: Outage, end: Micros): boolean {

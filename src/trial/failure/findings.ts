@@ -7,7 +7,7 @@ import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { OutsideFinding } from "../result.ts";
 import { parseFailOn } from "./conditions.ts";
 import { unsortedHarmFindings } from "./harm-findings.ts";
-import { failedCheckOf, type PropertyFailure } from "./property.ts";
+import type { PropertyFailure } from "./property.ts";
 import { worstFirst } from "./ranking.ts";
 import { type Demands, type Unmet, unmetDemands } from "./requirements.ts";
 import { outcomesIn } from "./scope.ts";
@@ -104,7 +104,7 @@ function propertyFindings(result: FindingsInput, required: Requirements): TrialF
     ({ check }) => check === property.invariant,
   );
   if (own !== undefined) return [{ ...ofCheck(own), kind: "invariant", failedAt }];
-  const asserted = failedCheckOf(property);
+  const asserted = property.check;
   const reported = [...result.violations, ...result.outside].find(
     ({ check }) => check === asserted,
   );

@@ -40,7 +40,9 @@ faults: [{ ${fault}, at: 2s, for: 5s }]`;
     expect(topicHealth.user.isrShrinks + topicHealth.internal.isrShrinks).toBe(
       earlier.health.isrShrinks,
     );
-    expect(formatHealth(earlier)).toContain(`${count + 7} ISR shrinks (counting internal topics)`);
+    expect(formatHealth({ ...earlier, isHealthUndivided: true })).toContain(
+      `${count + 7} ISR shrinks (counting internal topics)`,
+    );
   },
 );
 

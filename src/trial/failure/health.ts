@@ -66,7 +66,7 @@ export function isHealthName(name: string): name is HealthName {
 
 type Measured = Pick<
   Outcome,
-  "health" | "actualHealth" | "topicHealth" | "absentVoters" | "resync"
+  "health" | "actualHealth" | "topicHealth" | "isHealthUndivided" | "absentVoters" | "resync"
 >;
 
 /** Returns the figures that conditions test, which include internal topics. */
@@ -106,8 +106,7 @@ export function formatHealth(measured: Measured, verbose = false): string {
       ];
   const resync = measured.resync && formatResync(measured.resync);
   const text = [...phrases, resync].filter(Boolean).join("; ");
-  // A result from an earlier release has only the totals.
-  const isMixed = topicHealth === undefined && everyMeasure(withoutControlPlane(total)).length > 0;
+  const isMixed = measured.isHealthUndivided && everyMeasure(withoutControlPlane(total)).length > 0;
   return isMixed ? `${text} (counting internal topics)` : text;
 }
 

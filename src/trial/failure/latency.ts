@@ -24,11 +24,9 @@ export function latencyAmount(load: Pick<Load, Percentile>, percentile: Percenti
 
 /** A limit holds for each topic, so this returns the slowest one. It has a name if there are several. */
 export function slowestLoad(
-  { scopes, load: pooled }: Pick<Outcome, "scopes" | "load">,
+  { scopes = [] }: Pick<Outcome, "scopes">,
   percentile: Percentile,
 ): { readonly topic?: string; readonly load: Load } | null {
-  // The journals of earlier releases have only the pool.
-  if (scopes === undefined) return pooled ? { load: pooled } : null;
   const loads = scopes
     .flatMap(({ name, figures: { load } }) => (load ? { topic: name, load } : []))
     .filter(({ load }) => load.acknowledged + load.failed + load.open > 0)

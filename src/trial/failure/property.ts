@@ -44,9 +44,3 @@ export class FailedCheck extends Error {
     return { ...thrownByPredicate(this.message), check: this.#check };
   }
 }
-
-/** Returns the check that `assertChecksHeld` reported, or null if the property failed in its own code. */
-export function failedCheckOf({ check, message }: PropertyFailure): string | null {
-  // Files from earlier releases have only this sentence.
-  return check ?? /^The predicate threw: (\S+) failed at \d\S*: /.exec(message)?.[1] ?? null;
-}

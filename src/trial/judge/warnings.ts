@@ -6,7 +6,6 @@ import { namesIn, parseTarget } from "../../faults/targets.ts";
 import { waitOf } from "../../faults/waits.ts";
 import { formatFault } from "../../faults/written.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
-import { PROPERTY_DESCRIPTION } from "../../scenario/unapplied/index.ts";
 import { planNotes } from "../outcome/actions/plan-notes.ts";
 import type { ClusterWatch } from "../outcome/health/cluster-watch.ts";
 import type { OperatorLog } from "../outcome/health/operator-log.ts";
@@ -126,8 +125,6 @@ export function formatUnfired(fault: Fault, { outcome, reason }: Miss): string {
   return `${formatFault(fault)} ${outcome}: ${reason}`;
 }
 
-export { PROPERTY_DESCRIPTION };
-
 /** The name of the notes that hold a failure file's warnings. They name its faults as they were written. */
 export const RECORDED = "recorded";
 
@@ -141,15 +138,14 @@ interface FinishedTrial {
 /** Describes the written faults and operator actions that had no effect. Generated ones may miss. */
 export function missedInputs({ options, phases, injector, operator }: FinishedTrial): string[] {
   if (!phases.some(({ name }) => name === "heal")) return [];
-  const { scenario, drawn, notes = [] } = options.scenario;
+  const { scenario, drawn, notes = [], isGenerated: isGeneratedByProperty } = options.scenario;
   // The search of a rollout promises each kind of fault during each step.
   const mayMiss = isGenerated(drawn, "faults") && scenario.rollout === undefined;
   const faults = options.plan?.faults ?? (mayMiss ? [] : scenario.faults);
   // A recorded plan includes the nemesis's faults, many of which find nothing to act on.
   let why = whyNotStarted;
   // A property mixes written and generated faults. It tells them apart, and reports the former itself.
-  if (options.plan == null)
-    why = scenario.description === PROPERTY_DESCRIPTION ? whyNeverFired : whyUnfired;
+  if (options.plan == null) why = isGeneratedByProperty ? whyNeverFired : whyUnfired;
   const isReported = notes.some(({ name }) => name === RECORDED);
   const unfired = (isReported ? [] : faults).flatMap((fault) => {
     const reason = fault.target === "none" ? null : why(fault, injector);

@@ -143,6 +143,8 @@ export interface Outcome {
   readonly actualHealth?: Health;
   /** The actual health of the user's topics and of the internal ones. Absent if it was not measured. */
   readonly topicHealth?: TopicHealth;
+  /** Set if `topicHealth` is unknown, so that the user's topics cannot be told from the internal ones. */
+  readonly isHealthUndivided?: true;
   /** The voters that stayed out of a working quorum for a second or longer. Absent if there are none. */
   readonly absentVoters?: readonly AbsentVoter[];
   /** How long restarted brokers took to be in sync. Absent if none restarted. */
@@ -370,6 +372,8 @@ export interface BlockedSpan {
   readonly partition: string;
   /** The state as a clause, such as `the leader b2 waits for b1, which is down`. */
   readonly description: string;
+  /** Set if that partition has no leader because its topic was deleted. */
+  readonly isDeleted?: true;
 }
 
 /** How often one kind of request failed with one error during an outage. */

@@ -83,7 +83,7 @@ export class PartitionAt {
   deleted(): Blockage | null {
     const { watch, at } = this.#now;
     return watch.isDeleted(this.name, at)
-      ? this.blocked("no-leader", describeDeleted(this.name))
+      ? { ...this.blocked("no-leader", describeDeleted(this.name)), isDeleted: true }
       : null;
   }
 
@@ -407,6 +407,6 @@ export class PartitionAt {
   }
 }
 
-export function describeDeleted(partition: string): string {
+function describeDeleted(partition: string): string {
   return `${partition} has been deleted`;
 }
