@@ -26,7 +26,7 @@ const IMPORTS_SAMPLES = /from "[./\w-]*\/(testing\/samples\.ts|support\/runs\.js
 
 /** Returns the paths of the test files that have a larger sample, in alphabetical order. */
 export function sampledFiles(root: string): string[] {
-  return globSync("**/*.test.ts", { cwd: root, ignore: ["**/node_modules/**", "dist"] })
+  return globSync("**/*.test.ts", { cwd: root, ignore: ["**/node_modules/**", "dist", "soak"] })
     .filter((file) => IMPORTS_SAMPLES.test(readFileSync(join(root, file), "utf8")))
     .sort();
 }

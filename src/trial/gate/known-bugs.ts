@@ -7,6 +7,7 @@ import {
   type UntestedRequirement,
   untested,
 } from "../../scenario/requirement.ts";
+import { conditionsFor, metCondition } from "../failure/requirements.ts";
 import type { HarmedRecords } from "../judge/lost-records.ts";
 import { endedBeforeReadBack } from "../judge/status-rules.ts";
 import { HARM_OF_FIGURE, RECORD_FIGURES } from "../outcome/harm-names.ts";
@@ -60,12 +61,12 @@ export function lossToBugs(trial: Harmed, expected: readonly string[] = []): Fai
 }
 
 /**
- * Returns the trial as conditions see it with `--allow-known-bugs`. `hasAllOutages` is false for a summary, which
- * keeps only the longest.
+ * Returns the trial as conditions see it with `--allow-known-bugs`. `hasAllOutages` is false for a
+ * summary, which keeps only the longest.
  */
 export function withoutBugHarm<Trial extends Harmed>(
   trial: Trial,
-  bound: Bound,
+  bound: Bound = "least",
   hasAllOutages = true,
 ): Trial {
   const findings = bugFindings(trial);
@@ -79,6 +80,24 @@ export function withoutBugHarm<Trial extends Harmed>(
   // A copy would compute every lazy field of a result.
   const own = { outcome, outside, ...(znodes && { znodes }) };
   return Object.create(trial, Object.getOwnPropertyDescriptors(own));
+}
+
+/**
+ * With known bugs allowed, a condition holds only if all harm above its limit is known to be theirs.
+ * Returns the others that do not fail. `failOn` adds to the scenario's conditions.
+ */
+export function undividedConditions(
+  trial: Omit<TrialResult, "history">,
+  failOn: readonly string[] = [],
+): UntestedRequirement[] {
+  const conditions = conditionsFor(trial.scenario, failOn);
+  if (conditions.length === 0 || bugFindings(trial).length === 0) return [];
+  const [least, most] = [withoutBugHarm(trial, "least"), withoutBugHarm(trial, "most")];
+  const meets = (condition: string, part: typeof trial): boolean =>
+    metCondition(condition, part) !== null;
+  return conditions
+    .filter((one) => meets(one, trial) && meets(one, most) && !meets(one, least))
+    .map(undividedCondition);
 }
 
 /** For a condition that is met only by harm which a known bug may or may not have caused. */

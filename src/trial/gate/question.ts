@@ -10,7 +10,7 @@ import {
   type Requirement,
 } from "../../scenario/requirement.ts";
 import {
-  conditionsIn,
+  conditionsFor,
   type Demands,
   metCondition,
   type Unmet,
@@ -20,7 +20,7 @@ import type { TrialResult } from "../result.ts";
 import { aspectsOf, untestedConditions } from "./conditions.ts";
 import { conditionName, type Decision, decide } from "./decide.ts";
 import { conditionFigures } from "./figures.ts";
-import { lossToBugs, undividedCondition, withoutBugHarm } from "./known-bugs.ts";
+import { lossToBugs, withoutBugHarm } from "./known-bugs.ts";
 
 /** What the command line and the scenario ask, beyond the scenario's own faults and settings. */
 export interface Question extends Demands {
@@ -32,26 +32,28 @@ export interface Question extends Demands {
 
 type Result = Omit<TrialResult, "history">;
 
-/** Returns the conditions that the trial meets, but that do not fail it because of `--allow-known-bugs`. */
-export function excusedConditions({ failOn, allowKnownBugs }: Question, result: Result): string[] {
-  if (allowKnownBugs !== true) return [];
-  const excused = withoutBugHarm(result, "least");
+/** Every question has the conditions of the trial's own scenario too. */
+export function conditionsOf(
+  { failOn }: Question,
+  { scenario }: Pick<Result, "scenario">,
+): string[] {
+  return conditionsFor(scenario, failOn);
+}
+
+/** Returns the conditions that hold only because `--allow-known-bugs` excuses the harm that broke them. */
+export function excusedConditions(question: Question, result: Result): string[] {
+  if (question.allowKnownBugs !== true) return [];
+  const failOn = conditionsOf(question, result);
+  const excused = withoutBugHarm(result);
   return unmetDemands({ failOn }, result)
     .flatMap(({ condition }) => condition ?? [])
     .filter((condition) => metCondition(condition, excused) === null);
 }
 
-/** An excused condition holds only if all of the harm above its limit is known to be the bug's. */
-function undividedConditions(question: Question, result: Result): Requirement[] {
-  return excusedConditions(question, result)
-    .filter((condition) => metCondition(condition, withoutBugHarm(result, "most")) !== null)
-    .map(undividedCondition);
-}
-
 /** Returns the demands that can fail this trial. */
 export function demandsOn(question: Question, result: Result): Demands {
   const excused = excusedConditions(question, result);
-  const failOn = conditionsIn(question.failOn).filter((condition) => !excused.includes(condition));
+  const failOn = conditionsOf(question, result).filter((condition) => !excused.includes(condition));
   return { failOn, expected: question.expected };
 }
 
@@ -72,19 +74,18 @@ export function requirementsBesideDemands(question: Question, result: Result): R
   return [
     ...forbiddenLossToBugs(question, result),
     ...result.requirements,
-    ...untestedConditions(question.failOn ?? [], result),
-    ...undividedConditions(question, result),
+    ...untestedConditions(conditionsOf(question, result), result),
   ];
 }
 
 export function requirementsOf(question: Question, result: Result): Requirement[] {
   const unmet = unmetDemands(demandsOn(question, result), result).map(failedDemand);
   const others = bearingOn(
-    aspectsOfQuestion(question),
+    aspectsOfQuestion({ failOn: conditionsOf(question, result) }),
     requirementsBesideDemands(question, result),
   ).filter(({ name }) => !unmet.some((demand) => demand.name === name));
   const listed = [...unmet, ...others];
-  const held = conditionsIn(question.failOn)
+  const held = conditionsOf(question, result)
     .map((condition) => met({ kind: "condition", name: conditionName(condition) }))
     .filter(({ name }) => !listed.some((other) => other.name === name));
   return [...listed, ...held];
@@ -100,7 +101,7 @@ export function decideTrial(
     status: result.status,
     requirements: [...others, ...requirementsOf(question, result)],
     isExpected: question.expected?.verdict === result.verdict,
-    figures: conditionFigures(question.failOn, result),
+    figures: conditionFigures(conditionsOf(question, result), result),
   });
 }
 
