@@ -39,6 +39,7 @@ import {
   missingLayer,
   PredicateQuestions,
 } from "./property-requirements.ts";
+import { brokenConditions, unmeasuredConditions } from "./scenario/file-conditions.ts";
 import type { Run, TrialRunner } from "./trial-runner.ts";
 
 export interface Failure {
@@ -164,7 +165,8 @@ export class FailureFinder {
     if (violation !== undefined) {
       const own = this.#options.invariants?.find(({ name }) => name === violation.check);
       const property = own === undefined ? null : failedInvariant(violation);
-      const message = property?.message ?? `The built-in check ${violation.check} failed.`;
+      const owner = violation.isCustom ? "Your" : "The built-in";
+      const message = property?.message ?? `${owner} check ${violation.check} failed.`;
       // Shrinking must not trade the harm of a variant for one whose cause is unknown.
       const cause = own === undefined ? (result.variantReport?.attributions[0]?.cause ?? "") : "";
       return {
@@ -180,6 +182,11 @@ export class FailureFinder {
     const [stuck] = hasWaits(result.scenario) ? (result.outcome.stuckProcedures ?? []) : [];
     if (stuck !== undefined)
       return { signature: PATIENCE, error: new Error(stuck.description), property: null };
+    const [broken] = brokenConditions(result, this.#options.allowKnownBugs);
+    if (broken !== undefined) {
+      const message = `The trial meets ${broken.condition}, which is in the scenario's failOn: ${broken.observed}`;
+      return { signature: broken.check, error: new Error(message), property: null };
+    }
     if (result.verdict !== "unknown") return null;
     const failure = { ...unproven(`The trial is inconclusive: ${result.why}`), property: null };
     return result.why === NOT_COMPARED ? { ...failure, mayYield: true } : failure;
@@ -238,6 +245,7 @@ export class FailureFinder {
     const required = this.#required(attempts);
     return [
       ...this.questions.requirementsOf(result),
+      ...unmeasuredConditions(result),
       ...this.#effectiveness.impossibleObservations(generated, this.#runner.observed),
       ...this.#effectiveness.futileOptions(required),
       ...missedAttempts(required),

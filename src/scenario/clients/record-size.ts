@@ -17,10 +17,7 @@ type Topic = Scenario["topics"][number];
 export const FRAMING = 200;
 /** This fits Kafka's default limits. A larger record would also exceed what a fetch returns per partition. */
 const LARGEST = 900_000;
-/**
- * Only Kafka's limits and the partitions make a record smaller, because its framing would distort the
- * load.
- */
+/** Only Kafka's limits and the partitions make a record smaller, because its framing would distort the load. */
 const ORDINARY = 1_000;
 /** A record takes at most 20 ms on a link. A longer time exaggerates saturation. */
 const RECORDS_PER_LINK_SECOND = 50;
