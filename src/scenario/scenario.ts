@@ -246,13 +246,9 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   const scenario = withUnknownZones(withRecordSizes(maintained, value, refuse));
   const isElsewhere = isShipped && meant !== own;
   const expected = expectationsFor(writtenOf(resolved, scenario.expect), isElsewhere);
-  const input = {
-    isShipped,
-    isGenerated: file.isGenerated,
-    written: writtenInput(parsed, file, drawn, value as Fields),
-  };
+  const input = { isShipped, written: writtenInput(parsed, file, drawn, value as Fields) };
   const all = [...notes, ...settled.notes, ...left].map((one) => withRemovedClass(one, scenario));
-  return { scenario, drawn, notes: all, expected, ...input };
+  return { scenario, drawn, notes: all, expected, isGenerated: file.isGenerated, ...input };
 }
 
 /** Translates the overrides that real brokers or a real client library take under their own names. */

@@ -12,7 +12,7 @@ export interface Volume {
   readonly records: number;
   /** The size of those records. */
   readonly bytes: number;
-  /** The part of them that is existing data, in which each batch counts as a record. Absent if there is none. */
+  /** The part of them that is existing data, if any. Each of its batches counts as a record. */
   readonly existing?: Volume;
 }
 

@@ -13,8 +13,8 @@ export function withUntested(file: FailureFile, { status, untested }: Decision):
 }
 
 /**
- * A property or a search needs a condition measured in only one of its trials. The file of one trial therefore
- * leaves out the scenario's conditions that it could not measure, which no fix would pass.
+ * A property or a search needs a condition measured in only one of its trials. The file of one trial
+ * therefore leaves out the scenario's conditions that it could not measure, which no fix would pass.
  */
 export function withTestedConditions(file: FailureFile, result: TrialResult): FailureFile {
   const { failOn, ...scenario } = file.scenario;

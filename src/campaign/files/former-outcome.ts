@@ -76,7 +76,10 @@ function withAddedFields(stored: StoredOutcome): Outcome {
   };
 }
 
-/** A limit on latency holds for each topic. An outcome without topics has its load as that of a nameless one. */
+/**
+ * A limit on latency holds for each topic.
+ * An outcome without topics has its load as that of a nameless one.
+ */
 function wholeLoadOf(stored: StoredOutcome): ScopeOutcome {
   const { acknowledged, lost, unreadable, duplicated, outOfOrder, skipped, load } = stored;
   const { reprocessed = 0, refused, indeterminate, lag = null, longestOutage } = stored;

@@ -27,7 +27,10 @@ const MOST_TRANSFERS = 10;
 /** A trial keeps the scenario's duration up to this many session timeouts, or twice that with actions. */
 const MOST_SESSIONS = 4;
 
-/** The scenario without its faults. Unless it needs its whole load or has a wait, it is lighter, and may be shorter. */
+/**
+ * The scenario without its faults.
+ * Unless it needs its whole load or has a wait, it is lighter, and may be shorter.
+ */
 export function coverScenario(whole: Scenario): Scenario {
   const calm = withFaults({ scenario: withWriters(whole), seed: "" }, []).scenario;
   if (needsWholeLoad(calm) || hasWaits(calm)) return calm;

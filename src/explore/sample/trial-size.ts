@@ -30,7 +30,7 @@ const EVENTS_OF_A_TRANSFER = 60;
 /** Timers do not shrink with a scenario, so the harm of its own faults can depend on their times. */
 const TIMELINE_FACTOR = 10;
 
-/** True if the answer depends on the amount of load, because of a capacity or of a condition such as a lag. */
+/** True if the answer depends on the amount of load, because of a capacity or a condition such as lag. */
 export function needsWholeLoad(scenario: Scenario): boolean {
   const aspects = aspectsOf(conditionsFor(scenario));
   return scenario.capacity !== undefined || aspects.some((aspect) => !GUARANTEED.includes(aspect));

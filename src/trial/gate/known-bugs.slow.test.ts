@@ -1,5 +1,5 @@
 /** A known bug is blamed only for harm that was observed, and that it caused. */
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { withDecision } from "../../analysis/summary/decided-summary.ts";
 import { formatSummary, summarize } from "../../analysis/summary/summary.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
@@ -88,4 +88,51 @@ faults: [${earlier}, { kill: b2, at: 17s, for: 1s }]`),
     expect.objectContaining({ kind: "condition" }),
   );
   expect(decideTrial({ failOn, allowKnownBugs: true }, result).exitCode).toBe(exitCode);
+});
+
+describe("with a bug that stalls events-0", () => {
+  const trialWith = (faults) =>
+    runTrial(
+      optionsOf(`kafka: 4.4
+timeouts: fast
+duration: 20s
+converge: 10s
+cluster: { controllers: 1 }
+topics:
+  - { name: events, replicas: [[1, 2, 3]], config: { min.insync.replicas: 2 } }
+  - { name: orders, replicas: [[3]] }
+producers: [{ topics: [events], rate: 5 }, { topics: [orders], rate: 5 }]
+consumers: [{ topics: [events] }]
+admin: [{ at: 2s, reassign: events-0, to: [2] }]
+faults: [{ kill: b2, at: 5s, for: 1s }, ${faults}]`),
+    );
+  const exitCodes = (result, conditions) =>
+    Object.fromEntries(
+      Object.keys(conditions).map((condition) => [
+        condition,
+        decideTrial({ failOn: [condition], allowKnownBugs: true }, result).exitCode,
+      ]),
+    );
+
+  test("a figure that cannot be divided is untested, and never passes", () => {
+    const expected = {
+      "unavailable>4s": 0,
+      "p99>1s": 2,
+      "offline>4s": 2,
+      "orders:p99>1s": 0,
+      "orders:offline>4s": 0,
+    };
+    expect(exitCodes(trialWith(""), expected)).toEqual(expected);
+  });
+
+  test("the harm in another topic fails at the same time", () => {
+    const expected = {
+      "unavailable>4s": 1,
+      "events:unavailable>4s": 0,
+      "p99>1s": 1,
+      "events:p99>1s": 2,
+      "offline>2s": 1,
+    };
+    expect(exitCodes(trialWith("{ kill: b3, at: 10s, for: 6s }"), expected)).toEqual(expected);
+  });
 });

@@ -20,7 +20,7 @@ import type { TrialResult } from "../result.ts";
 import { aspectsOf, untestedConditions } from "./conditions.ts";
 import { conditionName, type Decision, decide } from "./decide.ts";
 import { conditionFigures } from "./figures.ts";
-import { lossToBugs, withoutBugHarm } from "./known-bugs.ts";
+import { lossToBugs, undividedConditions, withoutBugHarm } from "./known-bugs.ts";
 
 /** What the command line and the scenario ask, beyond the scenario's own faults and settings. */
 export interface Question extends Demands {
@@ -40,7 +40,7 @@ export function conditionsOf(
   return conditionsFor(scenario, failOn);
 }
 
-/** Returns the conditions that hold only because `--allow-known-bugs` excuses the harm that broke them. */
+/** Returns the conditions that the trial meets, but that do not fail it because of `--allow-known-bugs`. */
 export function excusedConditions(question: Question, result: Result): string[] {
   if (question.allowKnownBugs !== true) return [];
   const failOn = conditionsOf(question, result);
@@ -73,6 +73,7 @@ export function aspectsOfQuestion({ failOn = [] }: Question): Aspect[] {
 export function requirementsBesideDemands(question: Question, result: Result): Requirement[] {
   return [
     ...forbiddenLossToBugs(question, result),
+    ...(question.allowKnownBugs ? undividedConditions(result, question.failOn) : []),
     ...result.requirements,
     ...untestedConditions(conditionsOf(question, result), result),
   ];
