@@ -60,6 +60,9 @@ export function slowDownFutileVotes(
   guard: LivelockGuard,
 ): void {
   world.observers.on("QuorumRoleChanged", () => {
+    // A leader asks for no votes, and can still remove the voters that are gone.
+    if ([...quorum.voters.values()].some(({ role, hasRole }) => role === "leader" && hasRole))
+      return;
     const { candidates = [], gone = [] } = lostMajority(quorum) ?? {};
     for (const voter of candidates) {
       for (const id of gone) {

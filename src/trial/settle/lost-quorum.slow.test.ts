@@ -54,6 +54,8 @@ test("a quorum survives or ends as lost, in any order of wipes and changes of it
     [2, [remove(1), wipe(1), wipe(2)]],
     // The first attempt to add it times out.
     [3, [wipe(2), remove(2), add(2), add(2), wipe(1)]],
+    // The leader removes the voter before it notices that it has no majority.
+    [2, [wipe(1), remove(1), wipe(1)]],
   ];
   const lost: boolean[] = [];
   const endsRightly = (controllers: number, plan: readonly Step[]): void => {
@@ -84,7 +86,7 @@ test("a quorum survives or ends as lost, in any order of wipes and changes of it
     examples,
     numRuns: sized(8, 120),
   });
-  expect(lost.slice(0, examples.length)).toEqual([true, true, true, true, true, false]);
+  expect(lost.slice(0, examples.length)).toEqual([true, true, true, true, true, false, false]);
 });
 
 test("the loop of votes runs at full speed while the quorum can still return", () => {
