@@ -9,17 +9,20 @@ test.each([
     "a move with small fetches",
     `kafka: "4.4"
 cluster: { brokers: 4, controllers: 1, config: { replica.fetch.max.bytes: 20000 } }
-topics: [{ name: orders, replicas: [[1, 2, 3]], size: 500MB }]
-admin: [{ at: 1900ms, reassign: orders-0, to: [1, 2, 4] }]`,
+topics: [{ name: orders, replicas: [[1, 2, 3]], size: 1GB }]
+admin: [{ at: 150ms, reassign: orders-0, to: [1, 2, 4] }]`,
   ],
   [
     "a consumer that is far behind",
     `cluster: { zookeeper: 1 }
-topics: [{ name: orders, size: 600MB }]
-consumers: [{ behind: 600MB, config: { max.partition.fetch.bytes: 20000 } }]`,
+topics: [{ name: orders, size: 1GB }]
+consumers: [{ behind: 1GB, config: { max.partition.fetch.bytes: 20000 } }]`,
   ],
 ])("%s is no loop", (_, fields) => {
-  const file = parseScenarioFile(`duration: 2s\nproducers: [{ rate: 2 }]\n${fields}`, "copy.yaml");
+  const file = parseScenarioFile(
+    `duration: 200ms\nproducers: [{ rate: 20 }]\n${fields}`,
+    "copy.yaml",
+  );
   const {
     status,
     notes = [],

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { SECOND } from "../sim/index.ts";
-import { formatResync } from "./failure/resync.ts";
+import { formatResync } from "./conditions/resync-time.ts";
 import { runTrial } from "./trial.ts";
 
 const EXISTING = { size: "100MB", config: { "retention.ms": 86_400_000 } };

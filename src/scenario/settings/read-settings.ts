@@ -214,8 +214,10 @@ function unsimulatedNote(
   );
   // librdkafka names its socket buffers as brokers do.
   const isClient = place === "producer" || place === "consumer";
-  if (isClient && /^socket\.(send|receive)\.buffer\.bytes$/.test(setting))
-    return { name, key: null, bearsOn: bearingOf(setting, value) };
+  if (isClient && /^socket\.(send|receive)\.buffer\.bytes$/.test(setting)) {
+    const text = `${name} is not simulated for a ${place}, which has Java's ${setting.replace("socket.", "")}`;
+    return warningNote(name, text, { bearsOn: bearingOf(setting, value) });
+  }
   if (owners.length === 0)
     return { ...unsimulatedSetting(name, value), key: CHOOSES[setting] ?? null };
   const reason = `it is simulated only for ${owners.join(" and ")}`;
