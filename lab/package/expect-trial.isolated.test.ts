@@ -69,6 +69,14 @@ describe("a failed expectation", () => {
   });
 });
 
+test("a scenario's failOn applies, whatever the test expects", () => {
+  const plan = [{ stop: "b2", at: "1s", for: "2s" }];
+  const trialWith = (failOn) => expectTrial("healthy", { set: { ...set, failOn }, plan });
+  expect(() => trialWith("isr-shrinks").toHold()).toThrow(/FAILED +2 ISR shrinks/);
+  expect(() => trialWith("disk>85%").toLoseNothing()).toThrow(/no disk has a size/);
+  expect(trialWith("[loss, isr-shrinks>100]").toPass()).toHaveLength(1);
+});
+
 describe("a plan", () => {
   const kill = { kill: "leader(orders-0)", at: "2s", for: "1s" };
 

@@ -1,4 +1,4 @@
-/** The field `failOn` has the effect of `--fail-on` in every command, in the test API and in properties. */
+/** The field `failOn` has the effect of `--fail-on` in every command and in properties. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";

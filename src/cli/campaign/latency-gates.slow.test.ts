@@ -80,7 +80,5 @@ test("--why takes a condition on latency, and measures its remedies by it", asyn
   );
   const quick = await trial(`${why} p50>1m`);
   expect(quick.code).toBe(64);
-  expect(quick.screen).toContain(
-    "this trial does not meet p50>1m (",
-  );
+  expect(quick.screen).toContain("this trial does not meet p50>1m (");
 });

@@ -2,13 +2,13 @@
  * Relations between the ways in which one result is shown, on generated scenarios. Every figure is parsed
  * from what a command prints or writes, so no expected value comes from the formatting code.
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { inflateRawSync } from "node:zlib";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { TestFolder } from "../../cli/testing/captured.ts";
 import { sized, soakSeed } from "../../util/testing/samples.ts";
+import { embeddedIn } from "./testing/embedded.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -96,9 +96,7 @@ function parseScreen(text: string) {
 
 /** The data that a page renders. */
 function embedded(file: string, slot: string) {
-  const html = readFileSync(join(folder.path, file), "utf8");
-  const [, packed] = new RegExp(`<script type="text/plain" id="${slot}">([^<]+)`).exec(html);
-  return JSON.parse(inflateRawSync(Buffer.from(packed, "base64")).toString());
+  return embeddedIn(join(folder.path, file), slot);
 }
 
 async function screenOf(command: string) {
