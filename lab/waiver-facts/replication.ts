@@ -17,6 +17,20 @@ import {
 type Loss = Event<"Lost">;
 type LossTest = (loss: Loss, slots: Slots, evidence: Evidence) => unknown;
 
+const namedIn = ({ text }: Slots): string[] => text.split(/, | and /);
+
+/** Each node that the sentence names had a permanent fault, and has not started since. */
+function areGone(s: Slots, t: Evidence): boolean {
+  return namedIn(s).every((machine) =>
+    t.has(
+      "FaultStarted",
+      { machine },
+      ({ fault, order }) =>
+        fault.isPermanent && !t.has("NodeStarted", { machine }, (e) => e.order > order),
+    ),
+  );
+}
+
 /** The ISRs that a broker was in from its loss until it left. An empty ISR stands for the one before it. */
 function isrsOf(loss: Loss, t: Evidence): (readonly number[])[] {
   const isrs: (readonly number[])[] = [];
@@ -324,6 +338,50 @@ export const REPLICATION_FACTS = {
             failed(s.failure, t) &&
             t.has("QuorumNodeHalted", { machine: e.machine, at: s.since }),
         ),
+    },
+  },
+  "copies-on-lost-brokers": {
+    reason: anywhere(saw("FaultStarted", ({ fault }) => fault.isPermanent)),
+    because: {
+      "{text} <is|are> gone for good, and no other broker has offset {offset} of {log}": (s, t) =>
+        areGone(s, t) &&
+        t.has("Assigned", { log: s.log }, (e) =>
+          e.replicas.some((id) => namedIn(s).includes(`b${id}`)),
+        ),
+    },
+  },
+  "needs-lost-nodes": {
+    reason: anywhere(saw("FaultStarted", ({ fault }) => fault.isPermanent)),
+    because: {
+      "{text} <is|are> gone for good, so the quorum has no majority": (s, t) => {
+        const { controllers, zookeeper, voters } = t.scenario.cluster;
+        return (
+          areGone(s, t) &&
+          2 * namedIn(s).length >= Math.min(voters ?? Infinity, controllers || zookeeper)
+        );
+      },
+      "{text} <is|are> gone for good, so no broker is left": (s, t) =>
+        areGone(s, t) && namedIn(s).length === t.scenario.cluster.brokers,
+      "{text} <is|are> gone for good, so too few brokers are left to create {topic}": (s, t) =>
+        areGone(s, t) && !t.has("Assigned", { topic: s.topic }),
+      "{text} <is|are> gone for good, so {log} has no replica that may lead": (s, t) => {
+        const { isr = [], eligible = [] } = t.all("State", { log: s.log }).at(-1) ?? {};
+        return areGone(s, t) && [...isr, ...eligible].every((id) => namedIn(s).includes(`b${id}`));
+      },
+      "{text} <is|are> gone for good, so {log} has fewer replicas than min.insync.replicas": (
+        s,
+        t,
+      ) => {
+        const { replicas = [] } = t.all("Assigned", { log: s.log }).at(-1) ?? {};
+        const left = replicas.length - namedIn(s).length;
+        return (
+          areGone(s, t) &&
+          (s.log.startsWith("__") ||
+            topicValues(t.scenario, s.log, "min.insync.replicas").some(
+              (least) => left < Number(least),
+            ))
+        );
+      },
     },
   },
   "full-disk": {

@@ -198,6 +198,7 @@ export type {
   ReaderOutcome,
   ScopeOutcome,
   TopicOutcome,
+  UncleanElection,
 } from "../trial/outcome/outcome.ts";
 export type {
   CheckFail,

@@ -15,7 +15,19 @@ const PARTITIONS_NAMED = 3;
 export function whyNotInSync(nodes: readonly SimNode[], view: ClusterView): Pending | null {
   // Under load, a high watermark may always lag.
   const ends = new Map([...view.topics.values()].flat().map((one) => [one, -1]));
-  return leaderlessQuorum(nodes, view) ?? pendingServers(nodes, view, ends);
+  return leaderlessQuorum(nodes, view) ?? pendingServers(nodes, view, ends) ?? lostReplica(view);
+}
+
+/** A cluster converges without a lost broker, but is not in sync while that still has a replica. */
+function lostReplica({ lost, topics }: ClusterView): Pending | null {
+  if (lost.nodes.size === 0) return null;
+  for (const { name, topic, partition, assignment } of [...topics.values()].flat()) {
+    const [node] = (assignment?.replicas ?? []).flatMap((id) => lost.broker(id) ?? []);
+    if (node === undefined) continue;
+    const reason = `${name} has a replica on ${node.name}, which is gone for good`;
+    return { detail: "lost-replica", reason, topic, partition };
+  }
+  return null;
 }
 
 export function leaderlessQuorum(

@@ -63,6 +63,16 @@ export function expandSeries(fault: Fault, finder: Finder): readonly Fault[] | n
   return kind.expand(fault, find(fault.target, finder), finder.random) as readonly Fault[];
 }
 
+/** Resolves only the target, so that the fault can wait and still hit the same nodes. */
+export function withNamedTargets(
+  fault: Fault,
+  finder: Finder,
+): { readonly fault: Fault; readonly targets: readonly string[] } {
+  const nodes = find(fault.target, finder);
+  const target = nodes.length === 0 ? fault.target : namesOf(nodes);
+  return { fault: { ...fault, target }, targets: nodes.map(({ name }) => name) };
+}
+
 function find(text: string, { world, roles, random, onTooFew }: Finder): SimNode[] {
   return resolveTarget(parseTarget(text), world, roles, random, onTooFew);
 }

@@ -18,6 +18,7 @@ export {
   isFaultKind,
   KINDS,
   MODEL_FAULT_KINDS,
+  PERMANENT_KINDS,
 } from "./kinds/index.ts";
 
 /** The faults of a trial. A plan is data, so it can be printed, replayed and shrunk. */

@@ -8,7 +8,7 @@
 
 import type { Roles } from "../observe/state/roles.ts";
 import type { Micros, RandomStream, World } from "../sim/index.ts";
-import type { FaultInjector } from "./injector.ts";
+import type { FaultInjector, FaultLimit } from "./injector.ts";
 import type { Fault } from "./plan.ts";
 import type { StrikeContext } from "./sampler.ts";
 import { sampleFault } from "./strikes.ts";
@@ -38,6 +38,7 @@ export class ReactiveNemesis {
     readonly injector: FaultInjector;
     readonly start: Micros;
     readonly end: Micros;
+    readonly limit?: FaultLimit | undefined;
     readonly context: StrikeContext;
   } | null = null;
 
@@ -51,7 +52,11 @@ export class ReactiveNemesis {
     world: World,
     roles: Roles,
     injector: FaultInjector,
-    window: { readonly start: Micros; readonly end: Micros },
+    window: {
+      readonly start: Micros;
+      readonly end: Micros;
+      readonly limit?: FaultLimit | undefined;
+    },
   ): void {
     if (this.#attached !== null) throw new Error("the nemesis is attached already");
     const random = world.random.stream("nemesis/reactive");
@@ -105,7 +110,7 @@ export class ReactiveNemesis {
     const faults = sample(at, context).filter((fault) => fault.at < end);
     armed.strikes++;
     armed.calmUntil = at + setting.stability;
-    injector.schedule({ faults }, 0);
+    injector.schedule({ faults }, 0, attached.limit);
   }
 }
 

@@ -168,3 +168,22 @@ describe("faults in files", () => {
     );
   });
 });
+
+describe("for: ever", () => {
+  it.each(["kill", "stop", "power-off"])("makes a %s permanent, in both forms", (kind) => {
+    const { fault } = readFault({ [kind]: "b1", at: "1s", for: "ever" });
+    expect(fault).toMatchObject({ duration: null, isPermanent: true });
+    expect(formatFault(fault)).toBe(`{ ${kind}: b1, at: 1s, for: ever }`);
+    expect(readFault(JSON.parse(JSON.stringify(fault)))).toEqual({ fault });
+  });
+
+  it.each([
+    [{ pause: "b1", at: "1s", for: "ever" }, "only kill, stop and power-off can last for ever"],
+    [{ "rolling-restart": "b1", at: "1s", for: "ever" }, "only kill, stop and power-off"],
+    [{ kill: "b1", at: "1s", for: "forever" }, 'expected "ever" or a duration'],
+    [{ kind: "kill", target: "b1", at: 0, duration: 5, isPermanent: true }, "a duration of null"],
+    [{ kind: "pause", target: "b1", at: 0, duration: null, isPermanent: true }, "only kill"],
+  ])("rejects %j", (written, message) => {
+    expect(readFault(written).problems[0].message).toContain(message);
+  });
+});

@@ -15,7 +15,7 @@ import { readByteRate } from "../util/bytes.ts";
 import { suggestion } from "../util/nearest.ts";
 import { kindSuggestion, splitTarget } from "./kind-hints.ts";
 import { integer } from "./kinds/fields.ts";
-import type { Field, Trigger } from "./kinds/kind.ts";
+import { EVER, type Field, type Trigger } from "./kinds/kind.ts";
 import {
   FAULT_KINDS,
   type Fault,
@@ -23,6 +23,7 @@ import {
   type FaultPlan,
   isFaultKind,
   KINDS,
+  PERMANENT_KINDS,
 } from "./plan.ts";
 import { parseTarget, TargetError } from "./targets.ts";
 import { checkTrigger, TriggerError } from "./triggers/index.ts";
@@ -45,7 +46,12 @@ const REPEAT: Field = {
 };
 
 type Raw = { readonly [key: string]: unknown };
-type Value = string | number | Trigger | null;
+type Value = string | number | true | Trigger | null;
+
+const ONLY_PERMANENT = `only ${PERMANENT_KINDS.join(", ")} can last for ever`.replace(
+  /,(?!.*,)/,
+  " and",
+);
 
 /** Parses one fault in either form, or returns its problems. */
 export function readFault(value: unknown): { fault: Fault } | { problems: FaultProblem[] } {
@@ -139,6 +145,7 @@ function readWritten(raw: Raw): { fault: Fault } | { problems: FaultProblem[] } 
   const duration = readFor(kind, raw["for"]);
   if (typeof duration === "string") problems.push({ field: "for", message: duration });
   else fault["duration"] = duration;
+  if (raw["for"] === EVER) fault["isPermanent"] = true;
 
   for (const field of entry.fields) {
     const given = raw[field.written];
@@ -214,7 +221,12 @@ function readFor(kind: FaultKind, given: unknown): Micros | null | string {
     if (duration.rule === "required") return `missing: ${duration.why}`;
     return duration.rule === "default" ? duration.duration : null;
   }
+  const mayBePermanent = PERMANENT_KINDS.includes(kind);
+  if (given === EVER)
+    return mayBePermanent ? null : `expected a duration such as 10s, because ${ONLY_PERMANENT}`;
   const micros = readDuration(given);
+  if (typeof micros === "string" && mayBePermanent)
+    return `expected "${EVER}" or a duration such as 500ms, 10s or 2m${butGot(given)}`;
   return micros === 0 ? "expected a duration above zero" : micros;
 }
 
@@ -303,7 +315,7 @@ function readJson(raw: Raw): { fault: Fault } | { problems: FaultProblem[] } {
   const { fields } = KINDS[kind];
   const problems: FaultProblem[] = [];
   const own = fields.map((field) => field.name);
-  const known = ["kind", "at", "duration", "target", "when", ...own];
+  const known = ["kind", "at", "duration", "isPermanent", "target", "when", ...own];
   for (const key of Object.keys(raw)) {
     if (known.includes(key)) continue;
     problems.push({ field: key, message: `${kind} has no such field.${suggestion(key, known)}` });
@@ -315,6 +327,14 @@ function readJson(raw: Raw): { fault: Fault } | { problems: FaultProblem[] } {
   const target = checkTarget(raw["target"]);
   if (target !== null) problems.push({ field: "target", message: target });
   const fault: { [key: string]: unknown } = { kind, at, duration, target: raw["target"] };
+  if (raw["isPermanent"] !== undefined) {
+    if (raw["isPermanent"] === true && duration === null && PERMANENT_KINDS.includes(kind))
+      fault["isPermanent"] = true;
+    else {
+      const message = `expected true with a duration of null, and ${ONLY_PERMANENT}`;
+      problems.push({ field: "isPermanent", message });
+    }
+  }
   if (raw["when"] !== undefined) {
     const trigger = triggerSchema.safeParse(raw["when"]);
     if (trigger.success) fault["when"] = trigger.data;
@@ -361,7 +381,13 @@ function jsonSchemaOf(kind: FaultKind): unknown {
     [kind]: { type: "string", description: description },
     at: { ...time, description: "When the fault starts, measured from the start of the load" },
   };
-  if (duration.rule !== "instant")
+  if (PERMANENT_KINDS.includes(kind))
+    properties["for"] = {
+      ...time,
+      pattern: `${time.pattern}|^${EVER}$`,
+      description: "How long the fault lasts. With `ever`, the node never returns",
+    };
+  else if (duration.rule !== "instant")
     properties["for"] = { ...time, description: "How long the fault lasts" };
   properties["when"] = {
     type: "string",

@@ -4,7 +4,7 @@
  * It does not import the schema library, so reports can print faults without bundling it.
  */
 import { formatDuration, MILLISECOND, type Micros, SECOND } from "../sim/index.ts";
-import type { FaultBase, Field } from "./kinds/kind.ts";
+import { EVER, type FaultBase, type Field } from "./kinds/kind.ts";
 import { type Fault, KINDS } from "./plan.ts";
 import { IN_SYNC } from "./waits.ts";
 
@@ -21,7 +21,7 @@ type WrittenFields<F> = {
 interface WrittenTiming {
   /** When it starts, such as `"2s"`, counted from the start of the load. */
   readonly at?: string;
-  /** How long it lasts. */
+  /** How long it lasts. A `kill`, `stop` or `power-off` can last for `"ever"`. */
   readonly for?: string;
   /** A trigger or a state to wait for, such as `"isr(orders-0) shrinks"` or `"in sync"`. */
   readonly when?: string;
@@ -58,6 +58,7 @@ export function toWritten(fault: Fault): { [key: string]: string | number } {
   if (duration.rule !== "instant" && fault.duration !== null && fault.duration !== byDefault) {
     written["for"] = formatDuration(fault.duration);
   }
+  if (fault.isPermanent) written["for"] = EVER;
   const values = fault as unknown as { readonly [name: string]: string | number | null };
   for (const field of fields) {
     const value = values[field.name] ?? null;

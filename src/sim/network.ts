@@ -144,11 +144,15 @@ export class Network implements EndpointNetwork {
     return this.capacity.limit(node, direction, bytesPerSecond);
   }
 
-  /** True if a message of this type is on its way or will be retransmitted. This takes linear time. */
-  isInTransit(type: string): boolean {
+  /**
+   * True if a message of this type is on its way or will be retransmitted, other than to or from a node in
+   * `except`. This takes linear time.
+   */
+  isInTransit(type: string, except?: { has(node: number): boolean }): boolean {
     if (this.capacity?.isCarrying(type)) return true;
     return this.#kernel.queue.some((kind, target, data) => {
       if (!(target instanceof Endpoint)) return false;
+      if (except?.has(target.node) || except?.has(target.peerNode)) return false;
       const messages = kind === EventKind.Deliver ? [data] : target.held;
       return messages.some((one) => !isControlPacket(one) && target.service.typeOf(one) === type);
     });

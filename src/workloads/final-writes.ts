@@ -147,6 +147,9 @@ export interface NewcomerOptions {
   readonly written: (place: TopicPartition, offset: number) => void;
 }
 
+/** The group for which the next owner of a transactional ID commits an offset. */
+export const PROBE_GROUP = "last words";
+
 /** Runs a new client that joins after the cluster has healed. */
 export function newcomer(context: ProcessContext, options: NewcomerOptions): void {
   const { words, places, transactionalIds } = options;
@@ -174,7 +177,7 @@ function* takeOver(
       yield* producer.initTransactions();
       producer.beginTransaction();
       // Commit only offsets, so that consumers see no unexpected records.
-      const group = { groupId: "last words", generation: -1, memberId: "", groupInstanceId: null };
+      const group = { groupId: PROBE_GROUP, generation: -1, memberId: "", groupInstanceId: null };
       const offset = { ...options.known, offset: 0, leaderEpoch: -1, metadata: "" };
       yield* producer.sendOffsetsToTransaction([offset], group);
       yield* producer.commitTransaction();

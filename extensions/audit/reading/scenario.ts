@@ -3,7 +3,6 @@
 import { withoutReleaseDefaults } from "../../../src/analysis/shrink/settings.ts";
 import type { ScenarioSource } from "../../../src/campaign/library.ts";
 import { rackOf } from "../../../src/cluster/backend.ts";
-import { quorumServersOf } from "../../../src/explore/partition/failure-domains.ts";
 import { hasDiskLimit } from "../../../src/scenario/cluster/disks.ts";
 import { releaseOfScenario } from "../../../src/scenario/cluster/kafka-release.ts";
 import { zoneOf } from "../../../src/scenario/cluster/zones.ts";
@@ -14,6 +13,7 @@ import { formatPath } from "../../../src/scenario/scenario-error.ts";
 import type { ScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { isWarning } from "../../../src/scenario/settings/names/relevance.ts";
 import { remark, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
+import { quorumServersOf } from "../../../src/trial/down/layout.ts";
 import type { Deployment } from "../../settings-files/deployment.ts";
 import type { Pool } from "../../settings-files/pools.ts";
 import { emptied, type Reading, type Readings } from "../../settings-files/system/readings.ts";

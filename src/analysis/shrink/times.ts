@@ -85,7 +85,7 @@ export function* findDuringLoad(best: Best): Search {
   if (best.case.scenario.rollout !== undefined) return false;
   const healedAt = durationOf(best.case);
   const ended = withFaults(best.case, (fault) => {
-    if (fault.duration === 0) return fault;
+    if (fault.duration === 0 || fault.isPermanent) return fault;
     const left = healedAt - fault.at;
     const duration = Math.min(fault.duration ?? left, left);
     return duration <= 0 ? null : ({ ...fault, duration } as Fault);

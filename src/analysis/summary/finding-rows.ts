@@ -142,6 +142,7 @@ function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow
 /** Returns the facts that decide whether a loss or a reordering breaks a guarantee. */
 function remarksOn(parts: readonly TrialFinding[], { result }: Printing): string[] {
   const figure = parts[0]?.figure;
+  if (labelOf(parts[0] as TrialFinding) === LABELS.unreadable) return electionLines(result.outcome);
   const { outOfOrder, outOfOrderPerKey = outOfOrder } = result.outcome;
   const some = result.outcome.volumes?.outOfOrder ? "Some" : grouped(outOfOrderPerKey);
   if (figure === "outOfOrder" && 0 < outOfOrderPerKey && outOfOrderPerKey < outOfOrder)
@@ -149,6 +150,22 @@ function remarksOn(parts: readonly TrialFinding[], { result }: Printing): string
   const settings = figure === "lost" ? durabilitySettings(result, parts) : "";
   const written = amountOf(parts) === 1 ? "It was written" : "They were written";
   return settings === "" ? [] : [`${written} with ${settings}.`];
+}
+
+/** For example `An unclean election of b2 in orders-0 would keep 40 of them.` */
+function electionLines({ uncleanElections: elections = [] }: SummaryInput["outcome"]): string[] {
+  const [only, ...others] = elections;
+  if (only === undefined) return [];
+  const places = listed(
+    elections.map(({ partition }) => partition),
+    "partitions",
+  );
+  const subject =
+    others.length === 0 ? `An unclean election of ${only.leader}` : "Unclean elections";
+  const kept = sumAmounts(elections);
+  return [
+    `${subject} in ${places} would keep ${kept.records === 0 ? "none" : briefAmount(kept)} of them.`,
+  ];
 }
 
 /**

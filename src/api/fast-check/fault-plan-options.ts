@@ -1,16 +1,9 @@
 /** The options of a fault plan. */
 import type { LayerName } from "../../faults/dense-layers.ts";
+import type { MaxDown } from "../../faults/max-down.ts";
 import type { FaultKind } from "../../faults/plan.ts";
 
-/** How many brokers, racks or zones may be down at once. If you give several limits, all of them hold. */
-export interface MaxDown {
-  /** The number of brokers. */
-  readonly brokers?: number;
-  /** The number of racks. If the scenario has only zones, those count. */
-  readonly racks?: number;
-  /** The number of zones, each with its brokers, quorum servers and clients. Without zones, racks count. */
-  readonly zones?: number;
-}
+export type { MaxDown };
 
 /** The options of `faultPlans`. */
 export interface FaultPlanOptions {

@@ -2,6 +2,7 @@
 
 import type * as fc from "fast-check";
 import { LAYER_NAMES } from "../../faults/dense-layers.ts";
+import { NO_LIMIT, UNITS } from "../../faults/max-down.ts";
 import { FAULT_KINDS, type FaultKind } from "../../faults/plan.ts";
 import { parseTarget } from "../../faults/targets.ts";
 import { checkTrigger } from "../../faults/triggers/index.ts";
@@ -18,7 +19,6 @@ import {
   relatedLimits,
   timeLimitOf,
 } from "./related-plans.ts";
-import { UNITS } from "./scenario/layout.ts";
 import { type PlanGenerator, ScenarioPlans } from "./scenario/scenario-plans.ts";
 
 const LIMITS = ["dense", "targets", "triggers", "maxFaults", "within", "maxDuration"] as const;
@@ -82,7 +82,7 @@ function withoutScenario(plans: PlanGenerator, { maxDown }: FaultPlanOptions): P
 function checkMaxDown(maxDown: MaxDown): void {
   checkOptions("maxDown limit", maxDown, UNITS);
   const limits = Object.entries(maxDown).filter(([, count]) => count !== undefined);
-  if (limits.length === 0) throw new RangeError("maxDown: expected a limit, such as { zones: 1 }");
+  if (limits.length === 0) throw new RangeError(`maxDown: ${NO_LIMIT}`);
   for (const [unit, count] of limits) checkCount(`maxDown.${unit}`, count, 1);
 }
 

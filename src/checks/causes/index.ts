@@ -88,10 +88,12 @@ import { SETTINGS_OF_DELETED_TOPIC } from "./recreated-topics/settings-of-delete
 import { STICKY_GROUP } from "./recreated-topics/sticky-group.ts";
 import { TOPIC_SET_BACK } from "./recreated-topics/topic-set-back.ts";
 import { ACKNOWLEDGED_AFTER_TRUNCATION } from "./replication/acknowledged-after-truncation.ts";
+import { COPIES_ON_LOST_BROKERS } from "./replication/copies-on-lost-brokers.ts";
 import { CUT_TO_HIGH_WATERMARK } from "./replication/cut-to-high-watermark.ts";
 import { DIVERGENCE_BELOW_LOG_START } from "./replication/divergence-below-log-start.ts";
 import { JOINED_ON_FORMER_LOG } from "./replication/joined-on-former-log.ts";
 import { MISSED_DEPOSITION } from "./replication/missed-deposition.ts";
+import { NEEDS_LOST_NODES } from "./replication/needs-lost-nodes.ts";
 import { PROPOSAL_FORGOTTEN } from "./replication/proposal-forgotten.ts";
 import { RESTART_UNNOTICED } from "./replication/restart-unnoticed.ts";
 import { STALE_FETCH_RESPONSE } from "./replication/stale-fetch-response.ts";
@@ -295,4 +297,6 @@ export const CAUSES = [
   SYNC_ON_DEPOSED_LEADER,
   THROTTLED,
   FULL_DISK,
+  COPIES_ON_LOST_BROKERS,
+  NEEDS_LOST_NODES,
 ] as const;

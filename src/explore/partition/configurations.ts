@@ -5,8 +5,8 @@ import { brokerName } from "../../observe/state/roles.ts";
 import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { parseDuration } from "../../sim/index.ts";
+import { quorumServersOf } from "../../trial/down/layout.ts";
 import { distinctBy } from "../../util/group-by.ts";
-import { quorumServersOf } from "./failure-domains.ts";
 import { replicaCountOf } from "./reduced-topic.ts";
 import type { Premise } from "./rules/premise.ts";
 

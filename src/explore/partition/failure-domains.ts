@@ -1,10 +1,9 @@
 /** Lists the racks and zones of a scenario, and the servers that fail with each. */
 import { rackOf } from "../../cluster/backend.ts";
-import { brokerName } from "../../observe/state/roles.ts";
-import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import { zoneOf } from "../../scenario/cluster/zones.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { quorumOf } from "../../scenario/steps/quorum-step-complaints.ts";
+import { brokersOf, quorumServersOf } from "../../trial/down/layout.ts";
 import { listPhrase } from "../engine/answer-text.ts";
 
 export interface FailureDomain {
@@ -12,20 +11,6 @@ export interface FailureDomain {
   readonly name: string;
   /** Its brokers, and for a zone also the servers of the quorum. */
   readonly servers: readonly string[];
-}
-
-export function brokersOf({ cluster }: Scenario): string[] {
-  return brokerIds(cluster).map(brokerName);
-}
-
-/** The ZooKeeper servers or the KRaft controllers. A combined controller has its broker's name. */
-export function quorumServersOf(scenario: Scenario): string[] {
-  const { controllers, zookeeper, combined } = scenario.cluster;
-  const hosts = combined === true ? brokersOf(scenario) : [];
-  return Array.from(
-    { length: controllers || zookeeper },
-    (_, index) => hosts[index] ?? `${controllers ? "ctl" : "zk"}${index + 1}`,
-  );
 }
 
 export function votersOf(scenario: Scenario): string[] {

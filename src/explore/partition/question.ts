@@ -9,6 +9,7 @@ import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { producerNames, stringify } from "../../scenario/facts.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { MAX_REPLICAS } from "../../scenario/steps/steps.ts";
+import { brokersOf } from "../../trial/down/layout.ts";
 import type { LocatedVariant } from "../../trial/variant/variant.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -18,7 +19,7 @@ import {
   SEARCHED,
   SEARCHED_ON_BROKERS,
 } from "./configurations.ts";
-import { brokersOf, zoneOfNode } from "./failure-domains.ts";
+import { zoneOfNode } from "./failure-domains.ts";
 import type { AnsweredInput } from "./partition-answer.ts";
 import { type Placement, placementsOf, splitOf, zonePlacementsOf } from "./placements.ts";
 import { reducedTopic, replicaCountOf, stakesOfRacks } from "./reduced-topic.ts";

@@ -4,15 +4,14 @@ import { effectsOf, type Fault, KINDS } from "../../faults/plan.ts";
 import { pauses } from "../../observe/declared-effects.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { STEP_KINDS, type StepKind } from "../../scenario/steps/steps.ts";
+import { brokersOf, quorumServersOf } from "../../trial/down/layout.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { type Damage, isOutage } from "../engine/answer.ts";
 import type { Sought } from "../engine/sought.ts";
 import {
-  brokersOf,
   domainsOf,
   type FailureDomain,
   labelOf,
-  quorumServersOf,
   takesQuorum,
   votersOf,
   zoneOfNode,

@@ -7,14 +7,13 @@ import type { Fault } from "../../faults/plan.ts";
 import { planFromJson } from "../../faults/schema.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
+import { brokersOf, quorumServersOf } from "../../trial/down/layout.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { isOutage, type TriedFault } from "../engine/answer.ts";
 import {
-  brokersOf,
   domainsOf,
   type FailureDomain,
   labelOf,
-  quorumServersOf,
   takesQuorum,
 } from "../partition/failure-domains.ts";
 import { type FaultQuestion, faultsWithin } from "./allowed-faults.ts";

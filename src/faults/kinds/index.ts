@@ -73,6 +73,11 @@ export const KINDS = Object.fromEntries(ALL.map((one) => [one.kind, one])) as {
   readonly [K in FaultKind]: Kind;
 };
 
+/** The kinds that take `for: ever`. */
+export const PERMANENT_KINDS: readonly FaultKind[] = FAULT_KINDS.filter(
+  (kind) => "mayBePermanent" in KINDS[kind].duration,
+);
+
 const GENERATED = FAULT_KINDS.filter(
   (kind) => !KINDS[kind].needsService && !KINDS[kind].needsNaming,
 );

@@ -31,6 +31,8 @@ export interface FaultBase {
   readonly at: Micros;
   /** null means until the heal phase, unless the kind says otherwise. It is 0 for instant faults. */
   readonly duration: Micros | null;
+  /** Set by `for: ever`. The node never returns, not even in the heal phase, and `duration` is null. */
+  readonly isPermanent?: true;
   /** A target expression. */
   readonly target: string;
   /** The event to wait for, from `at` on. Absent once the fault has been injected. */
@@ -42,13 +44,17 @@ export type FaultOf<K extends string, F> = FaultBase & { readonly kind: K } & Va
 /** How a kind interprets `for`. */
 export type DurationRule =
   /** Without `for`, the fault lasts until the heal phase. */
-  | { readonly rule: "until-heal" }
+  | { readonly rule: "until-heal"; readonly mayBePermanent?: true }
   | { readonly rule: "required"; readonly why: string }
   | { readonly rule: "default"; readonly duration: Micros }
   /** The fault is instant, and `for` is not allowed. */
   | { readonly rule: "instant" };
 
 export const UNTIL_HEAL: DurationRule = { rule: "until-heal" };
+/** Like `UNTIL_HEAL`, for a kind that also takes `for: ever`. */
+export const UNTIL_HEAL_OR_EVER: DurationRule = { rule: "until-heal", mayBePermanent: true };
+/** The value of `for` that makes a fault permanent. */
+export const EVER = "ever";
 export const INSTANT: DurationRule = { rule: "instant" };
 
 /** A field with its name. */

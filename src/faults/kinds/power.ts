@@ -2,12 +2,12 @@
 import type { Tripwire } from "../../sim/index.ts";
 import { effect, fallingShort } from "../effect.ts";
 import { integer, word } from "./fields.ts";
-import { nodeFault, UNTIL_HEAL } from "./kind.ts";
+import { nodeFault, UNTIL_HEAL, UNTIL_HEAL_OR_EVER } from "./kind.ts";
 
 export const POWER_OFF = nodeFault({
   kind: "power-off",
   description: "The machine loses power: unsynced data is lost, and its peers are not notified",
-  duration: UNTIL_HEAL,
+  duration: UNTIL_HEAL_OR_EVER,
   fields: {
     torn: word(["maybe", "always", "never"], "Whether the write in progress is torn"),
     unsynced: word(

@@ -3,13 +3,13 @@ import { MILLISECOND, SECOND } from "../../sim/index.ts";
 import { effect, fallingShort } from "../effect.ts";
 import type { FaultSampler } from "../sampler.ts";
 import { duration } from "./fields.ts";
-import { type FaultOf, nodeFault, seriesFault, UNTIL_HEAL } from "./kind.ts";
+import { type FaultOf, nodeFault, seriesFault, UNTIL_HEAL, UNTIL_HEAL_OR_EVER } from "./kind.ts";
 
 export const KILL = nodeFault({
   kind: "kill",
   description:
     "The process gets SIGKILL, so its memory is lost but the page cache survives. It restarts when the fault ends",
-  duration: UNTIL_HEAL,
+  duration: UNTIL_HEAL_OR_EVER,
   fields: {},
   usual: true,
   effects: { node: { stopsAs: ["NodeKilled"], shutdown: "crash", keepsDown: true } },
@@ -22,7 +22,7 @@ export const STOP = nodeFault({
   kind: "stop",
   description:
     "The process gets SIGTERM and shuts down gracefully, which may take a while. It restarts when the fault ends, and is killed first if it is still shutting down",
-  duration: UNTIL_HEAL,
+  duration: UNTIL_HEAL_OR_EVER,
   fields: {},
   obstacle: { of: "machine", subject: "a shutdown", state: "requested", isMild: true },
   effects: {

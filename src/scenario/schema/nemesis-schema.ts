@@ -2,8 +2,11 @@
 
 import * as z from "zod";
 import { LAYER_NAMES } from "../../faults/dense-layers.ts";
+import { NO_LIMIT } from "../../faults/max-down.ts";
 import { FAULT_KINDS } from "../../faults/plan.ts";
 import { durationSchema } from "./duration-schema.ts";
+
+const count = (description: string) => z.int().min(1).optional().describe(description);
 
 /** `wrap` allows `{ pick }` values. */
 export function nemesisSchema(wrap: <T extends z.ZodType>(schema: T) => T) {
@@ -42,6 +45,19 @@ export function nemesisSchema(wrap: <T extends z.ZodType>(schema: T) => T) {
         .optional()
         .describe(
           "With `clients`, faults also hit the applications that generate the load. Such an application then starts over, and must use new keys. The default is `false`",
+        ),
+      maxDown: z
+        .strictObject({
+          brokers: count("The number of brokers"),
+          racks: count("The number of racks. If the scenario has only zones, those count"),
+          zones: count(
+            "The number of zones, each with its brokers, quorum servers and clients. Without zones, racks count",
+          ),
+        })
+        .refine((limits) => Object.keys(limits).length > 0, NO_LIMIT)
+        .optional()
+        .describe(
+          "The most that may be down at once, such as `{ brokers: 1 }`. A fault that would exceed it waits. A server counts from the start of any fault on it until it is back",
         ),
       after: wrap(durationSchema())
         .optional()

@@ -33,6 +33,7 @@ import { stepComplaints } from "../steps/step-complaints.ts";
 import { impossibleOperation, topicsForOperations } from "./admin-operations.ts";
 import { ensembleComplaints } from "./ensemble.ts";
 import { internalTopicComplaints } from "./internal-topics.ts";
+import { maxDownComplaints } from "./max-down.ts";
 import { settingConflicts } from "./setting-conflicts.ts";
 import { waitComplaints } from "./waits.ts";
 
@@ -70,7 +71,7 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
     });
   }
   found.push(...settingsWithoutLibrary(scenario), ...stepComplaints(scenario));
-  found.push(...waitComplaints(scenario));
+  found.push(...waitComplaints(scenario), ...maxDownComplaints(scenario));
   found.push(...quorumStepComplaints(scenario), ...internalTopicComplaints(scenario));
   found.push(...throughputComplaints(scenario));
   const { topic: accounts } = scenario.transfers ?? {};

@@ -27,6 +27,8 @@ export function waitComplaints(scenario: ParsedScenario): Complaint[] {
 function whyEndless(list: string, index: number, previous: Fault | undefined): string | null {
   if (index === 0) return `expected an entry above this one in ${list}, but this is the first`;
   if (previous === undefined) return null;
+  if (previous.isPermanent)
+    return `the ${previous.kind} above it lasts for ever: expected a time in "at" instead`;
   if (previous.duration === null && !KINDS[previous.kind].untilExpired)
     return `the ${previous.kind} above it lasts until the load ends: expected that to have a "for"`;
   return (previous.when?.repeat ?? 1) > 1

@@ -1,4 +1,4 @@
-/** Finds the faults of a trial that the model cannot simulate. */
+/** Finds the faults of a trial that the model, or real Kafka, cannot have. */
 import { type FaultPlan, KINDS } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
@@ -11,4 +11,14 @@ export function whyFaultsNeedReal(
   const drawn = plan === null ? (scenario.nemesis?.kinds ?? []) : [];
   const kind = [...written, ...drawn].find((one) => KINDS[one].needsReal);
   return kind === undefined ? null : `${kind} needs --real, because the model has no threads`;
+}
+
+/** Returns null if real Kafka can have them all. */
+export function whyFaultsNeedModel(
+  scenario: Scenario,
+  plan: FaultPlan | null = null,
+): string | null {
+  return (plan ?? scenario).faults.some(({ isPermanent }) => isPermanent)
+    ? '"for: ever" runs only on the model, so leave out --real'
+    : null;
 }

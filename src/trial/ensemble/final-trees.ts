@@ -39,9 +39,11 @@ export class FinalTrees implements Participant {
   }
 
   inspect(isStopped: () => boolean): void {
-    const { world, zooKeepers, brokers } = this.#parts.cluster;
+    const { world, view, zooKeepers, brokers } = this.#parts.cluster;
     // A migration has retired the ensemble.
-    if (zooKeepers.some(({ isHeld }) => isHeld)) return;
+    const survivors = zooKeepers.filter(({ name }) => !view.lost.has(name));
+    if (survivors.some(({ isHeld }) => isHeld)) return;
+    if (view.lost.majority.length > 0) return;
     const endedAt = world.now;
     const before = this.#awaitAgreement("at the end", isStopped, ({ isServing }) => isServing);
     if (before === null || isStopped()) return;
@@ -51,8 +53,8 @@ export class FinalTrees implements Participant {
         `the last ZooKeeper server rejoined only at ${formatTime(world.now)}, although the clients had finished at ${formatTime(endedAt)}`,
       );
     // If they restart together, none can repair another from its memory.
-    for (const node of zooKeepers) world.kill(node);
-    for (const node of zooKeepers) world.start(node);
+    for (const node of survivors) world.kill(node);
+    for (const node of survivors) world.start(node);
     // Real brokers would make the election expensive.
     const isReady = ({ isServing, zxid }: ServerTree): boolean =>
       isServing || (brokers.length > 0 && zxid === before.zxid);
@@ -74,12 +76,12 @@ export class FinalTrees implements Participant {
     isReady: (tree: ServerTree) => boolean,
   ): ServerTree | null {
     const {
-      cluster: { world },
+      cluster: { world, view },
       scenario,
       facts,
       report,
     } = this.#parts;
-    const servers = facts.zookeeperServers;
+    const servers = facts.zookeeperServers.filter((id) => !view.lost.has(`zk${id}`));
     const readyTree = (server: number): ServerTree | null => {
       const tree = this.#ensemble.treeOf(server);
       return tree !== null && isReady(tree) ? tree : null;
@@ -89,7 +91,7 @@ export class FinalTrees implements Participant {
     const isSettled = (): boolean => {
       const others = servers.filter((server) => !isHopeless(server)).map(readyTree);
       return (
-        2 * others.length <= servers.length ||
+        2 * others.length <= facts.zookeeperServers.length ||
         others.every((tree) => tree !== null && tree.zxid === others[0]?.zxid)
       );
     };

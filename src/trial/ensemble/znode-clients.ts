@@ -102,7 +102,7 @@ export class ZnodeClients implements Participant {
   #readEverything(isStopped: () => boolean): boolean {
     const { cluster, scenario, report } = this.#parts;
     const { owingReads } = this.#load;
-    for (const { name } of this.targets) owingReads.add(name);
+    for (const { name } of this.targets) if (!cluster.view.lost.has(name)) owingReads.add(name);
     this.#runUntil(() => isStopped() || owingReads.size === 0);
     if (isStopped()) return false;
     if (owingReads.size === 0) return true;

@@ -49,7 +49,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const silent = [...producers.keys()].filter(
     (name) => !ofRecords.some(({ client }) => client === name),
   );
-  const faults = faultsInForce(parts, end, silent);
+  const faults = faultsInForce(parts, load.to, end, silent);
   const healedAt = Math.max(load.to, ...faults.map(({ to }) => to));
   const healthAtEnd = parts.health.summary({ from: healedAt - 1, to: healedAt });
   return { faults, writers: [...ofRecords, ...ofZnodes], loadEnd: load.to, healthAtEnd };
@@ -58,6 +58,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
 /** `silent` has the producers that never sent a record. */
 function faultsInForce(
   { options, injector, world, watch }: Assembly,
+  loadEnd: Micros,
   traceEnd: Micros,
   silent: readonly string[],
 ): FaultInForce[] {
@@ -67,7 +68,8 @@ function faultsInForce(
       : (options.isPlanWritten && options.plan.faults) || [];
   return written.flatMap((entry) =>
     (injector.progressOf(entry)?.applied ?? []).map(({ fault, at, end, targets }) => {
-      const to = end ?? traceEnd;
+      // No client has work to show for the time after the load.
+      const to = fault.isPermanent ? Math.max(at, loadEnd) : (end ?? traceEnd);
       const { obstacle } = KINDS[fault.kind];
       const isOnClients = targets.every((name) => world.nodeNamed(name)?.group === "client");
       const isAbsent = (name: string): boolean =>

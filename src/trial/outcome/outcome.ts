@@ -39,6 +39,8 @@ export interface Outcome {
   readonly lostUnconfirmed?: number;
   /** Acknowledged records in partitions that could not be read to the end. */
   readonly unreadable: number;
+  /** For the partitions with unreadable records that lost brokers leave without a leader. Absent if none. */
+  readonly uncleanElections?: readonly UncleanElection[];
   /** Present if no final read was completed. `unreadable` then counts unchecked records, not damage. */
   readonly isReadBackSkipped?: true;
   /** Acknowledged records removed by retention, compaction or an operator. */
@@ -174,6 +176,18 @@ export interface PartitionOutcome {
   readonly outOfOrder: number;
   /** Records that a consumer or group moved past and never processed. */
   readonly skipped: number;
+}
+
+/** What an unclean election would do for a partition whose possible leaders are gone for good. */
+export interface UncleanElection {
+  /** The partition's name, such as `orders-0`. */
+  readonly partition: string;
+  /** The broker that it would elect, such as `b2`. */
+  readonly leader: string;
+  /** How many of the unreadable records this broker has. The others would be lost. */
+  readonly records: number;
+  /** The part of `records` that has a size. Absent if there is none. */
+  readonly volume?: Volume | undefined;
 }
 
 /** The part of a trial's outcome that concerns one topic. `Outcome.partitions` has its damaged records. */

@@ -40,6 +40,7 @@ import { Processed } from "./records/processed.ts";
 import { type Reader, Readers } from "./records/readers.ts";
 import { recordVolumes } from "./records/record-volumes.ts";
 import { RecordOutcomes } from "./records/records.ts";
+import type { SurvivingCopies } from "./records/surviving-copies.ts";
 import { partitionNameOf, partitionOfKey, topicOfKey } from "./records/topic-incarnations.ts";
 import { wireOnlyOf } from "./records/wire-only.ts";
 import { scopeOutcomes } from "./scopes.ts";
@@ -56,6 +57,7 @@ export interface TallyParts
   /** The sessions of the `zookeeperClients`. */
   readonly sessions?: readonly SessionHistory[];
   readonly deletions: Deletions;
+  readonly survivors?: SurvivingCopies | null;
   /** When the trial ended. */
   readonly end: Micros;
 }
@@ -98,7 +100,7 @@ export class Tally {
   #hidden: ReturnType<typeof hiddenStates> | null = null;
 
   constructor(parts: TallyParts) {
-    const { ops, watch, final, deletions } = parts;
+    const { ops, watch, final, deletions, survivors = null } = parts;
     const { clients } = parts.recorder;
     this.#parts = parts;
     this.#ops = ops;
@@ -126,7 +128,7 @@ export class Tally {
     }
     this.#writes.finish(parts.end);
     const readWhole = (key: string) => final.hasRead(topicOfKey(key), partitionOfKey(key));
-    this.records.classify({ deletions, readWhole, gone: this.#gone });
+    this.records.classify({ deletions, readWhole, survivors, gone: this.#gone });
     this.keyOrder = keyOrderOf(ops, this.records, this.#readers);
     for (const { value } of this.keyOrder.inversions) {
       this.records.outOfOrder(value);

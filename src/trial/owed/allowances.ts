@@ -46,8 +46,8 @@ export function disturbances(trial: Evidence, recovery: Micros): Span[] {
   const healed = phases.find(({ name }) => name === "heal")?.to ?? end;
   const ofFaults = faults.map(({ fault, at, end: ended }): Span => {
     const { disk, clock } = effectsOf(fault);
-    // Healing neither repairs a batch nor corrects the deadlines that were set by a wrong clock.
-    if (disk?.corrupts || clock?.shift) return { from: at, to: end };
+    // Healing does not repair a batch, correct the deadlines that a wrong clock has set, or replace a node.
+    if (disk?.corrupts || clock?.shift || fault.isPermanent) return { from: at, to: end };
     // Kafka keeps a failed log directory offline until the restart that healing makes.
     const to = disk?.rejectsWrites ? healed : (ended ?? healed);
     return { from: at, to: to + ("by" in fault && typeof fault.by === "number" ? fault.by : 0) };

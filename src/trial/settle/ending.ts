@@ -9,6 +9,7 @@ import { hasFollowerAhead, pendingMetadata, pendingServers } from "../../cluster
 import { effectsOf } from "../../faults/plan.ts";
 import type { ClusterSettled } from "../../model/kafka/duty-steps.ts";
 import type { PartitionView } from "../../observe/state/partition-view.ts";
+import { APPLICATION } from "../../scenario/clients/streams.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { liftDiskRates } from "../assemble/disks.ts";
 import { LATE_LOAD_LIMIT } from "../assemble/size.ts";
@@ -18,6 +19,12 @@ import { Backlogs } from "./backlogs.ts";
 import { type BlockingSetting, watchBlockingSettings } from "./blocking-settings.ts";
 import { withOpenTransactions } from "./blocking-transactions.ts";
 import { watchKnownLoops } from "./known-loops.ts";
+import {
+  blockedPartitions,
+  finishShutdowns,
+  forgetLostMembers,
+  whyReaderIsLost,
+} from "./lost-nodes.ts";
 import { retryFailedProducers } from "./producers.ts";
 import { CatchingUp } from "./readers.ts";
 import { checksRecovery, probeRecovery, stalledStreams, unfulfilled } from "./recovery-probe.ts";
@@ -90,7 +97,8 @@ export class Ending {
     for (const node of world.nodes) {
       const used = node !== final.reader && node !== admin.node;
       const isDone = participants.some((participant) => participant.isDone?.(node));
-      if (used && !node.running && !isDone) world.start(node);
+      const isLost = this.#parts.view.lost.has(node.name);
+      if (used && !node.running && !isDone && !isLost) world.start(node);
     }
     this.#finishRollout(hasFault);
     const { cluster, view } = this.#parts;
@@ -104,6 +112,7 @@ export class Ending {
     if (!written()) world.runUntilCondition(every(20, written), until);
     this.#parts.clients.control.stopped = true;
     for (const participant of participants) participant.stopLoad?.();
+    finishShutdowns(world, view);
   }
 
   #finishRollout(hasHealed: boolean): void {
@@ -118,6 +127,8 @@ export class Ending {
     this.#parts.outsideClients?.settle(reporter.isStopped);
     if (this.#converges() && this.#parts.lateLoad.resumeProducers()) this.#converges();
     if (reporter.stopped) return;
+    const blocked = blockedPartitions(this.#parts.view, world.now, scenario.converge);
+    for (const finding of blocked) reporter.report(finding);
     this.#awaitWriters();
     this.#awaitTruncations();
     this.#awaitReaders();
@@ -144,6 +155,12 @@ export class Ending {
     this.#hasBacklog = backlog !== null;
     networkLimits.lift((node) => backlog === null || node.group !== "client");
     if (backlog === null) liftDiskRates(world);
+  }
+
+  /** Such a cluster never converges, so only another attempt shows which writers are stuck. */
+  get #isBeyondRepair(): boolean {
+    const { lost } = this.#parts.view;
+    return lost.majority.length > 0 || lost.hasAllBrokers;
   }
 
   get #judgesVariant(): boolean {
@@ -272,11 +289,14 @@ export class Ending {
   /** TCP may still deliver a request long after its producer has given up on it, or has not waited for it. */
   #awaitWriters(): void {
     const { world, view, clients, reporter, scenario } = this.#parts;
-    const transfers = clients.lastTransfers?.finish(this.#hasConverged, reporter.isStopped);
+    const transfers = clients.lastTransfers?.finish(
+      this.#hasConverged || this.#isBeyondRepair,
+      reporter.isStopped,
+    );
     for (const finding of transfers?.findings ?? []) reporter.report(finding);
     this.unrecovered.push(...(transfers?.unrecovered ?? []));
     const hasArrived = (): boolean =>
-      reporter.stopped || !world.network.isInTransit("Produce.request");
+      reporter.stopped || !world.network.isInTransit("Produce.request", view.lost.nodes);
     if (!this.#hasConverged || hasArrived()) return;
     const until = world.now + longestWait(scenario);
     world.runUntilCondition(every(100, hasArrived), until);
@@ -299,10 +319,12 @@ export class Ending {
     const { world, clients, reporter, scenario, participants } = this.#parts;
     const { isStopped } = reporter;
     const { busy } = clients.members;
+    forgetLostMembers(clients);
     const readers = new CatchingUp(clients, this.#isServing);
     readers.wait(isStopped);
     finishStreams(world, busy, isStopped);
-    if (this.#checksRecovery && this.#hasConverged) {
+    const canStream = this.#hasConverged && whyReaderIsLost(clients, APPLICATION) === null;
+    if (this.#checksRecovery && canStream) {
       for (const finding of stalledStreams(world, busy, isStopped)) reporter.report(finding);
     }
     const reason = this.#hasConverged ? null : CLUSTER_DOWN;
@@ -335,7 +357,7 @@ export class Ending {
     const probes = mayAsk && isUp && final.complete;
     const skipReason = mayAsk ? CLUSTER_DOWN : "checkRecovery is not set";
     coverage.record("EverybodyGoesOn", probes ? null : skipReason);
-    if (!isUp) return;
+    if (!isUp && (reporter.stopped || !this.#isBeyondRepair)) return;
     recorder.end(world.now);
     recorder.closed = true;
     liveness.groups?.settle();

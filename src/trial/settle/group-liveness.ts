@@ -14,6 +14,7 @@ import type { Liveness, Pending } from "../../cluster/liveness.ts";
 import type { TopicPartition } from "../../model/clients/api.ts";
 import { CONSUMER_DEFAULTS, type ConsumerConfig } from "../../model/clients/config.ts";
 import type { OffsetsServed, OffsetsWithheld } from "../../model/kafka/coordinator/observations.ts";
+import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -35,7 +36,7 @@ const NOT_ADMITTED: readonly (number | undefined)[] = [
 ];
 
 interface GroupState {
-  readonly topics: ReadonlySet<string>;
+  readonly consumers: readonly { readonly name: string; readonly topics: readonly string[] }[];
   /** Client ids of the expected members. Empty if the group may legitimately reject members. */
   readonly members: readonly string[];
   /** The largest value among the members. */
@@ -84,6 +85,7 @@ class GroupLiveness {
   readonly #liveness: Liveness;
   readonly #accounts: GroupAccounts;
   readonly #view: Cluster["view"]["groups"];
+  readonly #lost: Cluster["view"]["lost"];
   readonly #load: { readonly stopped: boolean };
 
   constructor(
@@ -114,7 +116,7 @@ class GroupLiveness {
         ...(config as Partial<ConsumerConfig>),
       };
       this.#groups.set(group, {
-        topics: new Set([...(known?.topics ?? []), ...topics]),
+        consumers: [...(known?.consumers ?? []), ...names.map((name) => ({ name, topics }))],
         members:
           isLimited ||
           config["group.instance.id"] !== undefined ||
@@ -127,6 +129,7 @@ class GroupLiveness {
     }
     this.#accounts = new GroupAccounts(observers, view.groups.members, [...this.#groups.keys()]);
     this.#view = view.groups;
+    this.#lost = view.lost;
     observers.onStep("JoinRequestEnded", ({ errorCode }, node) => {
       if (NOT_ADMITTED.includes(errorCode)) this.#keptOut.add(node);
       else this.#keptOut.delete(node);
@@ -180,6 +183,10 @@ class GroupLiveness {
     if (!this.#load.stopped) return;
     const unformed = new Set<string>();
     for (const [group, state] of this.#groups) {
+      if (this.#isLost(group, state)) {
+        unformed.add(group);
+        continue;
+      }
       for (const pending of this.#whyUnformed(group, state)) {
         unformed.add(group);
         yield pending;
@@ -188,11 +195,20 @@ class GroupLiveness {
     yield* this.#waitsForOffsets(unformed);
   }
 
-  #whyUnformed(group: string, { topics, members }: GroupState): GroupPending[] {
+  /** True if the group needs a lost broker for its coordinator, or has lost all its consumers. */
+  #isLost(group: string, { consumers }: GroupState): boolean {
+    if (this.#lost.nodes.size === 0) return false;
+    return this.#lost.blocksCoordinator(OFFSETS_TOPIC, group) || consumers.every(this.#isGone);
+  }
+
+  readonly #isGone = ({ name }: { readonly name: string }): boolean => this.#lost.has(name);
+
+  #whyUnformed(group: string, { consumers, members }: GroupState): GroupPending[] {
     if (this.#rebalances(group)) {
       const reason = `group ${group} is rebalancing`;
       return [{ detail: "rebalance", reason, group, excusedAs: "unformed-group" }];
     }
+    const topics = new Set(consumers.flatMap((one) => (this.#isGone(one) ? [] : one.topics)));
     const all = new Set(this.#admitted(group).flatMap(([, own]) => [...own.keys()]));
     const unassigned = this.#liveness
       .partitions()

@@ -89,7 +89,7 @@ export class LastTransfers {
   ): { unrecovered: Unrecovered[]; findings: Finding[] } {
     const [world, scenario] = [this.#world, this.#scenario];
     const { rate = 1, config = {} } = scenario.transfers ?? {};
-    const names = transferNames(scenario);
+    const names = transferNames(scenario).filter((name) => !world.nodeNamed(name)?.isHeld);
     const isLate = (client: string): boolean => this.#open.has(client) || this.owes(client);
     const isDone = (): boolean => isStopped() || !names.some(isLate);
     const patience =

@@ -3,10 +3,10 @@
 import type { FaultInjector } from "../../faults/injector.ts";
 import { effectsOf } from "../../faults/plan.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
-import { formatTime, SECOND, type SimNode, type World } from "../../sim/index.ts";
+import { formatTime, type Micros, SECOND, type SimNode, type World } from "../../sim/index.ts";
 
 /** A broker is killed if its graceful shutdown takes longer than this. */
-const GRACE_PERIOD = 30 * SECOND;
+export const GRACE_PERIOD: Micros = 30 * SECOND;
 
 const UNREGISTERED = "it was unregistered, and a broker registers only when it starts";
 
@@ -21,11 +21,13 @@ export class NeededRestarts {
   /** Describes each restart, because the cluster would not have recovered without it. */
   readonly notes: string[] = [];
   readonly #world: World;
+  readonly #lost: ClusterView["lost"];
   /** By node: why its current process cannot recover. */
   readonly #reasons = new Map<number, string>();
 
   constructor(world: World, view: ClusterView, injector: Pick<FaultInjector, "applied">) {
     this.#world = world;
+    this.#lost = view.lost;
     const filled = new Set<number>();
     world.observers.onStep("DiskFilled", (_, id) => void filled.add(id));
     world.observers.on("NodeStarted", (_, id) => {
@@ -55,7 +57,9 @@ export class NeededRestarts {
 
   /** True if a running broker has been unregistered. */
   get areDue(): boolean {
-    return [...this.#reasons.values()].includes(UNREGISTERED);
+    return [...this.#reasons].some(
+      ([id, reason]) => reason === UNREGISTERED && !this.#lost.nodes.has(id),
+    );
   }
 
   /** Restarts the affected brokers one after another, which takes virtual time. */
@@ -63,7 +67,7 @@ export class NeededRestarts {
     const world = this.#world;
     for (const node of world.nodes) {
       const reason = this.#reasons.get(node.id);
-      if (reason === undefined) continue;
+      if (reason === undefined || this.#lost.has(node.name)) continue;
       restart(world, node);
       this.notes.push(`healing restarted ${node.name} at ${formatTime(world.now)}: ${reason}`);
     }

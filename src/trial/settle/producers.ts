@@ -20,9 +20,11 @@ export function retryFailedProducers(
     view.topics.get(topic)?.[partition] === undefined ? NO_PARTITION : null;
   const failed = scenario.producers.flatMap(({ config }, i) => {
     const until = world.now + producerPatience(scenario, config);
-    return producerNames(scenario, i).flatMap((client) =>
-      [...(words.failed.get(client)?.values() ?? [])].map((send) => ({ client, send, until })),
-    );
+    return producerNames(scenario, i)
+      .filter((client) => !view.lost.has(client))
+      .flatMap((client) =>
+        [...(words.failed.get(client)?.values() ?? [])].map((send) => ({ client, send, until })),
+      );
   });
   const retried = failed.filter(({ send }) => obstacleOf(send) === null);
   // A producer that splits a rejected batch, or retries it, reports only that it timed out.

@@ -10,6 +10,7 @@ import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../sim/index
 import { type Round, reachedOffset } from "../../workloads/reader-progress.ts";
 import type { ClientParts } from "../assemble/clients.ts";
 import { expiringCommits } from "./blocking-settings.ts";
+import { whyReaderIsLost } from "./lost-nodes.ts";
 import {
   CLUSTER_DOWN,
   longestWait,
@@ -234,6 +235,8 @@ export class CatchingUp {
   /** Why waiting cannot help a reader, whatever it does. */
   #obstacleOf(name: string): string | null {
     if (!this.#hasConverged) return CLUSTER_DOWN;
+    const ofLostNodes = whyReaderIsLost(this.#parts, name);
+    if (ofLostNodes !== null) return ofLostNodes;
     return name === APPLICATION ? this.#whyStreamsUnserved : null;
   }
 

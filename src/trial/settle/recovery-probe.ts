@@ -21,10 +21,11 @@ import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { streamNames, transferNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, type ProcessContext, SECOND, type World } from "../../sim/index.ts";
-import { newcomer, type PendingWrite } from "../../workloads/final-writes.ts";
+import { newcomer, type PendingWrite, PROBE_GROUP } from "../../workloads/final-writes.ts";
 import type { BusyMembers } from "../../workloads/streams/application.ts";
 import { ADMIN_NODE, type ClientParts, subscriptionOf } from "../assemble/clients.ts";
 import type { CoverageRecorder } from "../judge/coverage.ts";
+import { whyReaderIsLost } from "./lost-nodes.ts";
 import { groupsBeyondProbe, writeRecentRecords } from "./recent-records.ts";
 
 /** Long enough for one send to exceed `delivery.timeout.ms` (2 minutes) and for a second attempt. */
@@ -49,19 +50,27 @@ export function probeRecovery(
 ): Finding[] {
   const { cluster, scenario, facts, liveness, words, replaced, run } = parts;
   const { world } = cluster;
-  const all = liveness.partitions();
+  const { lost } = cluster.view;
+  const all = liveness
+    .partitions()
+    .filter(({ topic, partition }) => !lost.blockageOf(cluster.view.partition(topic, partition)));
   const [known] = all;
   if (known === undefined) return [];
   const skipped = groupsBeyondProbe(scenario).join(", ");
   if (skipped !== "")
     coverage.except("EverybodyGoesOn", `for ${skipped}, whose by_duration is too short`);
+  else if (lost.nodes.size > 0) coverage.except("EverybodyGoesOn", "for what needs the lost nodes");
   const kept = accountedFor(parts);
   const places = all.filter(({ topic }) => !kept.has(topic) && takesWrites(facts, topic));
   const isExactlyOnce = facts.streams?.exactlyOnce === true;
   const transactionalIds = [
     ...transferNames(scenario),
     ...(isExactlyOnce ? streamNames(scenario) : []),
-  ];
+  ].filter(
+    (id) =>
+      !lost.blocksCoordinator(TRANSACTIONS_TOPIC, id) &&
+      !lost.blocksCoordinator(OFFSETS_TOPIC, PROBE_GROUP),
+  );
   const homes = new Map(transactionalIds.map((id) => [id, homeOf(id, scenario)]));
   const config = TIMEOUTS[scenario.timeouts].producer as Partial<ProducerConfig>;
   const { addresses } = cluster;
@@ -202,6 +211,8 @@ function awaitReaders(
 ): Readers {
   const reads = new Map<string, PendingWrite[]>();
   const skipped = groupsBeyondProbe(scenario);
+  const isLost = (group: string): boolean =>
+    whyReaderIsLost({ cluster, recorder, scenario }, group) !== null;
   const nameOf = (group: string, at: TopicPartition) => `${group} ${at.topic}-${at.partition}`;
   const wishes = new Map<string, PendingWrite>();
   const written = new Map<string, number>();
@@ -217,7 +228,7 @@ function awaitReaders(
   const isRecreated = (topic: string) =>
     scenario.admin.some((one) => one["delete-topic"] === topic);
   for (const { group, count, topics } of groups) {
-    if (group === undefined || count === 0 || skipped.includes(group)) continue;
+    if (group === undefined || count === 0 || skipped.includes(group) || isLost(group)) continue;
     for (const place of places) {
       const { topic, partition } = place;
       if (!subscriptionOf(scenario, topics).includes(topic) || isRecreated(topic)) continue;

@@ -59,11 +59,16 @@ export class ReplicaTour {
     const isReadable = this.#read([]);
     overlap?.close();
     if (!isReadable) return;
-    for (const node of world.nodes.filter(({ group }) => SERVERS.includes(group))) {
+    for (const node of world.nodes.filter(
+      ({ group, name }) => SERVERS.includes(group) && !view.lost.has(name),
+    )) {
       restart(world, node);
       if (!this.#converges()) return;
     }
-    const partitions = [...view.topics.values()].flat();
+    // A reassignment, which changes the preferred leader, would wait for a lost replica.
+    const partitions = [...view.topics.values()]
+      .flat()
+      .filter(({ assignment }) => !assignment?.replicas.some((id) => view.lost.broker(id)));
     for (;;) {
       if (!this.#read(partitions)) return;
       const unread = (partition: PartitionView): number | undefined =>
@@ -161,7 +166,10 @@ export class ReplicaTour {
    */
   #read(noted: readonly PartitionView[]): boolean {
     const { world, scenario, cluster, liveness } = this.#parts;
-    const partitions = liveness.partitions();
+    const { view } = cluster;
+    const partitions = liveness
+      .partitions()
+      .filter(({ topic, partition }) => !view.lost.blockageOf(view.partition(topic, partition)));
     const control = { stopped: false };
     const progress = new Map<string, number>();
     const keep: Polled[] = [];
@@ -190,8 +198,8 @@ export class ReplicaTour {
       );
     });
     control.stopped = true;
-    for (const view of noted)
-      this.#readings.set(view, [readingOf(view, keep), ...(this.#readings.get(view) ?? [])]);
+    for (const one of noted)
+      this.#readings.set(one, [readingOf(one, keep), ...(this.#readings.get(one) ?? [])]);
     if (!isComplete && !this.#parts.reporter.stopped)
       this.#parts.unfinishedTourRead = world.now - polledAt < STUCK_AFTER ? "slow" : "stuck";
     return isComplete;

@@ -1,13 +1,14 @@
 /** Generates outages of whole brokers, racks and zones, timed by the scenario's own timeouts. */
 
+import { UNITS } from "../../../faults/max-down.ts";
 import { brokerConfigs } from "../../../scenario/facts.ts";
 import type { Step } from "../../../scenario/situations/pattern.ts";
 import type { Dice } from "../../../scenario/situations/schedule.ts";
 import { MILLISECOND, type Micros } from "../../../sim/index.ts";
+import { domainsOf } from "../../../trial/down/layout.ts";
 import type { FaultPlanOptions } from "../fault-plan-options.ts";
 import { longFaultsOf } from "../long-faults.ts";
-import type { DownLimit } from "./down-limit.ts";
-import { domainsOf, UNITS } from "./layout.ts";
+import type { PlanLimit } from "./plan-limit.ts";
 import type { Site } from "./site.ts";
 
 export interface OutageLimits {
@@ -16,7 +17,7 @@ export interface OutageLimits {
   readonly maxFaults: number;
   readonly given: FaultPlanOptions;
   /** Null without `maxDown`. */
-  readonly limit: DownLimit | null;
+  readonly limit: PlanLimit | null;
 }
 
 /**

@@ -6,6 +6,7 @@ import { releaseOfScenario } from "../../../scenario/cluster/kafka-release.ts";
 import { SESSION } from "../../../scenario/situations/pattern.ts";
 import { shapeOf } from "../../../scenario/situations/shape.ts";
 import { type Micros, parseDuration } from "../../../sim/index.ts";
+import { layoutOf } from "../../../trial/down/layout.ts";
 import type { FaultFields } from "../fault-fields.ts";
 import type { GeneratedTrial } from "../generated-scenario.ts";
 import type { ClusterShape } from "../generators.ts";
@@ -16,9 +17,8 @@ import { MAX_SEED } from "../shrink-tree.ts";
 import { keyOf } from "../trial-changes.ts";
 import { type Shrinks, shrinksOf } from "../versions.ts";
 import type { Workload } from "../workloads.ts";
-import { DownLimit } from "./down-limit.ts";
-import { layoutOf } from "./layout.ts";
 import type { OwnScenario } from "./own-scenario.ts";
+import { PlanLimit } from "./plan-limit.ts";
 import type { Site } from "./site.ts";
 
 const FIXED_PARTS = { cluster: "cluster", settings: "settings", workload: "clients" };
@@ -83,7 +83,7 @@ export function keepsScenario(
   const maxDown = maxDownOf(before.faults);
   if (maxDown === undefined) return true;
   const generated: readonly object[] = after.faults.filter((fault) => originOf(fault)?.maxDown);
-  return new DownLimit(layoutOf(scenario), maxDown).allowsPlan(generated as readonly FaultFields[]);
+  return new PlanLimit(layoutOf(scenario), maxDown).allowsPlan(generated as readonly FaultFields[]);
 }
 
 function clusterOf({ layout: { scenario, quorum }, topic }: Site): ClusterShape {

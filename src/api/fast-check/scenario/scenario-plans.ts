@@ -8,8 +8,8 @@ import type { FaultPlanOptions } from "../fault-plan-options.ts";
 import { type Origin, originOf, withOrigin } from "../origins.ts";
 import type { Pace } from "../pace.ts";
 import { aimAtNodes, RelatedPlans, relatedLimits } from "../related-plans.ts";
-import { DownLimit, isRollingKind } from "./down-limit.ts";
 import { drawOutages, type OutageLimits } from "./outages.ts";
+import { isRollingKind, PlanLimit } from "./plan-limit.ts";
 import { inNamesOf, placesOf, type Site } from "./site.ts";
 
 type Plan = readonly FaultFields[];
@@ -31,7 +31,7 @@ export class ScenarioPlans implements PlanGenerator {
   /** `usual` generates the plans that a generated cluster would get. Throws RangeError. */
   constructor(usual: PlanGenerator, given: FaultPlanOptions, pace: Pace, site: Site) {
     const { maxDown, dense, targets = [] } = given;
-    const limit = maxDown === undefined ? null : new DownLimit(site.layout, maxDown);
+    const limit = maxDown === undefined ? null : new PlanLimit(site.layout, maxDown);
     const related = relatedLimits(given, pace);
     this.#usual = usual;
     this.#related = new RelatedPlans({ ...related, given });
@@ -111,7 +111,7 @@ export class ScenarioPlans implements PlanGenerator {
   }
 
   /** The fault itself comes first, and then the same fault on fewer or other nodes. */
-  #formsOf(given: FaultFields, { recovery }: DownLimit, dice: Dice): FaultFields[] {
+  #formsOf(given: FaultFields, { recovery }: PlanLimit, dice: Dice): FaultFields[] {
     const { site, given: options } = this.#limits;
     const kind = kindOf(given);
     const fault = isRollingKind(given) ? { ...given, by: formatDuration(recovery) } : given;

@@ -4,8 +4,8 @@ import { APPLICATION } from "../../../scenario/clients/streams.ts";
 import { producerNames, streamNames, transferNames } from "../../../scenario/facts.ts";
 import type { Dice } from "../../../scenario/situations/schedule.ts";
 import type { Topic } from "../../../scenario/situations/shape.ts";
+import { domainsOf, type Layout } from "../../../trial/down/layout.ts";
 import type { WorkloadNodes } from "../origins.ts";
-import { domainsOf, type Layout } from "./layout.ts";
 
 export interface Site {
   readonly layout: Layout;

@@ -1,11 +1,13 @@
 /** Observes how many brokers, racks and zones the faults of a trial really keep down at once. */
 
+import { UNITS } from "../../../faults/max-down.ts";
 import { effectsOf, type Fault } from "../../../faults/plan.ts";
+import { DownLimit, exactly } from "../../../trial/down/down-limit.ts";
+import { DownNodes } from "../../../trial/down/down-nodes.ts";
+import { domainsOf, layoutOf } from "../../../trial/down/layout.ts";
 import type { Trial } from "../../../trial/trial.ts";
 import { plural } from "../../../util/numbers.ts";
 import type { MaxDown } from "../fault-plan-options.ts";
-import { DownLimit, exactly } from "./down-limit.ts";
-import { domainsOf, layoutOf, UNITS } from "./layout.ts";
 
 export interface Downtime {
   /** True if a fault began while more was down than `maxDown` allows, as after a slow restart. */
@@ -26,14 +28,11 @@ export function watchDown(trial: Trial, maxDown: MaxDown | undefined): Downtime 
     return { event, count, domains: domainsOf(layout, unit) };
   });
   const downtime = { exceedsLimit: false, events: new Map(goals.map((one) => [one.event, false])) };
-  /** The servers that a fault has hit, and that have not been seen back since. */
-  let struck: string[] = [];
+  const down = new DownNodes(trial, layout);
   world.observers.on("FaultStarted", (started) => {
     const active = [...injector.inForce, started];
-    const targets = active.flatMap((one) => one.targets);
-    struck = [...new Set([...struck.filter((name) => !isBack(trial, name)), ...targets])];
-    if (limit?.allows([exactly(struck)]) === false) downtime.exceedsLimit = true;
-    struck = struck.filter((name) => layout.servers.includes(name));
+    if (limit?.allows([exactly(down.with(started.targets))]) === false)
+      downtime.exceedsLimit = true;
     const out = active.flatMap((one) => (takesOut(one.fault) ? one.targets : []));
     const isOut = (name: string): boolean => out.includes(name) || !layout.servers.includes(name);
     for (const { event, count, domains } of goals)
@@ -41,14 +40,6 @@ export function watchDown(trial: Trial, maxDown: MaxDown | undefined): Downtime 
         downtime.events.set(event, true);
   });
   return downtime;
-}
-
-/** A broker is back once it has registered again. It may still be catching up. */
-function isBack({ roles, view }: Trial, name: string): boolean {
-  if (roles.node(name)?.running !== true) return false;
-  const [, id] = /^b(\d+)$/.exec(name) ?? [];
-  if (id === undefined) return true;
-  return view.liveBrokers.has(Number(id)) && view.brokers[Number(id)]?.registered === true;
 }
 
 /** False for a fault under which its targets may go on working. */

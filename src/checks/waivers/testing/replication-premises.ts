@@ -21,6 +21,12 @@ import { REASSIGNMENT_PREMISES } from "./reassignment-premises.ts";
 
 const cluster = (options: StreamOptions = {}): Stream => new Stream(options).committed("a", "b");
 const alone = (options?: StreamOptions): Stream => cluster(options).isr(1, 1, [1]).lead(1, 1, [1]);
+function kill(stream: Stream, broker: number, isPermanent = true): Stream {
+  const fault = { kind: "kill", duration: null, ...(isPermanent && { isPermanent }) };
+  return emit(stream, "FaultStarted", { fault, targets: [`b${broker}`] }, 10 + broker).kill(broker);
+}
+const goneWith = (stream: Stream): string | null =>
+  waiverOf(stream, "lost-write", { offset: 2, record: "c" });
 const unclean = (isEnabled: boolean): Stream =>
   alone({ topic: { uncleanLeaderElection: isEnabled } })
     .write(1, "c")
@@ -460,6 +466,17 @@ export const REPLICATION_PREMISES: PremiseCases = {
       waiverOf(refusedToStart(1, 0), "KafkaStaysUp", {
         excusedAs: premise ? { kind: "duplicate-log", node: 11, partition: "orders-0" } : undefined,
       }),
+  },
+  "copies-on-lost-brokers": {
+    "the broker never returns": (premise) => goneWith(kill(alone().write(1, "c"), 1, premise)),
+    "no other broker has the record": (premise) => {
+      const stream = alone().write(1, "c");
+      return goneWith(kill(premise ? stream : stream.fetch(2, 1), 1));
+    },
+  },
+  "needs-lost-nodes": {
+    "the broker never returns": (premise) => stall(kill(alone(), 1, premise)),
+    "no other replica may lead": (premise) => stall(kill(premise ? alone() : cluster(), 1)),
   },
   "full-disk": {
     "the disk filled by itself": (premise) =>

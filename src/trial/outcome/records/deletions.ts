@@ -170,7 +170,7 @@ export class Deletions {
 }
 
 /** The history numbers the values that an application sends more than once. */
-function valuesNamed(name: string): string[] {
+export function valuesNamed(name: string): string[] {
   return [name, name.replace(/ \(\d+\)$/, "")];
 }
 

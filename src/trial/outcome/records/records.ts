@@ -5,6 +5,7 @@ import type { Micros } from "../../../sim/index.ts";
 import { type Volume, volumeOf } from "../../volume.ts";
 import type { PartitionOutcome } from "../outcome.ts";
 import type { Deletions } from "./deletions.ts";
+import type { SurvivingCopies } from "./surviving-copies.ts";
 
 /** What became of a record. A record that no client saw in a log is `Unseen`. */
 export const State = {
@@ -23,6 +24,8 @@ export interface FinalLogs {
   readonly deletions: Deletions;
   /** True if the final reader reached the end of the partition. */
   readWhole(key: string): boolean;
+  /** Null unless nodes are lost. Without that, a broker may yet return with a record. */
+  readonly survivors?: SurvivingCopies | null;
   /** The partitions of deleted topics. */
   readonly gone: ReadonlySet<number>;
 }
@@ -101,7 +104,7 @@ export class RecordOutcomes {
   }
 
   /** Decides the state of the records that are not in the final logs. Call it after the whole history. */
-  classify({ deletions, readWhole, gone }: FinalLogs): void {
+  classify({ deletions, readWhole, survivors, gone }: FinalLogs): void {
     const { keys, values } = this.#ops;
     for (let value = 0; value < this.state.length; value++) {
       const offset = this.#lowest[value] as number;
@@ -126,7 +129,11 @@ export class RecordOutcomes {
           wasWritten &&
           deletions.wasLostBeforeTopic(key, values.textOf(value), this.endedAt[value] as number);
         this.state[value] = isLost ? State.Lost : State.Deleted;
-      } else this.state[value] = readWhole(key) ? State.Lost : State.Unreadable;
+      } else {
+        const isLost =
+          readWhole(key) || survivors?.holdersOf(key, values.textOf(value)).length === 0;
+        this.state[value] = isLost ? State.Lost : State.Unreadable;
+      }
     }
     for (const [partition] of keys.entries()) this.#findReordered(partition, deletions);
   }

@@ -1,12 +1,14 @@
 /** Describes a scenario's nodes, and the racks and zones in which they fail together. */
 
-import { rackOf } from "../../../cluster/backend.ts";
-import { brokersOf, quorumServersOf } from "../../../explore/partition/failure-domains.ts";
-import { zoneOf } from "../../../scenario/cluster/zones.ts";
-import { brokerConfigs } from "../../../scenario/facts.ts";
-import type { Scenario } from "../../../scenario/scenario.ts";
-import { nodeNames } from "../../../scenario/validation/contradictions.ts";
-import { MILLISECOND, type Micros } from "../../../sim/index.ts";
+import { rackOf } from "../../cluster/backend.ts";
+import type { Unit } from "../../faults/max-down.ts";
+import { brokerName } from "../../observe/state/roles.ts";
+import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
+import { zoneOf } from "../../scenario/cluster/zones.ts";
+import { brokerConfigs } from "../../scenario/facts.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { nodeNames } from "../../scenario/validation/contradictions.ts";
+import { MILLISECOND, type Micros } from "../../sim/index.ts";
 
 /** The nodes that one failure takes down: a single server, a rack or a zone. */
 export interface Domain {
@@ -28,6 +30,20 @@ export interface Layout {
   readonly zones: readonly Domain[];
   /** The longest time until the control plane notices a dead broker. */
   readonly session: Micros;
+}
+
+export function brokersOf({ cluster }: Scenario): string[] {
+  return brokerIds(cluster).map(brokerName);
+}
+
+/** The ZooKeeper servers or the KRaft controllers. A combined controller has its broker's name. */
+export function quorumServersOf(scenario: Scenario): string[] {
+  const { controllers, zookeeper, combined } = scenario.cluster;
+  const hosts = combined === true ? brokersOf(scenario) : [];
+  return Array.from(
+    { length: controllers || zookeeper },
+    (_, index) => hosts[index] ?? `${controllers ? "ctl" : "zk"}${index + 1}`,
+  );
 }
 
 export function layoutOf(scenario: Scenario): Layout {
@@ -64,9 +80,6 @@ export function layoutOf(scenario: Scenario): Layout {
     session: Math.max(...sessions) * MILLISECOND,
   };
 }
-
-export const UNITS = ["brokers", "racks", "zones"] as const;
-export type Unit = (typeof UNITS)[number];
 
 /**
  * Racks stand in for missing zones, and zones for missing racks. A rack that has exactly the brokers of a

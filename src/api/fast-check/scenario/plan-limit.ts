@@ -3,20 +3,10 @@
 import { KINDS } from "../../../faults/plan.ts";
 import { parseTarget, type Target } from "../../../faults/targets.ts";
 import { type Micros, parseDuration, SECOND } from "../../../sim/index.ts";
+import { DownLimit, exactly, type Selection } from "../../../trial/down/down-limit.ts";
+import type { Domain, Layout } from "../../../trial/down/layout.ts";
 import { type FaultFields, kindOf } from "../fault-fields.ts";
 import type { MaxDown } from "../fault-plan-options.ts";
-import { type Domain, domainsOf, type Layout, singly, UNITS } from "./layout.ts";
-
-/** Some nodes out of a list. Which ones a role or a random target hits is known only in the trial. */
-export interface Selection {
-  readonly count: number;
-  readonly among: readonly string[];
-}
-
-interface Cap {
-  readonly domains: readonly Domain[];
-  readonly most: number;
-}
 
 /** The nodes that a fault may keep down, and the time until they are back. */
 interface Span {
@@ -25,45 +15,16 @@ interface Span {
   readonly selections: readonly Selection[];
 }
 
-export class DownLimit {
+export class PlanLimit extends DownLimit {
   /** The time that a server gets to rejoin after a fault. A killed broker first waits for its old session. */
   readonly recovery: Micros;
   readonly #layout: Layout;
-  readonly #caps: Cap[];
 
   /** Throws RangeError if the scenario lacks the unit of a limit. */
   constructor(layout: Layout, maxDown: MaxDown) {
+    super(layout, maxDown);
     this.#layout = layout;
     this.recovery = Math.ceil((1.25 * layout.session) / SECOND) * SECOND + SECOND;
-    this.#caps = UNITS.flatMap((unit) => {
-      const [most, domains] = [maxDown[unit], domainsOf(layout, unit)];
-      if (most === undefined) return [];
-      if (domains.length > 0) return { domains, most };
-      const lacking = unit === "brokers" ? "brokers" : "cluster.racks or zones";
-      throw new RangeError(`maxDown: cannot limit ${unit}, because the scenario has no ${lacking}`);
-    });
-    // The quorum loses its majority only together with a broker, a rack or a zone that the limit allows.
-    const { quorum, scenario } = layout;
-    const isLimited = (name: string): boolean =>
-      this.#caps.some(({ domains }) => domains.some(({ nodes }) => nodes.includes(name)));
-    const minority = Math.floor(((scenario.cluster.voters ?? quorum.length) - 1) / 2);
-    if (!quorum.every(isLimited)) this.#caps.push({ domains: singly(quorum), most: minority });
-  }
-
-  /** True if these nodes may be down at once, whichever of them the trial selects. */
-  allows(selections: readonly Selection[]): boolean {
-    return this.#caps.every(({ domains, most }) => {
-      const touchedBy = (names: readonly string[]): Domain[] =>
-        domains.filter(({ nodes }) => nodes.some((name) => names.includes(name)));
-      const isCertain = ({ count, among }: Selection): boolean => count >= among.length;
-      const certain = touchedBy(selections.filter(isCertain).flatMap(({ among }) => among));
-      const possible = touchedBy(selections.flatMap(({ among }) => among));
-      const further = selections.map(({ count, among }) =>
-        Math.min(count, touchedBy(among).filter((domain) => !certain.includes(domain)).length),
-      );
-      const sum = further.reduce((total, count) => total + count, certain.length);
-      return Math.min(sum, possible.length) <= most;
-    });
   }
 
   allowsTargets(targets: readonly string[]): boolean {
@@ -113,10 +74,6 @@ export class DownLimit {
 export function isRollingKind(fault: FaultFields): boolean {
   const { expand, effects } = KINDS[kindOf(fault)];
   return expand !== undefined && effects.node?.shutdown !== undefined;
-}
-
-export function exactly(names: readonly string[]): Selection {
-  return { count: names.length, among: names };
 }
 
 function selectionsOf(target: Target, layout: Layout): Selection[] {
