@@ -1,4 +1,5 @@
 /** Takes a scenario's applications through the phases of a trial, and compares them with their twins. */
+import { goneForGood } from "../../src/observe/state/lost-nodes.ts";
 import type { SimNode } from "../../src/sim/index.ts";
 import type { TrialParts } from "../../src/trial/extension.ts";
 import type {
@@ -9,6 +10,7 @@ import type {
   UnreadInput,
 } from "../../src/trial/participant.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
+import { groupBy } from "../../src/util/group-by.ts";
 import type { Applications } from "./host/applications.ts";
 import { NO_EFFECTS } from "./host/effects/gaps.ts";
 import type { AimedCrash } from "./twins/aimed-crash.ts";
@@ -82,7 +84,26 @@ export class ApplicationsParticipant implements Participant {
   }
 
   check(records: readonly Polled[], isStopped: () => boolean): void {
-    this.applications.judge(records, isStopped);
+    if (this.#whyUnjudged === null) this.applications.judge(records, isStopped);
+  }
+
+  /** The checks of applications expect all work to get done, and cannot tell which part needs a lost node. */
+  get #whyUnjudged(): string | null {
+    const { cluster, scenario } = this.#parts;
+    const { lost } = cluster.view;
+    const hasChecks =
+      scenario.checks.length > 0 || scenario.effects !== undefined || scenario.compare;
+    if (lost.nodes.size === 0 || !hasChecks) return null;
+    const programs = groupBy(this.targets, ({ name }) => name.replace(/\d+$/, ""));
+    const gone = [...programs.values()].filter((all) => all.every(({ name }) => lost.has(name)));
+    const isClusterBlocked = lost.majority.length > 0 || lost.blocked.length > 0;
+    const needed = [
+      ...gone.flat(),
+      ...(isClusterBlocked ? [...lost.majority, ...lost.brokers] : []),
+    ];
+    return needed.length === 0
+      ? null
+      : `the applications cannot be checked, because ${goneForGood([...new Set(needed)])}`;
   }
 
   contribution(): Contribution {
@@ -100,7 +121,7 @@ export class ApplicationsParticipant implements Participant {
       limits: [...limits, ...this.#comparison.limits],
       notes,
       coverage: applications.coverage,
-      doubt: applications.whyUnfaithful,
+      doubt: applications.whyUnfaithful ?? this.#whyUnjudged,
       doubtUntilReview: applications.needsComparison ? NO_EFFECTS : null,
       ...(crash && { whyMissed: () => crash.whyMissed(applications, injector) }),
       setup: this.#setup,
@@ -112,6 +133,7 @@ export class ApplicationsParticipant implements Participant {
     const { applications } = this;
     const { scenario, report } = this.#parts;
     const { runTwin, crash } = this.#twins;
+    if (this.#whyUnjudged !== null) return null;
     if (runTwin === null || !(scenario.compare || applications.doubted.length > 0)) return null;
     const run = { result, applications };
     for (const finding of confirmedFindings(run, runTwin)) applications.confirm(finding);

@@ -152,7 +152,12 @@ export { writeEdnHistory } from "../observe/history/edn.ts";
 export type { Op } from "../observe/history/history.ts";
 export { writeHistory } from "../observe/history/history.ts";
 export { readHistory } from "../observe/history/reader.ts";
-export type { Health, PartitionHealth, TopicHealth } from "../observe/state/health.ts";
+export type {
+  EndlessState,
+  Health,
+  PartitionHealth,
+  TopicHealth,
+} from "../observe/state/health.ts";
 export type { AbsentVoter } from "../observe/state/quorum-health.ts";
 export type { Roles } from "../observe/state/roles.ts";
 export type { Override } from "../scenario/overrides.ts";

@@ -16,6 +16,8 @@ interface Cluster {
   readonly quorum: QuorumView;
   readonly settings: SettingsView;
   readonly topics: ReadonlyMap<string, readonly PartitionView[]>;
+  readonly deletions: ReadonlySet<string>;
+  readonly isKRaft: boolean;
   readonly brokers: readonly (BrokerView | undefined)[];
 }
 
@@ -106,6 +108,15 @@ export class LostNodes {
   get blocked(): PartitionView[] {
     if (this.nodes.size === 0) return [];
     return [...this.#view.topics.values()].flat().filter((one) => this.blockageOf(one) !== null);
+  }
+
+  /** With ZooKeeper, a deletion waits for every replica, and its topic stays without leaders meanwhile. */
+  blocksDeletion(topic: string): boolean {
+    const { deletions, topics, isKRaft } = this.#view;
+    if (this.nodes.size === 0 || isKRaft || !deletions.has(topic)) return false;
+    return (topics.get(topic) ?? []).some(({ assignment }) =>
+      assignment?.replicas.some((id) => this.broker(id)),
+    );
   }
 
   /** True if the lost brokers keep a group or a transactional ID from having a coordinator that can write. */

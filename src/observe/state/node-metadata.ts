@@ -4,6 +4,7 @@ import type { MetadataBatch, MetadataRecord } from "../../model/protocol/metadat
 import type { Observers } from "../../sim/index.ts";
 import type { BrokerView } from "./beliefs.ts";
 import type { Ensemble } from "./ensemble.ts";
+import type { LostNodes } from "./lost-nodes.ts";
 import type { PartitionView } from "./partition-view.ts";
 import type { QuorumView } from "./quorum-view.ts";
 import type { SettingsView } from "./settings-view.ts";
@@ -12,6 +13,7 @@ interface Cluster {
   readonly ensemble: Ensemble;
   readonly quorum: QuorumView;
   readonly settings: SettingsView;
+  readonly lost: LostNodes;
   readonly topics: ReadonlyMap<string, readonly PartitionView[]>;
   readonly liveBrokers: ReadonlySet<number>;
   readonly brokers: readonly (BrokerView | undefined)[];
@@ -139,6 +141,7 @@ export class NodeMetadata {
         ? `leader ${state.leader}${isKRaft ? ` with ISR ${sorted(state.isr)}` : ""}`
         : "unknown";
     for (const partition of [...topics.values()].flat()) {
+      if (this.#view.lost.blocksDeletion(partition.topic)) continue;
       const own = cache.topics.get(partition.topic)?.partitions[partition.partition];
       const { state } = partition;
       // Nearly all partitions match, and need no descriptions.

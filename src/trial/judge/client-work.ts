@@ -101,6 +101,7 @@ function faultsInForce(
         from: at,
         to,
         length: fault.duration,
+        ...(fault.isPermanent && { isPermanent: true }),
         isCut: obstacle !== undefined && obstacle.of !== "machine" && !obstacle.isMild,
         targets,
         isOnClients,

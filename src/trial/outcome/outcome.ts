@@ -5,7 +5,7 @@
  */
 
 import type { DiskUse, SaturatedDisk } from "../../observe/disk-use.ts";
-import type { Health, TopicHealth } from "../../observe/state/health.ts";
+import type { EndlessState, Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { NotCounted } from "../../workloads/history-recorder.ts";
@@ -41,6 +41,8 @@ export interface Outcome {
   readonly unreadable: number;
   /** For the partitions with unreadable records that lost brokers leave without a leader. Absent if none. */
   readonly uncleanElections?: readonly UncleanElection[];
+  /** The states that nodes lost for good leave the cluster in. `health` has only their time in the trial. */
+  readonly endlessStates?: readonly EndlessState[];
   /** Present if no final read was completed. `unreadable` then counts unchecked records, not damage. */
   readonly isReadBackSkipped?: true;
   /** Acknowledged records removed by retention, compaction or an operator. */

@@ -375,7 +375,10 @@ export class Tally {
     return { latency: this.#latencies.summary(), ...this.#loadFigures };
   }
 
-  #health(): Pick<Outcome, "health" | "actualHealth" | "topicHealth" | "absentVoters"> {
+  #health(): Pick<
+    Outcome,
+    "health" | "actualHealth" | "topicHealth" | "absentVoters" | "endlessStates"
+  > {
     const { health: watch, phases, end } = this.#parts;
     if (watch === undefined) return {};
     const span = watch.measured({ from: phases[0]?.to ?? end, to: end });
@@ -383,8 +386,10 @@ export class Tally {
     const hidden = this.#hiddenUntil(span.to);
     const actualHealth = watch.summary(span, hidden);
     const absentVoters = watch.controlPlane.absentVoters(span);
+    const endlessStates = watch.endlessStates();
     return {
       health,
+      ...(endlessStates.length > 0 && { endlessStates }),
       ...(JSON.stringify(actualHealth) !== JSON.stringify(health) && { actualHealth }),
       topicHealth: watch.byTopics(span, hidden),
       ...(absentVoters.length > 0 && { absentVoters }),

@@ -27,6 +27,8 @@ export interface FaultInForce {
   readonly to: Micros;
   /** How long it was meant to last, or null if it has no end of its own. */
   readonly length: Micros | null;
+  /** Set if nothing heals it. `to` is then the end of the load. */
+  readonly isPermanent?: true;
   /** True if it blocks messages, so that its harm may begin only when a session expires. */
   readonly isCut: boolean;
   /** The names of the nodes that it hit. */

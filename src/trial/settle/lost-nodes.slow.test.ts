@@ -223,3 +223,13 @@ it("a replay of the recorded plan loses the same node", () => {
   const { result, down } = run(fields, { plan });
   expect([result.fingerprint, down]).toEqual([fingerprint, ["b1"]]);
 });
+
+it.each([
+  [[lose("b1", "5900ms")], ["under-replicated"]],
+  [[lose("b1, b2")], ["under-replicated", "under-min-isr"]],
+  ...soakOnly([[lose("ctl1, ctl2")], ["no-quorum", "no-controller"]]),
+])("a state that %j leaves behind exceeds any limit", (faults, expected) => {
+  const { result } = run({ mode: "kraft", faults });
+  const measures = ["under-replicated", "under-min-isr", "offline", "no-quorum", "no-controller"];
+  expect(measures.filter((name) => brokenBy(parseFailOn(`${name}>1h`), result))).toEqual(expected);
+});
