@@ -26,6 +26,7 @@ const SCENARIOS = fc
     minIsr: pick(1, 2),
     isUnclean: pick(false, false, false, true),
     acks: pick("all", "all", 1, 0),
+    data: pick({}, {}, { size: "1MB" }),
     hasTransfers: pick(false, false, true),
     group: pick({}, { group: "billing" }),
     checkRecovery: fc.boolean(),
@@ -71,6 +72,7 @@ const SCENARIOS = fc
         name,
         partitions: 2,
         replicationFactor,
+        ...(name === "orders" && rest.data),
         config: { "min.insync.replicas": Math.min(minIsr, replicationFactor) },
       })),
       producers: [
@@ -94,7 +96,7 @@ function run(sample) {
   return { text, trial, result, falseIn, disks: readSurvivingDisks(trial, result) };
 }
 
-test.each(seeds([6, 8, 23], 100))(
+test.each(seeds([1005, 1043, 1059], 100))(
   "the surviving disks give the same records in sample %i",
   (sample) => {
     const { text, trial, result, falseIn, disks } = run(sample);
@@ -109,16 +111,20 @@ test.each(seeds([6, 8, 23], 100))(
     if (!trial.isIdle) expect(result.why, text).toBeNull();
     expect(counted("lost").sort(), text).toEqual(disks.lost.sort());
     expect(counted("unreadable").sort(), text).toEqual(disks.unreadable.sort());
-    expect([result.outcome.lost, result.outcome.unreadable]).toEqual([
-      disks.lost.length,
-      disks.unreadable.length,
-    ]);
-    for (const { partition, leader, records } of result.outcome.uncleanElections ?? []) {
+    const { lost, unreadable, volumes, existing, uncleanElections = [] } = result.outcome;
+    const existingIn = (volume) => volume?.existing?.records ?? 0;
+    const parts = ["orders-0", "orders-1"].map(disks.existingOf);
+    const lostExisting = parts.reduce((sum, part) => sum + part.lost, 0);
+    expect(lost, text).toBe(disks.lost.length + lostExisting);
+    expect(unreadable - existingIn(volumes?.unreadable), text).toBe(disks.unreadable.length);
+    for (const { partition, offsets } of existing?.losses.filter(
+      ({ figure }) => figure === "unreadable",
+    ) ?? [])
+      expect(offsets[1] - offsets[0] + 1, text).toBe(parts[partition].kept);
+    for (const { partition, leader, records, volume } of uncleanElections) {
       const kept = [...disks.valuesOn(leader, partition)].map((value) => `${partition} ${value}`);
-      expect(
-        disks.unreadable.filter((name) => kept.includes(name)),
-        text,
-      ).toHaveLength(records);
+      const found = disks.unreadable.filter((name) => kept.includes(name));
+      expect(found, text).toHaveLength(records - existingIn(volume));
     }
     expect(falseIn(result), text).toEqual([]);
   },

@@ -76,7 +76,7 @@ function entryOf(kind: Kind, examples: string): string[] {
 function durationText(duration: DurationRule): string {
   switch (duration.rule) {
     case "until-heal":
-      return "Without `for`, the fault lasts until the cluster is healed.";
+      return `Without \`for\`, the fault lasts until the cluster is healed.${duration.mayBePermanent ? " With `for: ever`, the node [never returns](faults.md#failures-that-are-for-good)." : ""}`;
     case "required":
       return `\`for\` is required, because ${duration.why}.`;
     case "default":

@@ -138,7 +138,7 @@ function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow
 /** Returns the facts that decide whether a loss or a reordering breaks a guarantee. */
 function remarksOn(parts: readonly TrialFinding[], { result }: Printing): string[] {
   const figure = parts[0]?.figure;
-  if (labelOf(parts[0] as TrialFinding) === LABELS.unreadable) return electionLines(result.outcome);
+  if (figure === "unreadable") return electionLines(result.outcome);
   const { outOfOrder, outOfOrderPerKey = outOfOrder } = result.outcome;
   const some = result.outcome.volumes?.outOfOrder ? "Some" : grouped(outOfOrderPerKey);
   if (figure === "outOfOrder" && 0 < outOfOrderPerKey && outOfOrderPerKey < outOfOrder)

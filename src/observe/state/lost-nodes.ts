@@ -67,8 +67,10 @@ export class LostNodes {
     return this.brokers.length > 0 && this.survivorsAmong(this.#brokerIds).length === 0;
   }
 
+  /** The view lists a KRaft controller among the brokers once it has been elected. */
   get #brokerIds(): number[] {
-    return this.#view.brokers.flatMap((broker) => broker?.id ?? []);
+    const { brokers, quorum } = this.#view;
+    return brokers.flatMap((broker) => broker?.id ?? []).filter((id) => !quorum.voters.has(id));
   }
 
   /** The lost ZooKeeper servers or voters if the others are no majority, and otherwise none. */

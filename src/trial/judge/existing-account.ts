@@ -110,7 +110,9 @@ export class ExistingAccount {
     const owed = without([{ from: 0, to: existingEnd(data) }], 0, deletedBelow);
     // Another replica may yet lead a partition that could not be read.
     const isRead = !final.stoppedBefore(topic, partition, Math.max(0, known.endOn(leader) - 1));
-    const holders = isRead ? [leader] : [leader, ...(assignment?.replicas ?? [])];
+    const holders = isRead
+      ? [leader]
+      : cluster.view.lost.survivorsAmong([leader, ...(assignment?.replicas ?? [])]);
     const lost = subtract(
       owed,
       holders.flatMap((broker) => held.get(broker) ?? []),

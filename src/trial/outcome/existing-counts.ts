@@ -18,7 +18,7 @@ export function existingRecords({ losses, skips = [] }: ExistingOutcome): Harmed
   const lost = losses.map(({ topic, partition, figure, bytes, offsets, at, cause }) => ({
     figure,
     partition: `${topic}-${partition}`,
-    ...amountOf(offsets, bytes),
+    ...existingAmount(offsets, bytes),
     offsets,
     acknowledged: null,
     cause,
@@ -50,7 +50,7 @@ export function withExistingData(outcome: Outcome, existing: ExistingOutcome): O
   };
 }
 
-function amountOf([first, last]: readonly [number, number], bytes: number): Amount {
+export function existingAmount([first, last]: readonly [number, number], bytes: number): Amount {
   const part = { records: last - first + 1, bytes };
   return { records: part.records, volume: { ...part, existing: part } };
 }
@@ -61,7 +61,7 @@ function skippedRecords(skip: ExistingSkip): HarmedRecords {
   return {
     figure: "skipped",
     partition,
-    ...amountOf(offsets, bytes),
+    ...existingAmount(offsets, bytes),
     offsets,
     acknowledged: null,
     cause,

@@ -1,5 +1,6 @@
 /** Whole trials in which nodes never return. lab/recount compares their counts with the surviving disks. */
 import { describe, expect, it } from "vitest";
+import { modelBackend } from "../../cluster/model-backend.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { soakOnly } from "../../util/testing/samples.ts";
@@ -232,4 +233,25 @@ it.each([
   const { result } = run({ mode: "kraft", faults });
   const measures = ["under-replicated", "under-min-isr", "offline", "no-quorum", "no-controller"];
   expect(measures.filter((name) => brokenBy(parseFailOn(`${name}>1h`), result))).toEqual(expected);
+});
+
+it("existing data is lost as far as a move has not copied it", () => {
+  const { outcome, waivers } = run({
+    ...orders(1, { size: "100MB", replicas: [[1]] }),
+    admin: [{ at: "0s", reassign: "orders-0", to: [2], throttle: "5MB/s" }],
+    faults: [lose("b1", "5s")],
+  });
+  const { bytes, lost, unreadable } = outcome.existing;
+  expect([lost > 0, unreadable > 0, lost + unreadable]).toEqual([true, true, bytes]);
+  expect(waivers).toEqual(["copies-on-lost-brokers", "needs-lost-nodes"]);
+  expect(outcome.uncleanElections).toMatchObject([{ leader: "b2", volume: { bytes: unreadable } }]);
+});
+
+it("real Kafka rejects for: ever by name", () => {
+  const cluster = (...parts) => Object.assign(modelBackend(...parts), { real: "3.9.1" });
+  const { result } = run({ faults: [lose("b1")] }, { cluster });
+  expect([result.status, result.why]).toEqual([
+    "inconclusive",
+    expect.stringContaining("for: ever"),
+  ]);
 });

@@ -76,6 +76,7 @@ export function probeRecovery(
   const { addresses } = cluster;
   const { written, isWritten, reads } = awaitReaders(parts, places);
   let requested = false;
+  for (const { name } of lost.nodes.values()) words.transacting.delete(name);
   run((context) => {
     for (const request of words.producers.values()) request(places);
     newcomer(context, {
