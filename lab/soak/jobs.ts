@@ -26,7 +26,7 @@ const IMPORTS_SAMPLES = /from "[./\w-]*\/(testing\/samples\.ts|support\/runs\.js
 
 /** Returns the paths of the test files that have a larger sample, in alphabetical order. */
 export function sampledFiles(root: string): string[] {
-  return globSync("**/*.test.ts", { cwd: root, ignore: ["**/node_modules/**", "dist"] })
+  return globSync("**/*.test.ts", { cwd: root, ignore: ["**/node_modules/**", "dist", "soak"] })
     .filter((file) => IMPORTS_SAMPLES.test(readFileSync(join(root, file), "utf8")))
     .sort();
 }
@@ -63,4 +63,8 @@ export function* jobsOf(root: string, names: readonly string[], firstSeed: numbe
     const name = isSwarm ? SWARM : (files[nextFile++ % files.length] as string);
     yield jobOf(root, name, firstSeed + index * SEEDS_PER_JOB);
   }
+}
+
+export function jobsOnce(root: string, files: readonly string[], firstSeed: number): Job[] {
+  return files.map((name, index) => jobOf(root, name, firstSeed + index * SEEDS_PER_JOB));
 }
