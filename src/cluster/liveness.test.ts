@@ -1,7 +1,9 @@
 /** Convergence, and the offsets that the final reads must reach. */
+
 import { expect, test } from "vitest";
 import { ClusterView } from "../observe/state/cluster-view.ts";
-import { type Observation, SECOND, World } from "../sim/index.ts";
+import { LostNodes } from "../observe/state/lost-nodes.ts";
+import { type Observation, Observers, SECOND, World } from "../sim/index.ts";
 import { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { convergence } from "./convergence.ts";
 import { Liveness, pendingMetadata } from "./liveness.ts";
@@ -151,6 +153,7 @@ test.each([
       deletions: [],
       topics: new Map([["a", [partition]]]),
     };
+    view.lost = new LostNodes(new Observers(), view);
     expect(pendingMetadata([], view, new Map([[partition, 11]])) === null).toBe(converges);
     expect(pendingMetadata([], view)?.reason).toContain("is below the log end offset 20");
   },

@@ -62,16 +62,7 @@ export function probeRecovery(
   else if (lost.nodes.size > 0) coverage.except("EverybodyGoesOn", "for what needs the lost nodes");
   const kept = accountedFor(parts);
   const places = all.filter(({ topic }) => !kept.has(topic) && takesWrites(facts, topic));
-  const isExactlyOnce = facts.streams?.exactlyOnce === true;
-  const transactionalIds = [
-    ...transferNames(scenario),
-    ...(isExactlyOnce ? streamNames(scenario) : []),
-  ].filter(
-    (id) =>
-      !lost.blocksCoordinator(TRANSACTIONS_TOPIC, id) &&
-      !lost.blocksCoordinator(OFFSETS_TOPIC, PROBE_GROUP),
-  );
-  const homes = new Map(transactionalIds.map((id) => [id, homeOf(id, scenario)]));
+  const homes = transactionalHomes(parts);
   const config = TIMEOUTS[scenario.timeouts].producer as Partial<ProducerConfig>;
   const { addresses } = cluster;
   const { written, isWritten, reads } = awaitReaders(parts, places);
@@ -113,6 +104,22 @@ export function probeRecovery(
   if (blocked.length < words.open.size)
     coverage.suspended("EverybodyGoesOn", "for writes whose timestamps a leader's clock rules out");
   return blocked.map((wish) => unfulfilled(wish, world.now));
+}
+
+/** The transactional IDs that the probe takes over, without those whose coordinators need lost brokers. */
+function transactionalHomes({
+  scenario,
+  facts,
+  cluster,
+}: RecoveryProbeParts): Map<string, TopicPartition> {
+  const { lost } = cluster.view;
+  if (lost.blocksCoordinator(OFFSETS_TOPIC, PROBE_GROUP)) return new Map();
+  const ids = [
+    ...transferNames(scenario),
+    ...(facts.streams?.exactlyOnce ? streamNames(scenario) : []),
+  ];
+  const served = ids.filter((id) => !lost.blocksCoordinator(TRANSACTIONS_TOPIC, id));
+  return new Map(served.map((id) => [id, homeOf(id, scenario)]));
 }
 
 /** The pending operations that a leader's clock does not rule out. */

@@ -1,4 +1,4 @@
-/** What the surviving brokers have of a partition that could not be read, in a cluster that has lost nodes. */
+/** Which records the surviving brokers have, in a cluster that has lost nodes. */
 import type { KafkaShadow } from "../../../checks/invariants/shadow/kafka-shadow.ts";
 import type { ReplicaShadow } from "../../../checks/invariants/shadow/partition-shadow.ts";
 import { getOrCreate } from "../../../util/maps.ts";
