@@ -3,7 +3,6 @@ import type { Fault } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { CLUSTER_DOWN } from "../../trial/settle/stuck.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
 import { isOutage } from "../engine/answer.ts";
 import type { Doubt } from "../engine/doubts.ts";
@@ -89,7 +88,7 @@ export class Suspect {
     const { scenario, outcome } = this.#best;
     return (
       isOutage(this.#question) &&
-      (outcome.stuck?.some(({ reason }) => reason === CLUSTER_DOWN) ?? false) &&
+      (outcome.stuck?.some(({ obstacle }) => obstacle === "cluster-down") ?? false) &&
       (parseDuration(scenario.converge) as Micros) < this.#patience.time
     );
   }

@@ -15,7 +15,6 @@ import type { Outage, StuckClient } from "../../trial/outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../../trial/outcome/records/topic-incarnations.ts";
 import { formatStuckState } from "../../trial/phrases.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { CLUSTER_DOWN, NO_PARTITION } from "../../trial/settle/stuck.ts";
 import { briefAmount, sumAmounts } from "../../trial/volume.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { isOutage } from "../engine/answer.ts";
@@ -186,8 +185,8 @@ function outages(result: TrialResult, sought: Sought): TrialHarm[] {
   };
   const stuck = outcome.stuck?.find((client) => isSought(client) && !lacksTopic(client, scenario));
   if (stuck !== undefined) {
-    const waived = outside.find(({ check, reason }) =>
-      stuck.reason === CLUSTER_DOWN ? check === "Convergence" : reason === stuck.reason,
+    const waived = outside.find(({ check, waiver }) =>
+      stuck.obstacle === "cluster-down" ? check === "Convergence" : waiver === stuck.waiver,
     );
     const cause = waived === undefined ? null : causeOf(waived);
     return [
@@ -215,12 +214,12 @@ function outages(result: TrialResult, sought: Sought): TrialHarm[] {
 }
 
 /** Clients cannot use what the operator has deleted for good. */
-function lacksTopic({ partition, reason }: StuckClient, { admin }: Scenario): boolean {
+function lacksTopic({ partition, obstacle }: StuckClient, { admin }: Scenario): boolean {
   const topic = topicOfKey(partition);
   const lastOf = (field: "create-topic" | "delete-topic"): Micros =>
     Math.max(-1, ...admin.filter((action) => action[field] === topic).map(timeOf));
   const deletedAt = lastOf("delete-topic");
-  return deletedAt >= 0 && (reason === NO_PARTITION || deletedAt >= lastOf("create-topic"));
+  return deletedAt >= 0 && (obstacle === "no-partition" || deletedAt >= lastOf("create-topic"));
 }
 
 function endsDeleted({ partition, spans }: Outage, end: Micros): boolean {

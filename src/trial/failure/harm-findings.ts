@@ -132,7 +132,7 @@ function ofStuck(stuck: StuckClient, { outcome, outside }: FindingsInput): Subje
   const last = outcome.outages.findLast(
     (outage) => outage.client === client && outage.partition === partition && outage.of === of,
   );
-  const waiver = outside.find(({ reason }) => reason === stuck.reason);
+  const waiver = outside.find((finding) => finding.waiver === stuck.waiver);
   const since = last && { at: last.from, outage: last };
   return {
     ...since,

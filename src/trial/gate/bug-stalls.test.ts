@@ -9,7 +9,7 @@ const outage = (partition, client, from, to, span = { partition, state: "no-lead
   to,
   spans: [span],
 });
-const stall = (place) => ({ check: "Convergence", since: 50, at: 100, reason: "a bug", ...place });
+const stall = (place) => ({ check: "Convergence", since: 50, at: 100, waiver: "a-bug", ...place });
 const ORDERS = stall({ topic: "orders", partition: 0 });
 const COORDINATOR = stall({ topic: "__transaction_state", partition: 3 });
 const WAITING = { partition: "__transaction_state-3", state: "no-leader" };
@@ -38,7 +38,7 @@ test.each([
 
 test("a stuck reader does not excuse the writers of its partition", () => {
   const finding = { ...ORDERS, check: "unseen" };
-  const stuck = [{ client: "app", of: "reads", partition: "orders-0", reason: "a bug" }];
+  const stuck = [{ client: "app", of: "reads", partition: "orders-0", waiver: "a-bug" }];
   const reads = { ...outage("orders-0", "app", 60, 100), of: "reads" };
   expect(bounds(finding, reads, { stuck })).toEqual([0, 0]);
   expect(bounds(finding, outage("orders-0", "p1", 60, 70), { stuck })).toEqual([10, 10]);

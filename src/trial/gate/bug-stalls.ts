@@ -54,7 +54,7 @@ export function withoutStalls(
   hasAllOutages: boolean,
 ): Outcome {
   const stalls = bugs.flatMap((finding): Stall | [] => {
-    const stuck = outcome.stuck?.filter(({ reason }) => reason === finding.reason) ?? [];
+    const stuck = outcome.stuck?.filter(({ waiver }) => waiver === finding.waiver) ?? [];
     if (!isStall(finding) && stuck.length === 0) return [];
     const { topic, since = 0, at } = finding;
     return { finding, from: Math.min(since, at), stuck, isShared: topic?.startsWith("__") ?? true };

@@ -14,7 +14,7 @@ import { partitionOfKey, topicOfKey } from "../outcome/records/topic-incarnation
 import type { Tally } from "../outcome/tally.ts";
 import { formatStuckState } from "../phrases.ts";
 import { stallOf } from "../settle/blocking-transactions.ts";
-import { type BlockingTransaction, CLUSTER_DOWN, type Unrecovered } from "../settle/stuck.ts";
+import { type BlockingTransaction, type Unrecovered, type Why, waivedBy } from "../settle/stuck.ts";
 import { sumVolumes } from "../volume.ts";
 import type { Reporter } from "./reporter.ts";
 
@@ -46,14 +46,14 @@ export function judgeStuckClients(
       ...(unread && { unread: unread.records }),
       ...(unread?.volume && { volume: unread.volume }),
     };
-    const waived = (where: Position | null): string | null =>
-      where && waivedReason(own, where, transactions ?? [], trial);
-    const reason =
-      own.reason ??
-      waived({ ...place, offset }) ??
-      waived(awaitedTransaction(own, tally())) ??
-      waivedOutput(own, tally(), trial);
-    listOf(byClient, `${state.of} ${state.client}`).push({ ...own, reason });
+    const waived = (where: Position | null): Why | null =>
+      where && waivedStall(own, where, transactions ?? [], trial);
+    const why =
+      own.reason === null &&
+      (waived({ ...place, offset }) ??
+        waived(awaitedTransaction(own, tally())) ??
+        waivedOutput(own, tally(), trial));
+    listOf(byClient, `${state.of} ${state.client}`).push({ ...own, ...why });
   }
   const stuck = [...byClient.values()].map((all) => {
     // One partition can block a client's others, so its cause stands for them.
@@ -63,7 +63,7 @@ export function judgeStuckClients(
     return main.unread === undefined ? main : { ...main, unread, ...(volume && { volume }) };
   });
   // That the cluster did not recover says nothing about why.
-  for (const client of stuck) if (client.reason !== CLUSTER_DOWN) tally().stuck.push(client);
+  for (const client of stuck) if (client.obstacle !== "cluster-down") tally().stuck.push(client);
   const unexcused = stuck.filter(({ reason }) => reason === null);
   const told = stuck.map((client) =>
     client.reason === null ? withLastWait(client, tally()) : client,
@@ -93,23 +93,23 @@ function wholePartition(key: string): Position {
 }
 
 /** A stream application cannot get through its input while it cannot write one of its results. */
-function waivedOutput(stuck: StuckClient, tally: Tally, trial: Judging): string | null {
+function waivedOutput(stuck: StuckClient, tally: Tally, trial: Judging): Why | null {
   if (stuck.of !== "reads") return null;
   for (const partition of tally.blockedOutputsOf(stuck.client)) {
     const writer: StuckClient = { ...stuck, of: "writes", partition };
-    const reason = waivedReason(writer, wholePartition(partition), [], trial);
-    if (reason !== null) return reason;
+    const why = waivedStall(writer, wholePartition(partition), [], trial);
+    if (why !== null) return why;
   }
   return null;
 }
 
-/** Reports the stall if a waiver covers it, and returns that waiver's reason. */
-function waivedReason(
+/** Reports the stall if a waiver covers it, and returns that waiver. */
+function waivedStall(
   stuck: StuckClient,
   { offset, ...place }: Position,
   transactions: readonly BlockingTransaction[],
   { cluster, reporter }: Judging,
-): string | null {
+): Why | null {
   const earlier = transactions.find(
     (one) => one.topic === place.topic && one.partition === place.partition && one.offset <= offset,
   );
@@ -123,5 +123,5 @@ function waivedReason(
   };
   const waiver = cluster.waivers?.outside(finding) ?? earlier?.waiver ?? null;
   if (waiver !== null && !reporter.found.has(finding)) reporter.report(finding, waiver);
-  return waiver?.reason ?? null;
+  return waiver && waivedBy(waiver);
 }

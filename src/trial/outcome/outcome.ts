@@ -312,6 +312,10 @@ export interface StuckClient {
   readonly error: string | null;
   /** Why it is stuck, or null if the trial does not show that. */
   readonly reason: string | null;
+  /** Set if the reason is that the cluster did not recover, or that the partition does not exist. */
+  readonly obstacle?: "cluster-down" | "no-partition";
+  /** The name of the waiver that gives the reason, if one does. */
+  readonly waiver?: string;
 }
 
 /** A member that its group did not admit because of a setting. */

@@ -31,7 +31,7 @@ import { checksRecovery, probeRecovery, stalledStreams, unfulfilled } from "./re
 import { ReplicaTour } from "./replica-tour.ts";
 import { runningCopy } from "./running-copy.ts";
 import { latestSaturation, saturatedCluster, saturatedCopy, starvation } from "./saturation.ts";
-import { CLUSTER_DOWN, longestWait, type Unrecovered } from "./stuck.ts";
+import { CLUSTER_DOWN, longestWait, type Unrecovered, waivedBy } from "./stuck.ts";
 
 /**
  * If faults blocked every write of a kind of client, the load continues for up to this long after
@@ -327,10 +327,10 @@ export class Ending {
     if (this.#checksRecovery && canStream) {
       for (const finding of stalledStreams(world, busy, isStopped)) reporter.report(finding);
     }
-    const reason = this.#hasConverged ? null : CLUSTER_DOWN;
+    const why = this.#hasConverged ? { reason: null } : CLUSTER_DOWN;
     for (const participant of participants) {
       for (const unread of participant.settle?.(isStopped) ?? [])
-        this.unrecovered.push({ ...unread, of: "reads", error: null, reason });
+        this.unrecovered.push({ ...unread, of: "reads", error: null, ...why });
     }
     if (scenario.streams !== undefined || scenario.apps.length > 0) readers.wait(isStopped);
     for (const reader of readers.unrecovered())
@@ -343,7 +343,7 @@ export class Ending {
     const { client: who, of: what, place, error } = reader;
     const stall = unfulfilled({ kind: "read", who, what, place, error }, this.#parts.world.now);
     const outside = this.#parts.cluster.waivers?.outside(stall);
-    return outside?.waiver === THROTTLED.name ? { ...reader, reason: outside.reason } : reader;
+    return outside?.waiver === THROTTLED.name ? { ...reader, ...waivedBy(outside) } : reader;
   }
 
   #finalReads(): void {
@@ -355,7 +355,7 @@ export class Ending {
     const isUp = !reporter.stopped && this.#hasConverged && !this.#hasBacklog;
     // Random faults can leave a client blocked in ways that convergence does not reveal.
     const probes = mayAsk && isUp && final.complete;
-    const skipReason = mayAsk ? CLUSTER_DOWN : "checkRecovery is not set";
+    const skipReason = mayAsk ? CLUSTER_DOWN.reason : "checkRecovery is not set";
     coverage.record("EverybodyGoesOn", probes ? null : skipReason);
     if (!isUp && (reporter.stopped || !this.#isBeyondRepair)) return;
     recorder.end(world.now);

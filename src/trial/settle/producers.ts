@@ -16,8 +16,8 @@ export function retryFailedProducers(
   isStopped: () => boolean,
 ): Unrecovered[] {
   const { world, view } = cluster;
-  const obstacleOf = ({ place: { topic, partition } }: FailedSend): string | null =>
-    view.topics.get(topic)?.[partition] === undefined ? NO_PARTITION : null;
+  const hasPartition = ({ place: { topic, partition } }: FailedSend): boolean =>
+    view.topics.get(topic)?.[partition] !== undefined;
   const failed = scenario.producers.flatMap(({ config }, i) => {
     const until = world.now + producerPatience(scenario, config);
     return producerNames(scenario, i)
@@ -26,7 +26,7 @@ export function retryFailedProducers(
         [...(words.failed.get(client)?.values() ?? [])].map((send) => ({ client, send, until })),
       );
   });
-  const retried = failed.filter(({ send }) => obstacleOf(send) === null);
+  const retried = failed.filter(({ send }) => hasPartition(send));
   // A producer that splits a rejected batch, or retries it, reports only that it timed out.
   const rejections = new Map<PartitionView, string>();
   world.observers.on("ProduceAnswered", ({ topic, partition, errorCode }) => {
@@ -46,8 +46,8 @@ export function retryFailedProducers(
     const { place, error } = send;
     if (error === null) return [];
     const ofTopic = takesWrites(facts, place.topic) ? null : TOO_FEW_REPLICAS;
-    const reason = obstacleOf(send) ?? whyHopeless(send) ?? ofTopic;
-    return [{ client, of: "writes", place, error: error.code, reason }];
+    const why = hasPartition(send) ? { reason: whyHopeless(send) ?? ofTopic } : NO_PARTITION;
+    return [{ client, of: "writes", place, error: error.code, ...why }];
   });
 }
 

@@ -16,6 +16,7 @@ import {
   longestWait,
   NO_PARTITION,
   type Unrecovered,
+  type Why,
   whyPermanent,
   whyUnserved,
 } from "./stuck.ts";
@@ -182,11 +183,17 @@ export class CatchingUp {
   /** The readers that are still behind, once for each such partition, and the groups that cannot commit. */
   unrecovered(): Unrecovered[] {
     return [...this.#readers].flatMap(([client, reader]): Unrecovered[] => {
-      const reasonOf = (
-        error: { readonly code: string } | null,
-        place: TopicPartition,
-      ): string | null =>
-        whyPermanent(error) ?? this.#obstacleOf(client) ?? this.#otherReason(client, reader, place);
+      const whyStuck = (error: { readonly code: string } | null, place: TopicPartition): Why => {
+        const reason = whyPermanent(error);
+        if (reason !== null) return { reason };
+        const { assignment } = this.#parts.cluster.view.partition(place.topic, place.partition);
+        return (
+          this.#obstacleOf(client) ??
+          (assignment === null
+            ? NO_PARTITION
+            : { reason: this.#otherReason(client, reader, place) })
+        );
+      };
       const isCutShort = this.#deadlineOf(client, reader) > this.#limit;
       const behind = this.#behind(client).map(
         (one): Unrecovered => ({
@@ -196,7 +203,7 @@ export class CatchingUp {
           offset: reader.reachedIn(one),
           isCutShort,
           error: reader.error?.code ?? null,
-          reason: reasonOf(reader.error, one),
+          ...whyStuck(reader.error, one),
         }),
       );
       const { failure, failures, isAbandoned } = this.#parts.readers.commitsOf(client);
@@ -206,11 +213,10 @@ export class CatchingUp {
       const isRepeated = failures > 1 && failure.at > this.#from && !isAbandoned;
       const persists = whyPermanent(failure) !== null || isRepeated;
       const { place, code: error } = failure;
-      const reason =
-        this.#whyOutsider(client, failure) ??
-        reasonOf(failure, place) ??
-        expiringCommits(this.#parts.scenario, error);
-      return persists ? [{ client, of: "commits", place, error, reason }] : [];
+      const ofOutsider = this.#whyOutsider(client, failure);
+      const why = ofOutsider === null ? whyStuck(failure, place) : { reason: ofOutsider };
+      const reason = why.reason ?? expiringCommits(this.#parts.scenario, error);
+      return persists ? [{ client, of: "commits", place, error, ...why, reason }] : [];
     });
   }
 
@@ -233,11 +239,12 @@ export class CatchingUp {
   }
 
   /** Why waiting cannot help a reader, whatever it does. */
-  #obstacleOf(name: string): string | null {
+  #obstacleOf(name: string): Why | null {
     if (!this.#hasConverged) return CLUSTER_DOWN;
-    const ofLostNodes = whyReaderIsLost(this.#parts, name);
-    if (ofLostNodes !== null) return ofLostNodes;
-    return name === APPLICATION ? this.#whyStreamsUnserved : null;
+    const reason =
+      whyReaderIsLost(this.#parts, name) ??
+      (name === APPLICATION ? this.#whyStreamsUnserved : null);
+    return reason === null ? null : { reason };
   }
 
   #deadlineOf(name: string, reader: AwaitedReader): Micros {
@@ -256,7 +263,6 @@ export class CatchingUp {
     const { cluster, recorder, readers, scenario } = this.#parts;
     const members = recorder.clients.filter((one) => (one.group ?? one.name) === name);
     const partition = cluster.view.partition(place.topic, place.partition);
-    if (partition.assignment === null) return NO_PARTITION;
     const output = name === APPLICATION ? scenario.streams?.to : undefined;
     if (output !== undefined && reader.error !== null && !cluster.view.topics.has(output))
       return `its output topic ${output} does not exist`;

@@ -32,8 +32,22 @@ export interface BlockingTransaction extends TopicPartition {
   readonly waiver: Outside | null;
 }
 
-export const CLUSTER_DOWN = "the cluster did not recover";
-export const NO_PARTITION = "the partition does not exist";
+/** Why a client is stuck. */
+export type Why = Pick<StuckClient, "reason" | "obstacle" | "waiver">;
+
+export const CLUSTER_DOWN = {
+  obstacle: "cluster-down",
+  reason: "the cluster did not recover",
+} as const satisfies Why;
+
+export const NO_PARTITION = {
+  obstacle: "no-partition",
+  reason: "the partition does not exist",
+} as const satisfies Why;
+
+export function waivedBy({ waiver, reason }: Outside): Why {
+  return { waiver, reason };
+}
 
 /** The errors that a setting causes, each with a sentence that names it. */
 export const CAUSED_BY_SETTINGS: { readonly [error: string]: string } = {
