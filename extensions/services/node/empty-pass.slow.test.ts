@@ -291,6 +291,7 @@ test("a branch that only some inputs take is followed, and a loss in it is found
 }, 120_000);
 
 test("an application that is gone for good is not blamed for the work that it leaves", () => {
-  const { headline } = consume("", { faults: [{ kill: "worker1", at: "6s", for: "ever" }] });
+  const faults = [{ kill: "worker1", at: "6s", for: "ever" }];
+  const { headline } = consume("", { effects: undefined, compare: {}, faults });
   expect(headline).toMatch(/^inconclusive: .*cannot be checked, because worker1 is gone for good/);
 });

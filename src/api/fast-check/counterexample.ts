@@ -106,7 +106,8 @@ export function saveCounterexample(
   ]
     .flat()
     .join(" ");
-  const canConfirm = !real && result.variant === null && summary.status !== "inconclusive";
+  const needsModel = result.variant !== null || result.plan.faults.some((one) => one.isPermanent);
+  const canConfirm = !real && !needsModel && summary.status !== "inconclusive";
   const commands = [
     { label: "Replay", lines: [`${TRIAL_COMMAND} replay ${shellWord(file)}`] },
     canConfirm
