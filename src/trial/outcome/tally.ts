@@ -40,6 +40,7 @@ import { Processed } from "./records/processed.ts";
 import { type Reader, Readers } from "./records/readers.ts";
 import { recordVolumes } from "./records/record-volumes.ts";
 import { RecordOutcomes } from "./records/records.ts";
+import type { SurvivingCopies } from "./records/surviving-copies.ts";
 import { partitionNameOf, partitionOfKey, topicOfKey } from "./records/topic-incarnations.ts";
 import { wireOnlyOf } from "./records/wire-only.ts";
 import { scopeOutcomes } from "./scopes.ts";
@@ -56,6 +57,7 @@ export interface TallyParts
   /** The sessions of the `zookeeperClients`. */
   readonly sessions?: readonly SessionHistory[];
   readonly deletions: Deletions;
+  readonly survivors?: SurvivingCopies | null;
   /** When the trial ended. */
   readonly end: Micros;
 }
@@ -98,7 +100,7 @@ export class Tally {
   #hidden: ReturnType<typeof hiddenStates> | null = null;
 
   constructor(parts: TallyParts) {
-    const { ops, watch, final, deletions } = parts;
+    const { ops, watch, final, deletions, survivors = null } = parts;
     const { clients } = parts.recorder;
     this.#parts = parts;
     this.#ops = ops;
@@ -126,7 +128,7 @@ export class Tally {
     }
     this.#writes.finish(parts.end);
     const readWhole = (key: string) => final.hasRead(topicOfKey(key), partitionOfKey(key));
-    this.records.classify({ deletions, readWhole, gone: this.#gone });
+    this.records.classify({ deletions, readWhole, survivors, gone: this.#gone });
     this.keyOrder = keyOrderOf(ops, this.records, this.#readers);
     for (const { value } of this.keyOrder.inversions) {
       this.records.outOfOrder(value);
@@ -373,7 +375,10 @@ export class Tally {
     return { latency: this.#latencies.summary(), ...this.#loadFigures };
   }
 
-  #health(): Pick<Outcome, "health" | "actualHealth" | "topicHealth" | "absentVoters"> {
+  #health(): Pick<
+    Outcome,
+    "health" | "actualHealth" | "topicHealth" | "absentVoters" | "endlessStates"
+  > {
     const { health: watch, phases, end } = this.#parts;
     if (watch === undefined) return {};
     const span = watch.measured({ from: phases[0]?.to ?? end, to: end });
@@ -381,8 +386,10 @@ export class Tally {
     const hidden = this.#hiddenUntil(span.to);
     const actualHealth = watch.summary(span, hidden);
     const absentVoters = watch.controlPlane.absentVoters(span);
+    const endlessStates = watch.endlessStates();
     return {
       health,
+      ...(endlessStates.length > 0 && { endlessStates }),
       ...(JSON.stringify(actualHealth) !== JSON.stringify(health) && { actualHealth }),
       topicHealth: watch.byTopics(span, hidden),
       ...(absentVoters.length > 0 && { absentVoters }),

@@ -21,10 +21,11 @@ import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { streamNames, transferNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, type ProcessContext, SECOND, type World } from "../../sim/index.ts";
-import { newcomer, type PendingWrite } from "../../workloads/final-writes.ts";
+import { newcomer, type PendingWrite, PROBE_GROUP } from "../../workloads/final-writes.ts";
 import type { BusyMembers } from "../../workloads/streams/application.ts";
 import { ADMIN_NODE, type ClientParts, subscriptionOf } from "../assemble/clients.ts";
 import type { CoverageRecorder } from "../judge/coverage.ts";
+import { whyReaderIsLost } from "./lost-nodes.ts";
 import { groupsBeyondProbe, writeRecentRecords } from "./recent-records.ts";
 
 /** Long enough for one send to exceed `delivery.timeout.ms` (2 minutes) and for a second attempt. */
@@ -49,24 +50,24 @@ export function probeRecovery(
 ): Finding[] {
   const { cluster, scenario, facts, liveness, words, replaced, run } = parts;
   const { world } = cluster;
-  const all = liveness.partitions();
+  const { lost } = cluster.view;
+  const all = liveness
+    .partitions()
+    .filter(({ topic, partition }) => !lost.blockageOf(cluster.view.partition(topic, partition)));
   const [known] = all;
   if (known === undefined) return [];
   const skipped = groupsBeyondProbe(scenario).join(", ");
   if (skipped !== "")
     coverage.except("EverybodyGoesOn", `for ${skipped}, whose by_duration is too short`);
+  else if (lost.nodes.size > 0) coverage.except("EverybodyGoesOn", "for what needs the lost nodes");
   const kept = accountedFor(parts);
   const places = all.filter(({ topic }) => !kept.has(topic) && takesWrites(facts, topic));
-  const isExactlyOnce = facts.streams?.exactlyOnce === true;
-  const transactionalIds = [
-    ...transferNames(scenario),
-    ...(isExactlyOnce ? streamNames(scenario) : []),
-  ];
-  const homes = new Map(transactionalIds.map((id) => [id, homeOf(id, scenario)]));
+  const homes = transactionalHomes(parts);
   const config = TIMEOUTS[scenario.timeouts].producer as Partial<ProducerConfig>;
   const { addresses } = cluster;
   const { written, isWritten, reads } = awaitReaders(parts, places);
   let requested = false;
+  for (const { name } of lost.nodes.values()) words.transacting.delete(name);
   run((context) => {
     for (const request of words.producers.values()) request(places);
     newcomer(context, {
@@ -103,6 +104,22 @@ export function probeRecovery(
   if (blocked.length < words.open.size)
     coverage.suspended("EverybodyGoesOn", "for writes whose timestamps a leader's clock rules out");
   return blocked.map((wish) => unfulfilled(wish, world.now));
+}
+
+/** The transactional IDs that the probe takes over, without those whose coordinators need lost brokers. */
+function transactionalHomes({
+  scenario,
+  facts,
+  cluster,
+}: RecoveryProbeParts): Map<string, TopicPartition> {
+  const { lost } = cluster.view;
+  if (lost.blocksCoordinator(OFFSETS_TOPIC, PROBE_GROUP)) return new Map();
+  const ids = [
+    ...transferNames(scenario),
+    ...(facts.streams?.exactlyOnce ? streamNames(scenario) : []),
+  ];
+  const served = ids.filter((id) => !lost.blocksCoordinator(TRANSACTIONS_TOPIC, id));
+  return new Map(served.map((id) => [id, homeOf(id, scenario)]));
 }
 
 /** The pending operations that a leader's clock does not rule out. */
@@ -202,6 +219,8 @@ function awaitReaders(
 ): Readers {
   const reads = new Map<string, PendingWrite[]>();
   const skipped = groupsBeyondProbe(scenario);
+  const isLost = (group: string): boolean =>
+    whyReaderIsLost({ cluster, recorder, scenario }, group) !== null;
   const nameOf = (group: string, at: TopicPartition) => `${group} ${at.topic}-${at.partition}`;
   const wishes = new Map<string, PendingWrite>();
   const written = new Map<string, number>();
@@ -217,7 +236,7 @@ function awaitReaders(
   const isRecreated = (topic: string) =>
     scenario.admin.some((one) => one["delete-topic"] === topic);
   for (const { group, count, topics } of groups) {
-    if (group === undefined || count === 0 || skipped.includes(group)) continue;
+    if (group === undefined || count === 0 || skipped.includes(group) || isLost(group)) continue;
     for (const place of places) {
       const { topic, partition } = place;
       if (!subscriptionOf(scenario, topics).includes(topic) || isRecreated(topic)) continue;
