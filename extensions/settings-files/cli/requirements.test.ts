@@ -42,7 +42,6 @@ test.each([
   ["broker.id=1", "socket.request.max.bytes", "500000", "104857600", "loss"],
   ["broker.id=1", "queued.max.requests", "1", "500", "latency"],
   ["broker.id=1", "max.connections.per.ip.overrides", "a:200,b:0", "a:200,b:100", "outage"],
-  ["queue.buffering.max.ms=5", "socket.send.buffer.bytes", "16384", "0", "latency"],
   ["broker.id=1", "inter.broker.protocol.version", "2.3", "3.9", "loss"],
   ["acks=all", "partitioner.class", "a.RoundRobinPartitioner", "", "reorder"],
   ["spring.kafka.consumer.group-id=g", "spring.kafka.listener.ack-mode", "time", "BATCH", "skip"],
@@ -120,3 +119,12 @@ test.each(["internals.DefaultPartitioner", "UniformStickyPartitioner"])(
     expect(reasons("4.4", "acks=all", written)).toEqual([refusal]);
   },
 );
+
+test("librdkafka's socket buffer is untested if it is smaller than Java's", () => {
+  const withBuffer = (bytes) =>
+    untestedIn("a.properties", `queue.buffering.max.ms=5\nsocket.send.buffer.bytes=${bytes}`);
+  expect(bearingOn(["latency"], withBuffer(16_384))).toMatchObject([
+    { remedy: expect.stringContaining("a.properties:2") },
+  ]);
+  expect(withBuffer(0)).toEqual([]);
+});
