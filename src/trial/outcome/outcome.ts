@@ -13,6 +13,7 @@ import type { Volume, Volumes } from "../volume.ts";
 import type { ExistingOutcome } from "./existing-outcome.ts";
 import type { Load, SaturatedNetwork } from "./health/load.ts";
 import type { Resync } from "./health/resync-watch.ts";
+import type { UnlimitedWork } from "./health/unlimited-work.ts";
 import type { BlamedFault, RootCause } from "./outages/root-causes.ts";
 import type { Wait } from "./outages/wait-for.ts";
 
@@ -153,6 +154,8 @@ export interface Outcome {
   readonly absentVoters?: readonly AbsentVoter[];
   /** How long restarted brokers took to be in sync. Absent if none restarted. */
   readonly resync?: Resync;
+  /** The copies and recoveries of 100 KB or more that no rate limited. Absent if there are none. */
+  readonly unlimitedWork?: readonly UnlimitedWork[];
   /** The faults and actions whose `patience` ran out, which fails the trial. Absent if there are none. */
   readonly stuckProcedures?: readonly StuckProcedure[];
 }

@@ -22,7 +22,12 @@ import { TransactionCoordinator } from "../coordinator/transaction/transaction-c
 import type { KafkaDecisions } from "../decisions.ts";
 import type { DutyStep } from "../duty-steps.ts";
 import { LogManager } from "../log/log-manager.ts";
-import { diskReadsOf, scannedFiles } from "../log/recovery-reads.ts";
+import {
+  bytesWithoutRate,
+  diskReadsOf,
+  type RecoveredWithoutRate,
+  scannedFiles,
+} from "../log/recovery-reads.ts";
 import { InterBrokerChannel } from "../network/broker-channel.ts";
 import { setSocketBuffers } from "../network/socket-buffers.ts";
 import type { KafkaObservation } from "../observations.ts";
@@ -163,7 +168,11 @@ class Broker implements Process {
   *#recover(logs: LogManager): Flow<void> {
     if (logs.clean) return;
     this.#isRecovering = true;
-    yield* recoverFiles(this.#context, diskReadsOf(scannedFiles(logs.directories))).wait();
+    const files = scannedFiles(logs.directories);
+    const free = { broker: this.#options.id, bytes: bytesWithoutRate(files) };
+    if (free.bytes > 0)
+      this.#context.observeStep<RecoveredWithoutRate>({ kind: "RecoveredWithoutRate", ...free });
+    yield* recoverFiles(this.#context, diskReadsOf(files)).wait();
     // Each recovered log gets a new producer snapshot.
     yield* awaitStartupSyncs(this.#context, logs.logs.length);
     this.#isRecovering = false;

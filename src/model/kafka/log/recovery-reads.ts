@@ -9,6 +9,13 @@ import type { AppendFile, DiskQueue } from "../../../sim/index.ts";
 import type { Log } from "./log.ts";
 import type { LogDirectory } from "./log-directory.ts";
 
+/** A step of a broker whose recovery has read bytes in no time, because their disks have no rate. */
+export interface RecoveredWithoutRate {
+  readonly kind: "RecoveredWithoutRate";
+  readonly broker: number;
+  readonly bytes: number;
+}
+
 /** Call it before the logs are used. Loading has already removed what follows a corrupt batch. */
 export function scannedFiles(directories: readonly LogDirectory[]): AppendFile<unknown>[] {
   return directories
@@ -31,4 +38,8 @@ export function diskReadsOf(files: readonly AppendFile<unknown>[]): Map<DiskQueu
     if (bytes > 0) reads.set(queue, (reads.get(queue) ?? 0) + bytes);
   }
   return reads;
+}
+
+export function bytesWithoutRate(files: readonly AppendFile<unknown>[]): number {
+  return files.reduce((sum, { volume, bytes }) => (volume?.queue ? sum : sum + bytes), 0);
 }

@@ -1,0 +1,74 @@
+import { expect, test } from "vitest";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { untestedConditions } from "../gate/conditions.ts";
+import { runTrial } from "../trial.ts";
+
+const NETWORK = { brokers: { in: "1Gbit/s" } };
+
+/** Returns a function that gives the reason and the remedy for a condition, or "tested". */
+function run(kind, { config = {}, ...fields } = {}) {
+  const text = JSON.stringify({
+    kafka: "4.4",
+    timeouts: "fast",
+    duration: "15s",
+    cluster: { controllers: 1 },
+    topics: [
+      {
+        name: "orders",
+        replicas: [[1, 2]],
+        size: "200MB",
+        config: { "retention.ms": 86_400_000, ...config },
+      },
+      { name: "other", replicas: [[1, 3]] },
+    ],
+    producers: [{ rate: 10 }],
+    consumers: [],
+    faults: kind === null ? [] : [{ [kind]: "b2", at: "1s", for: "5s" }],
+    ...fields,
+  });
+  const result = runTrial({
+    scenario: resolveScenario(parseScenarioFile(text, "s.yaml"), "1"),
+    seed: "1",
+  });
+  return (condition) => {
+    const [lack] = untestedConditions([condition], result);
+    return lack === undefined ? "tested" : `${lack.reason}. ${lack.remedy}`;
+  };
+}
+
+test("a copy without a rate is untested unless it would take under a tenth of the limit", () => {
+  const answer = run("wipe-disk");
+  expect(answer("resync>19s")).toMatch(/b2 copied 200 MB.*Add capacity: { brokers: { in:/);
+  expect(answer("resync>21s")).toBe("tested");
+  expect(answer("under-replicated>19s")).toMatch(/b2 copied/);
+  for (const unaffected of ["other:under-replicated>19s", "under-min-isr", "unavailable>10s"])
+    expect(answer(unaffected)).toBe("tested");
+});
+
+test("a network or a throttle limits a copy, and another broker's network does not", () => {
+  expect(run("wipe-disk", { capacity: NETWORK })("resync>10s")).toBe("tested");
+  expect(run("wipe-disk", { capacity: { b3: { in: "1Gbit/s" } } })("resync>10s")).toMatch(/copied/);
+  const throttled = {
+    cluster: { controllers: 1, config: { "follower.replication.throttled.rate": 100_000_000 } },
+    config: { "follower.replication.throttled.replicas": "*" },
+  };
+  expect(run("wipe-disk", throttled)("resync>10s")).toBe("tested");
+});
+
+test("a recovery needs a disk's rate, also for the clients that wait for it", () => {
+  const config = { "min.insync.replicas": 2 };
+  const answer = run("kill", { capacity: NETWORK, config });
+  for (const condition of ["resync>10s", "under-min-isr>10s", "unavailable>10s", "p99>10s"])
+    expect(answer(condition)).toMatch(/b2 recovered 200 MB.*disk: { rate:/);
+  expect(answer("other:p99>10s")).toBe("tested");
+  expect(run("kill", { capacity: { b2: { disk: { rate: "1GB/s" } } } })("resync>10s")).toBe(
+    "tested",
+  );
+  expect(run("stop")("resync>10s")).toBe("tested");
+});
+
+test("a move leaves no partition under-replicated, so it needs no rate for that", () => {
+  const admin = [{ at: "1s", reassign: "orders-0", to: [1, 3] }];
+  expect(run(null, { admin })("under-replicated>1s")).toBe("tested");
+});

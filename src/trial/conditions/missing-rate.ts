@@ -1,0 +1,54 @@
+/** A limit on a time is not tested if that time includes a copy or a recovery that no rate limited. */
+import { type Micros, SECOND } from "../../sim/index.ts";
+import { formatSize } from "../../util/format-size.ts";
+import { groupBy } from "../../util/group-by.ts";
+import type { UnlimitedWork } from "../outcome/health/unlimited-work.ts";
+import type { FailOn, Lack, Trial } from "./kind.ts";
+
+/** Work is negligible if it would take less than this share of the limit on a modest machine. */
+const NEGLIGIBLE_SHARE = 1 / 10;
+const MODEST_BYTES_PER_SECOND = 100_000_000;
+
+const NETWORK = "in: 1Gbit/s, out: 1Gbit/s";
+const DISK = "disk: { rate: 250MB/s }";
+
+/** `counts` selects the work that is part of the time. With `isTotal`, that of all brokers adds up. */
+export function missingRate(
+  { outcome: { unlimitedWork = [] } }: Trial,
+  limit: Micros,
+  counts: (work: UnlimitedWork) => boolean,
+  isTotal = false,
+): Lack | null {
+  const negligible = (NEGLIGIBLE_SHARE * MODEST_BYTES_PER_SECOND * limit) / SECOND;
+  const sums = groupBy(unlimitedWork.filter(counts), ({ broker }) => (isTotal ? "" : broker));
+  const found = [...sums.values()].find(
+    (works) => works.reduce((sum, { bytes }) => sum + bytes, 0) >= negligible,
+  );
+  if (found === undefined) return null;
+  const [{ broker, kind, bytes }] = found;
+  const size = formatSize(bytes);
+  const rates = new Set(found.map((work) => (work.kind === "recovery" ? DISK : NETWORK)));
+  return {
+    reason:
+      kind === "recovery"
+        ? `${broker} recovered ${size} of logs from a disk without a rate`
+        : `${broker} copied ${size}, and no rate limited that`,
+    remedy: `Add capacity: { brokers: { ${[...rates].join(", ")} } }`,
+  };
+}
+
+/** True if the work kept a topic in the condition's scope in one of these states. A group may read any topic. */
+export function keptIn(
+  states: readonly (keyof UnlimitedWork["topics"])[],
+  { scope }: FailOn,
+  { outcome }: Trial,
+): (work: UnlimitedWork) => boolean {
+  const isTopic = outcome.scopes?.some(({ kind, name }) => kind === "topic" && name === scope);
+  return ({ topics }) =>
+    states.some((state) => topics[state].some((topic) => !isTopic || topic === scope));
+}
+
+/** Clients wait for a partition that is offline or under its minimum. */
+export function missingRateForClients(condition: FailOn, limit: Micros, trial: Trial): Lack | null {
+  return missingRate(trial, limit, keptIn(["offline", "underMinIsr"], condition, trial));
+}
