@@ -37,7 +37,7 @@ const CASES = readFileSync(new URL("fields.txt", import.meta.url), "utf8")
 
 /** The fields that change no event, or that `settings.test.ts` or the tests of rollouts cover. */
 const ELSEWHERE =
-  /^(name|description|failOn|stepStates|focus|overlaps|notCovered|leftOut|missing|topics\.0\.properties|(owed|rollout)\..*|cluster\.(features|scheduler|\w*[pP]roperties)|expect\.(status|verdict|outside)|cluster\.\w*[cC]onfig.*|(\w+\.0|transfers)\.config\..*)$/;
+  /^(name|description|failOn|stepStates|focus|overlaps|notCovered|leftOut|missing|admin\.0\.mayFail|topics\.0\.properties|(owed|rollout)\..*|cluster\.(features|scheduler|\w*[pP]roperties)|expect\.(status|verdict|outside)|cluster\.\w*[cC]onfig.*|(\w+\.0|transfers)\.config\..*)$/;
 
 /** The fields that need a real program. The tests in `extensions/services` run those. */
 const OF_PROGRAMS: { readonly [section: string]: string } = {

@@ -15,6 +15,6 @@ producers:
 consumers:
   - count: 1
 admin:
-  - { at: 5s, add-partitions: orders, count: 3 }
+  - { at: 5s, add-partitions: orders, count: 3, mayFail: true }
 faults:
   - { drop-messages: brokers, peers: controller-leader, type: CreatePartitions.response, times: 1, at: 4s, for: 5s }

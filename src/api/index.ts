@@ -183,6 +183,7 @@ export type {
   ActionResult,
   ActionWait,
   MoveCounts,
+  ProcedureTime,
 } from "../trial/outcome/actions/action-result.ts";
 export type {
   ExistingBytes,
@@ -213,6 +214,9 @@ export type {
   OwnWorkload,
   WorkloadClient,
 } from "../trial/own-parts.ts";
+export type { Bottleneck } from "../trial/progress/bottleneck.ts";
+export type { CopyProgress } from "../trial/progress/copies.ts";
+export type { EndlessCopy } from "../trial/progress/endless-copies.ts";
 export type {
   OutsideFinding,
   TrialPhase,

@@ -1,6 +1,7 @@
 /** The one path from a scenario and its options to a trial, for commands, workers and the API. */
 
 import { type Override, overrideAt } from "../scenario/overrides.ts";
+import { withPlannedLoad } from "../scenario/planned-load.ts";
 import { type ResolvedScenario, resolveScenario, type Scenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { parseScenarioFile, type ScenarioFile } from "../scenario/scenario-file.ts";
@@ -62,7 +63,7 @@ export function prepare(
   };
   const trialFor = (seed: string): SeededTrial => {
     const scenario = scenarioFor(seed);
-    const tooLarge = memoryError(scenario.scenario, source.file);
+    const tooLarge = memoryError(withPlannedLoad(scenario), source.file);
     if (tooLarge === null) return { scenario, seed, variant, extensions };
     // A served cluster is usually stopped long before its producers have sent all their records.
     const idle = { ...scenario.scenario, producers: [] };

@@ -24,13 +24,19 @@ export function* pauseUntil(clock: Clock, end: Micros): Task<never> {
 
 /** Tracks for how long a task has been held up without a break. */
 export class Patience<Obstacle> {
-  readonly limit: Micros;
   /** What the task yielded last. */
   obstacle: Obstacle | null = null;
+  readonly #limit: Micros;
   #movedAt: Micros = 0;
+  #advancedAt: Micros = 0;
 
   constructor(limit: Micros) {
-    this.limit = limit;
+    this.#limit = limit;
+  }
+
+  /** How long the present wait may last in all. */
+  get limit(): Micros {
+    return this.#limit + Math.max(0, this.#advancedAt - this.#movedAt);
   }
 
   /** Takes what the task yielded at a poll. */
@@ -43,7 +49,17 @@ export class Patience<Obstacle> {
     this.#movedAt = now;
   }
 
+  /** Does not count the wait until this time, because what the task waits for was advancing. */
+  excuseUntil(time: Micros): void {
+    this.#advancedAt = time;
+  }
+
   hasRunOut(now: Micros): boolean {
     return this.obstacle !== null && now - this.#movedAt > this.limit;
+  }
+
+  /** True if the present wait would be over, had none of it been excused. */
+  isOverdue(now: Micros): boolean {
+    return this.obstacle !== null && now - this.#movedAt > this.#limit;
   }
 }

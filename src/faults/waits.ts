@@ -2,6 +2,7 @@
  * The values of `when` that wait for a state, whereas a trigger waits for an event. Faults and an operator's
  * actions have them alike, and src/trial/procedures carries them out.
  */
+import type { Micros } from "../sim/index.ts";
 import type { FaultBase } from "./kinds/kind.ts";
 
 export interface Wait {
@@ -35,7 +36,7 @@ export const WAITS: { readonly [Form in (typeof WAIT_FORMS)[number]]: Wait } = {
 };
 
 export const PATIENCE_DESCRIPTION =
-  "How long it waits for the partitions to be in sync, or for the action above it, before the trial fails. The default is 60s";
+  "How long it waits for the partitions to be in sync, or for the action above it, before the trial fails. By default, it fails once nothing has advanced for 60s";
 
 export const NEEDS_START = `"${IN_SYNC}" needs the time from which it waits. To follow the entry above, write "previous ends and in sync"`;
 
@@ -47,4 +48,8 @@ export function waitNamed(text: unknown): Wait | null {
 
 export function waitOf({ when }: Pick<FaultBase, "when">): Wait | null {
   return waitNamed(when?.moment);
+}
+
+export function withPatience<Waiting extends FaultBase>(fault: Waiting, patience: Micros): Waiting {
+  return fault.when === undefined ? fault : { ...fault, when: { ...fault.when, patience } };
 }

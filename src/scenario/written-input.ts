@@ -1,7 +1,7 @@
 /** Tells the faults and actions that the user wrote from those that were generated. */
 
 import type { Fault } from "../faults/plan.ts";
-import { type Micros, parseDuration } from "../sim/index.ts";
+import type { Micros } from "../sim/index.ts";
 import type { Fields } from "./fields.ts";
 import type { Drawn } from "./random/draw.ts";
 import type { Needed } from "./requirement.ts";
@@ -27,7 +27,7 @@ export interface Written<Entry> {
 }
 
 /** The part of a resolved scenario that this file reads. */
-interface Input {
+export interface Input {
   readonly scenario: ParsedScenario;
   readonly written?: WrittenInput | undefined;
 }
@@ -93,10 +93,14 @@ export function isOpenEnded({ scenario, written }: Input): boolean {
   return isDefault && !isPacedBySteps(scenario);
 }
 
-export function longestLoad(resolved: Input): Micros {
-  const { duration, converge } = resolved.scenario;
-  const extra = isOpenEnded(resolved) ? (parseDuration(converge) as Micros) : 0;
-  return (parseDuration(duration) as Micros) + extra;
+/** True if the fault ends by itself, at a time that is known when it begins. */
+export function hasEnd({ duration }: Fault): boolean {
+  return duration !== null;
+}
+
+/** The remedy for a written `duration` that has cut the plan short. */
+export function withoutDuration(place: string): string {
+  return `Remove duration (${place}), so that the load lasts until the plan has ended`;
 }
 
 /** The remedy for input that needs the load to last until `time`. */
@@ -105,4 +109,10 @@ export function longerLoad({ written }: Input, time: Micros): string {
   return written?.duration
     ? `Raise duration to ${duration} (${written.duration})`
     : `Set duration to ${duration}`;
+}
+
+/** The remedy for a procedure that the end of the load has cut short, and that needs until about `time`. */
+export function wholePlan(input: Input, time: Micros): string {
+  const place = input.written?.duration;
+  return place ? withoutDuration(place) : longerLoad(input, time);
 }

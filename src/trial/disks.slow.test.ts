@@ -122,7 +122,7 @@ describe("a disk with a size", () => {
       ...fields,
       cluster: { brokers: 4, ...fields.cluster },
     });
-    expect(untestedConditions(["disk>85%"], result)[0].reason).toContain("replicas left to copy");
+    expect(untestedConditions(["disk>85%"], result)[0].reason).toContain("the load ended before");
   });
 
   it("does not pass with another delay for deletions", () => {

@@ -69,7 +69,9 @@ describe("during an outage of one partition", () => {
   });
 
   it("maxOpen still skips records, and a condition on latency is untested", () => {
-    const limited = run(`${OUTAGE}producers: [{ rate: 50, keys: 0, maxOpen: 20 }]`);
+    const limited = run(
+      `${OUTAGE.replace("12s", "40s")}producers: [{ rate: 50, keys: 0, maxOpen: 20 }]`,
+    );
     expect(limited.outcome.unsent).toBeGreaterThan(400);
     expect(untestedConditions(["loss,p99>1m"], limited)).toMatchObject([
       { name: "--fail-on p99>1m", remedy: "Remove maxOpen" },

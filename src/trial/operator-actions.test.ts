@@ -219,7 +219,7 @@ describe("a plan", () => {
 
   it("does not let a deleted topic hold up its other moves", () => {
     const { actions, narrative, phases } = run({
-      converge: "70s",
+      duration: "70s",
       topics: [topic("orders"), topic("old")],
       producers: [{ rate: 2, topics: ["orders"] }],
       admin: [

@@ -13,3 +13,7 @@ export function plural(count: number, noun: string, nouns = `${noun}s`): string 
 export function gigabytes(bytes: number): string {
   return `${(bytes / 1e9).toFixed(1)} GB`;
 }
+
+export function sum(amounts: readonly number[]): number {
+  return amounts.reduce((total, amount) => total + amount, 0);
+}

@@ -256,6 +256,8 @@ class MemberProcess {
     const { commit, pollTimeoutMs, behavior, readers, name, group: reader } = this.#options;
     const consumer = this.#consumer;
     this.#began = this.#context.kernel.now;
+    if (readers.consumers.get(name)?.consumer !== consumer)
+      readers.consumers.set(name, { reader, consumer, isInGroup: true });
     let isPolling = true;
     let records = 0;
     let failure: KafkaClientError | null = null;

@@ -135,6 +135,8 @@ class ConsumeProcess {
     const { recorder, final, pollTimeoutMs, progress, readers, name: reader } = this.#options;
     const consumer = this.#consumer;
     const began = this.#context.kernel.now;
+    if (!final && readers.consumers.get(reader)?.consumer !== consumer)
+      readers.consumers.set(reader, { reader, consumer, isInGroup: false });
     try {
       const polled = yield* this.#consumer.poll(pollTimeoutMs);
       recorder.noteBrokers(this.#options.name, began, this.#consumer.knownBrokers);

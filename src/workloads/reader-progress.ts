@@ -1,4 +1,4 @@
-/** How far the workloads' readers have got. Nothing is recorded until the trial waits for them. */
+/** How far the workloads' readers have got. Their rounds are reported only once the trial waits for them. */
 import type { KafkaClientError, TopicPartition } from "../model/clients/api.ts";
 import type { OffsetsCommitted } from "../model/clients/observations.ts";
 import type { Micros } from "../sim/index.ts";
@@ -43,6 +43,11 @@ export class ReaderProgress {
   stopped = false;
   /** The partitions of each consumer that has no group. */
   readonly assignments = new Map<string, readonly TopicPartition[]>();
+  /** The latest consumer of each of the scenario's clients that has polled, by the client's name. */
+  readonly consumers = new Map<
+    string,
+    Pick<Round, "reader" | "consumer"> & { isInGroup: boolean }
+  >();
   /** The group members that are processing records. */
   readonly working = new Set<string>();
   readonly #commits = new Map<string, Commits>();

@@ -9,7 +9,7 @@
 import type { PublicFinding } from "../../checks/finding.ts";
 import { requestsIn } from "../../checks/znodes/counts.ts";
 import type { FaultPlan } from "../../faults/plan.ts";
-import type { ResolvedScenario } from "../../scenario/scenario.ts";
+import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import type { Micros } from "../../sim/index.ts";
 import { ofCheck, type TrialFinding } from "../../trial/failure/findings.ts";
 import { findSought, isSoughtCheck } from "../../trial/failure/sought.ts";
@@ -26,6 +26,8 @@ import { type Kept, needsWholeTrial, type ShrinkTarget, soughtByTarget } from ".
 
 export interface Outcome {
   readonly trial: Trial;
+  /** With the `duration` that its load had. */
+  readonly scenario: Scenario;
   readonly finding: PublicFinding;
   /** Identifies the failure in other trials. */
   readonly sought: Kept;
@@ -136,6 +138,7 @@ export function judged(
   const boot = trial.phases[0];
   const outcome: Outcome = {
     trial,
+    scenario: result.scenario,
     finding,
     sought,
     endedAt: trial.world.now,

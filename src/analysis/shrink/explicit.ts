@@ -8,6 +8,8 @@ import type { Fault } from "../../faults/plan.ts";
 import { producerNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, type Micros } from "../../sim/index.ts";
+import { conditionKind } from "../../trial/conditions/index.ts";
+import { parseFailOn } from "../../trial/failure/conditions.ts";
 import type { ClientProcesses } from "../../workloads/history-recorder.ts";
 import type { Outcome } from "./attempt.ts";
 import type { Case, Producer, Send, Topic } from "./case.ts";
@@ -15,7 +17,23 @@ import type { Case, Producer, Send, Topic } from "./case.ts";
 type Sent = Pick<Outcome, "trial" | "loadFrom">;
 
 /** Returns the faults injected before the trial ended, with times relative to the start of the load. */
-export function explicitFaults({ trial, endedAt, loadFrom }: Outcome): Fault[] {
+export function explicitFaults(outcome: Outcome): Fault[] {
+  const injected = injectedFaults(outcome);
+  if (!isAboutProcedures(outcome)) return injected;
+  const { faults, nemesis } = outcome.scenario;
+  const isGenerated = ({ duration }: Fault): boolean =>
+    faults.every((own) => own.duration !== duration);
+  return [...faults, ...(nemesis ? injected.filter(isGenerated) : [])];
+}
+
+function isAboutProcedures({ sought }: Outcome): boolean {
+  const conditions = sought.kind === "condition" ? (sought.demands.failOn ?? []) : [];
+  return conditions
+    .flatMap((text) => parseFailOn(text) ?? [])
+    .some((condition) => conditionKind(condition).needs(condition).procedures);
+}
+
+function injectedFaults({ trial, endedAt, loadFrom }: Outcome): Fault[] {
   const faults: Fault[] = [];
   for (const fault of trial.injector.recorded().faults) {
     // A procedure that has no target left still waits for the partitions.
@@ -34,7 +52,7 @@ export function sinceLoad(fault: Fault, loadFrom: Micros): Fault {
 export function caseOf(outcome: Outcome): Case {
   const faults = explicitFaults(outcome);
   const { trial } = outcome;
-  const scenario: Scenario = { ...trial.scenario, faults };
+  const scenario: Scenario = { ...outcome.scenario, faults };
   delete scenario.nemesis;
   if (isCheck(outcome.finding.check, "EverybodyGoesOn")) scenario.checkRecovery = true;
   return { scenario, seed: trial.options.seed, origins: faults.map((_, i) => i) };

@@ -5,8 +5,10 @@
 import { Document, isPair, isScalar, visit } from "yaml";
 import { toWritten } from "../../faults/schema.ts";
 import { type Fields, isFields } from "../../scenario/fields.ts";
+import { plannedEnd } from "../../scenario/planned-load.ts";
 import type { Expected } from "../../scenario/scenario.ts";
 import { scenarioSchema } from "../../scenario/schema/scenario-schema.ts";
+import { type Micros, parseDuration } from "../../sim/index.ts";
 import { withoutReleaseDefaults } from "./settings.ts";
 import type { ShrinkResult } from "./shrink.ts";
 
@@ -26,6 +28,12 @@ export function writtenScenario(scenario: ShrinkResult["scenario"]): Fields {
 /** `expected` is written even if it is the default, because only a written expectation is enforced. */
 export function scenarioText(scenario: ShrinkResult["scenario"], expected?: Expected): string {
   const document = new Document(withoutDefaults(writtenScenario(scenario), defaults()));
+  // Without it, the load would wait for the faults and actions.
+  if (
+    !document.has("duration") &&
+    plannedEnd(scenario) >= (parseDuration(scenario.duration) as Micros)
+  )
+    document.set("duration", scenario.duration);
   if (expected !== undefined) document.set("expect", expected);
   for (const [i, { throughput, keys }] of scenario.producers.entries()) {
     if (throughput === undefined) continue;

@@ -17,6 +17,7 @@ import { withOwnRelease } from "../../scenario/cluster/kafka-release.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { contradictions } from "../../scenario/validation/contradictions.ts";
 import { conditionsIn } from "../../trial/failure/requirements.ts";
+import { rejectedActionsIn } from "../../trial/judge/judge.ts";
 import type { TrialExtension } from "../../trial/options.ts";
 import {
   type Attempted,
@@ -218,7 +219,8 @@ export class Shrinker {
     this.#needsFaults =
       ((needsWholeTrial(target) && target.clause === null) || isCustomCheck(outcome.finding)) &&
       !this.#failsWithoutFaults(this.#best.case);
-    const { scenario } = request.scenario;
+    const { duration, admin } = outcome.scenario;
+    const scenario = { ...request.scenario.scenario, duration, admin };
     const plan = request.plan?.otherBoot ? outcome.trial.injector.recorded() : request.plan;
     const planned = plan?.faults.map((fault) => sinceLoad(fault, outcome.loadFrom));
     this.#original = {
@@ -246,7 +248,8 @@ export class Shrinker {
   /** The smallest failing trial so far. Unlike `result`, this runs no trials. */
   get smallest(): Pick<ShrinkResult, "scenario" | "seed"> {
     const { case: current, outcome } = this.#best.finished ?? this.#best;
-    return { scenario: this.#described(current.scenario, outcome.finding), seed: current.seed };
+    const scenario = this.#described(current.scenario, outcome.finding);
+    return { scenario: withMayFail(scenario, outcome), seed: current.seed };
   }
 
   /** Runs one trial. Returns false when there is nothing left to try or the budget is exhausted. */
@@ -359,7 +362,7 @@ export class Shrinker {
     const kept = new Set(current.origins);
     return {
       target: this.#request.target,
-      scenario,
+      scenario: withMayFail(scenario, outcome),
       plan: { faults },
       seed: current.seed,
       variant: this.#request.variant,
@@ -382,4 +385,13 @@ export class Shrinker {
       otherSeeds: { tried, failed },
     };
   }
+}
+
+/** A scenario file passes only if it allows for the actions that Kafka rejects. */
+function withMayFail(scenario: Scenario, { trial }: Outcome): Scenario {
+  const rejected = rejectedActionsIn(trial.world);
+  const admin = scenario.admin.map((entry, i) =>
+    rejected.has(i) ? { ...entry, mayFail: true } : entry,
+  );
+  return { ...scenario, admin };
 }

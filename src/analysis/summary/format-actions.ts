@@ -4,9 +4,16 @@ import type {
   ActionResult,
   ActionWait,
   MoveCounts,
+  ProcedureTime,
 } from "../../trial/outcome/actions/action-result.ts";
-import { HELD_UP_FROM } from "../../trial/outcome/actions/action-results.ts";
 import { formatError } from "../../trial/outcome/health/operator-log.ts";
+import {
+  formatCutShort,
+  formatProcedure,
+  formatProgress,
+  HELD_UP_FROM,
+  slowerProcedure,
+} from "../../trial/outcome/procedure-time.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
@@ -34,9 +41,29 @@ function isHeldUp({ kind, to, duration }: ActionResult): boolean {
   return to === null || (duration >= HELD_UP_FROM && kind !== "probe");
 }
 
-function titleOf({ operation, to, duration, error, moves }: ActionResult): string {
+/** The longest rolling restart and the longest chain, or with `verbose` all. A plan of moves is an action. */
+export function procedureLines(
+  procedures: readonly ProcedureTime[] = [],
+  verbose: boolean,
+): string[] {
+  const own = procedures.filter(({ kind }) => kind !== "moves");
+  return [...groupBy(own, (one) => (verbose ? one : one.kind)).values()].map((alike) => {
+    const slowest = alike.reduce(slowerProcedure);
+    return `${formatProcedure(slowest)}${alike.length > 1 ? ` (slowest of ${grouped(alike.length)})` : ""}`;
+  });
+}
+
+function timeOf({ to, duration, endedAfterLoad, progress }: ActionResult): string {
+  if (to !== null) return `took ${briefly(duration)}`;
+  const extent = progress ? `, with ${formatProgress(progress)}` : "";
+  if (endedAfterLoad !== undefined) return `${formatCutShort(duration)}${extent}`;
+  return `had not ended after ${briefly(duration)}${extent && `${extent} at the end of the load`}`;
+}
+
+function titleOf(action: ActionResult): string {
+  const { operation, duration, error, moves } = action;
   const time = briefly(duration);
-  const took = to === null ? `had not ended after ${time}` : `took ${time}`;
+  const took = timeOf(action);
   if (moves !== undefined && total(moves) > 1) return `"${operation}" ${took}${formatMoves(moves)}`;
   if (moves?.superseded) return `"${operation}" was canceled or replaced after ${time}`;
   return `"${operation}" ${took}${error === null ? "" : ` (${formatError(error)})`}`;
@@ -63,7 +90,7 @@ function othersOf([{ kind }, ...others]: Actions): string {
   const open = others.filter(({ to }) => to === null).length;
   const superseded = others.filter(({ to, moves }) => to !== null && moves?.superseded).length;
   const endings = [
-    ...(open === 0 ? [] : [`${grouped(open)} never ended`]),
+    ...(open === 0 ? [] : [`${grouped(open)} had not ended`]),
     ...(superseded === 0 ? [] : [`${grouped(superseded)} had a move canceled or replaced`]),
   ];
   const unfinished = endings.length === 0 ? "" : `, of which ${endings.join(" and ")}`;

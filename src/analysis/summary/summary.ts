@@ -34,7 +34,7 @@ import {
   hasOnlyDelays,
   type Printing,
 } from "./finding-rows.ts";
-import { actionLines } from "./format-actions.ts";
+import { actionLines, procedureLines } from "./format-actions.ts";
 import { formatCoverage } from "./format-coverage.ts";
 import { formatFullest, saturationLines } from "./format-disks.ts";
 import { formatLoad, isLoadMet } from "./format-load.ts";
@@ -112,7 +112,10 @@ export function summarize(
     {
       label: "Operator",
       role: "actions" as const,
-      lines: actionLines(result.actions, verbose),
+      lines: [
+        ...procedureLines(outcome.procedures, verbose),
+        ...actionLines(result.actions, verbose),
+      ],
     },
     {
       label: "Health",

@@ -160,7 +160,7 @@ function subjectOf(options: OperatorActionOptions, site: Site | undefined): Subj
 
 /** Such as `reassign`. */
 export function kindOfAction(action: OperatorAction): string {
-  return Object.keys(action).find((name) => name !== "at") as string;
+  return Object.keys(action).find((name) => name !== "at" && name !== "mayFail") as string;
 }
 
 /** Generates the reassignments that give an action something to do, each as a function of the action's time. */

@@ -4,11 +4,13 @@ import type { Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
 import { healthOf } from "../../trial/failure/health.ts";
 import { latencyAmount, type Percentile } from "../../trial/failure/latency.ts";
+import type { ProcedureTime } from "../../trial/outcome/actions/action-result.ts";
 import { addExisting, type ExistingBytes } from "../../trial/outcome/existing-outcome.ts";
 import { Latencies } from "../../trial/outcome/health/latencies.ts";
 import type { Load } from "../../trial/outcome/health/load.ts";
 import { type Resync, slowerResync } from "../../trial/outcome/health/resync-watch.ts";
 import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
+import { slowerProcedure } from "../../trial/outcome/procedure-time.ts";
 import { type Amount, addVolumes, type Volume, type Volumes } from "../../trial/volume.ts";
 
 const COUNTS = [
@@ -70,6 +72,8 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly absentVoters?: readonly AbsentVoter[];
   /** The restarted broker that took longest to be in sync in any trial. Absent if none restarted. */
   readonly resync?: Resync;
+  /** The slowest rolling restart, plan of moves and chain of waits in any trial. Absent if there was none. */
+  readonly procedures?: readonly ProcedureTime[];
 };
 
 class MeanShares {
@@ -107,6 +111,7 @@ export class OutcomeSum {
   #isHealthUndivided = false;
   readonly #absentVoters = new Map<string, AbsentVoter>();
   #resync: Resync | undefined;
+  readonly #procedures = new Map<ProcedureTime["kind"], ProcedureTime>();
   #trials = 0;
   #trialsWithLoss = 0;
   #trialsWithDuplicates = 0;
@@ -150,6 +155,8 @@ export class OutcomeSum {
     }
     const { resync } = outcome;
     if (resync) this.#resync = slowerResync(this.#resync ?? resync, resync);
+    for (const one of outcome.procedures ?? [])
+      this.#procedures.set(one.kind, slowerProcedure(this.#procedures.get(one.kind) ?? one, one));
     this.#available.add(available);
     this.#actuallyAvailable.add(outcome.actuallyAvailable);
   }
@@ -159,6 +166,7 @@ export class OutcomeSum {
     const absentVoters = [...this.#absentVoters]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, voter]) => voter);
+    const procedures = [...this.#procedures.values()].sort((a, b) => (a.kind < b.kind ? -1 : 1));
     const [lag, backlog] = [this.#largestLag, this.#largestBacklog];
     return {
       ...(counts as { [count in Count]: number }),
@@ -186,6 +194,7 @@ export class OutcomeSum {
         : this.#topicHealth && { topicHealth: this.#topicHealth }),
       ...(absentVoters.length > 0 && { absentVoters }),
       ...(this.#resync && { resync: this.#resync }),
+      ...(procedures.length > 0 && { procedures }),
     };
   }
 }

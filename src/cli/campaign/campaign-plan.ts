@@ -48,6 +48,7 @@ import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { isGrid } from "../../scenario/overlaps/index.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import { withPlannedLoad } from "../../scenario/planned-load.ts";
 import { isFitReal } from "../../scenario/real/fit.ts";
 import { type UntestedRequirement, untested } from "../../scenario/requirement.ts";
 import {
@@ -346,7 +347,7 @@ function load(
       throw new UsageError(`two scenarios are named "${name}": the second is ${source.file}`);
     }
     if (under.isNew)
-      printWarnings(sizeWarnings(scenario, undefined, overrides.some(isFitReal)), io);
+      printWarnings(sizeWarnings(withPlannedLoad(first), undefined, overrides.some(isFitReal)), io);
     // Another seed of a scenario with random choices may have other clients.
     const failOn = conditionsFor(scenario, under.failOn);
     const seeds = drawn.length > 0 && failOn.length > 0 ? SAMPLED_SEEDS : 1;

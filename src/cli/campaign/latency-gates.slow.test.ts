@@ -78,7 +78,7 @@ test("--why takes a condition on latency, and measures its remedies by it", asyn
   expect(screen).toMatch(
     /Recommended A: zookeeper.session.timeout.ms=\d+ \(cluster\) .* worst rerun \d\.\ds in limit/,
   );
-  const quick = await trial(`${why} p50>1m`);
+  const quick = await trial(`${why} p50>1m --set duration=10s`);
   expect(quick.code).toBe(64);
   expect(quick.screen).toContain("this trial does not meet p50>1m (");
 });

@@ -122,7 +122,7 @@ const OF_TRIALS: Labels = {
     "The networks and disks that were at their limit for two seconds or more, with the total time.",
   disks: "The disk of which the largest share was in use, and how many others filled.",
   operator:
-    "The operator's actions that took two seconds or more, or never ended, with what they waited for. A reassignment lasts until its partitions have moved.",
+    "The total time of each rolling restart and chain of waits, and the operator's actions that took two seconds or more, or did not end under load, with what they waited for. A reassignment lasts until its partitions have moved.",
   group: "What a consumer group processed, reprocessed and skipped.",
   "read as": "The settings that you gave under another name, with the name that was used.",
   compared:

@@ -21,6 +21,7 @@ import type { SeededTrial, TrialRequest } from "../../campaign/trial-request.ts"
 import { prepare } from "../../campaign/trial-request.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import { withPlannedLoad } from "../../scenario/planned-load.ts";
 import { isFitReal } from "../../scenario/real/fit.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { rejectIgnoredInput } from "../../scenario/settings/setting-requirements.ts";
@@ -113,8 +114,9 @@ export async function trialOfRequest(
   const trial = trialFor(seed);
   rejectIgnoredInput([trial.scenario]);
   const isReal = request.overrides.some(isFitReal);
-  if (request.kafka === null) announceIfLarge(trial.scenario.scenario, io);
-  printWarnings(sizeWarnings(trial.scenario.scenario, undefined, isReal), io);
+  const planned = withPlannedLoad(trial.scenario);
+  if (request.kafka === null) announceIfLarge(planned, io);
+  printWarnings(sizeWarnings(planned, undefined, isReal), io);
   const { backend, kafka } = await backendFor(request.kafka, io, logs);
   const overrides = [...request.given, ...realOverrides(kafka)];
   const name = {

@@ -83,7 +83,7 @@ test.each([
   ["", 0],
   [", { kill: b1, at: 6s, for: 1s }", 1],
 ])("a partition that ZooKeeper has lost is still read back%s", async (fault, exitCode) => {
-  const scenario = `${ORDERS}\nconverge: 10s\nfaults: [{ wipe-disk: zookeeper, at: 2s, for: 2s }${fault}]`;
+  const scenario = `${ORDERS.replace(/^duration: .*$/m, "")}\nconverge: 10s\nfaults: [{ wipe-disk: zookeeper, at: 2s, for: 2s }${fault}]`;
   const { code, out } = await trial(scenario, "run", "--json", "--fail-on", "unavailable>60s");
   const { outcome } = JSON.parse(out);
   expect(code).toBe(exitCode);

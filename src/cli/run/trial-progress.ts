@@ -3,6 +3,7 @@
  * seconds. It includes the seed, in case the trial never finishes.
  */
 
+import { withPlannedLoad } from "../../scenario/planned-load.ts";
 import { type Micros, parseDuration, SECOND, type World } from "../../sim/index.ts";
 import type { Trial } from "../../trial/trial.ts";
 import { compact, wall } from "../../ui/report/terminal/text.ts";
@@ -11,8 +12,8 @@ import { ProgressLine, progressBar } from "../progress-line.ts";
 const EVENTS_BETWEEN_LOOKS = 4096;
 
 export class TrialProgress extends ProgressLine {
-  attach({ world, options, scenario, cluster }: Trial): void {
-    const load = parseDuration(scenario.duration) as Micros;
+  attach({ world, options, scenario, cluster, phases }: Trial): void {
+    const load = parseDuration(withPlannedLoad(options.scenario).duration) as Micros;
     const before = world.afterEvent;
     // On real Kafka or in an application, a single event can take milliseconds or even seconds.
     const isModelOnly = cluster.real === undefined && scenario.apps.length === 0;
@@ -22,15 +23,16 @@ export class TrialProgress extends ProgressLine {
       before?.(current);
       if (--left > 0) return;
       left = between;
-      this.#look(current, options.seed, load);
+      this.#look(current, options.seed, load, phases.length > 1);
     };
   }
 
-  #look({ now, events }: World, seed: string, load: Micros): void {
+  #look({ now, events }: World, seed: string, load: Micros, isLoadOver: boolean): void {
     this.show((ms) => {
       const done = Math.min(1, now / load);
       const seconds = `${Math.floor(now / SECOND)}s of ${Math.ceil(load / SECOND)}s`;
-      const state = done < 1 ? `${seconds}${estimate(done, ms)}` : `settling, after ${wall(ms)}`;
+      const late = isLoadOver ? "settling" : `${Math.floor(now / SECOND)}s, still under load`;
+      const state = done < 1 ? `${seconds}${estimate(done, ms)}` : `${late}, after ${wall(ms)}`;
       return `${progressBar(done)} seed ${seed}: ${state}, ${compact(events)} events`;
     });
   }

@@ -77,6 +77,12 @@ const shape = {
     .optional()
     .describe("The delay from the end of the wait to the operation"),
   patience: durationSchema().optional().describe(PATIENCE_DESCRIPTION),
+  mayFail: z
+    .boolean()
+    .optional()
+    .describe(
+      "Lets the trial pass although Kafka rejects this action, or Kafka's tool would refuse to start its plan",
+    ),
   reassign: partitionName
     .optional()
     .describe(
@@ -221,7 +227,8 @@ const shape = {
     ),
 };
 
-const TIMING = ["at", "when", "after", "patience"];
+/** The fields that every operation takes. */
+const COMMON = ["at", "when", "after", "patience", "mayFail"];
 
 const writtenSchema = z.strictObject(shape).superRefine((value, context) => {
   const complain = (path: string[], message: string) =>
@@ -235,7 +242,7 @@ const writtenSchema = z.strictObject(shape).superRefine((value, context) => {
   if (parseDuration(value.patience ?? "") === 0)
     complain(["patience"], "expected a duration above zero.");
   const given = Object.entries(value)
-    .filter(([key, one]) => one !== undefined && !TIMING.includes(key))
+    .filter(([key, one]) => one !== undefined && !COMMON.includes(key))
     .map(([key]) => key);
   const operations = given.filter((key) => key in ADMIN_OPERATIONS);
   const operation = operations[0];

@@ -214,7 +214,7 @@ function build(wrap: Wrap, forFile: boolean) {
       duration: wrap(durationSchema())
         .default(DEFAULT_DURATION)
         .describe(
-          "How long the load and the faults run. After that, all faults end and the cluster recovers. Without this field, the load also waits for your faults and actions, for at most `converge` longer",
+          "How long the load and the faults run. After that, all faults end and the cluster recovers. Without this field, the load goes on until [your faults and actions have ended](procedures.md#the-length-of-the-load)",
         ),
       load: wrap(z.number().positive().max(100))
         .optional()

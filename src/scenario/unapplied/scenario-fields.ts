@@ -2,11 +2,13 @@
 
 import { KINDS } from "../../faults/kinds/index.ts";
 import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
+import { plannedEnd } from "../planned-load.ts";
 import { coordinatorsOf } from "../random/dense.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { ASSIGNORS } from "../settings/clients/assignors.ts";
 import { HARMLESS } from "../settings/read-settings.ts";
 import { shortInternalTopics } from "../validation/internal-topics.ts";
+import { isPacedBySteps } from "../written-input.ts";
 import { WITHOUT_GROUP } from "./client-settings.ts";
 import { type Path, type Unapplied, valueAt } from "./unapplied.ts";
 
@@ -15,7 +17,7 @@ export function* unappliedFields(scenario: ParsedScenario, given: unknown): Iter
   yield* ofProducers(scenario);
   yield* ofConsumers(scenario, given);
   yield* ofAddedPartitions(scenario);
-  yield* afterLoad(scenario);
+  yield* afterLoad(scenario, given);
   yield* ofNemesis(scenario);
   const { cluster, zones, admin, apps, focus } = scenario;
   if (focus !== undefined && focus !== "none") {
@@ -133,11 +135,13 @@ function* ofAddedPartitions({ admin, topics, consumers }: ParsedScenario): Itera
 }
 
 /** The trial itself reports the faults and the operator's actions that never start. */
-function* afterLoad(scenario: ParsedScenario): Iterable<Unapplied> {
-  const { duration, producers, consumers, nemesis, faults } = scenario;
+function* afterLoad(scenario: ParsedScenario, given: unknown): Iterable<Unapplied> {
+  const { producers, consumers, nemesis, faults } = scenario;
   // A rollout extends the load by a time that is not known yet.
   if (scenario.rollout !== undefined) return;
-  const end = micros(duration);
+  const isOpen = valueAt(given, ["duration"]) === undefined && !isPacedBySteps(scenario);
+  const end = Math.max(micros(scenario.duration), isOpen ? plannedEnd(scenario) : 0);
+  const duration = isOpen ? formatDuration(end) : scenario.duration;
   const reason = `the load ends after ${duration}`;
   const consequence = { remedy: "Raise duration", isOnceEnough: true } as const;
   const late = (path: Path, time: string | undefined): Unapplied[] =>
@@ -156,7 +160,11 @@ function* afterLoad(scenario: ParsedScenario): Iterable<Unapplied> {
         yield { ...value, consequence: HARMLESS };
     }
   }
-  yield* late(["nemesis", "after"], nemesis?.after);
+  // A nemesis keeps to the default duration, however long the plan makes the load.
+  if (micros(nemesis?.after) >= micros(scenario.duration)) {
+    const ends = `the ${isOpen ? "nemesis" : "load"} ends after ${scenario.duration}`;
+    yield { path: ["nemesis", "after"], outcome: "is never reached", reason: ends, consequence };
+  }
   for (const [i, fault] of faults.entries()) {
     const left = end - fault.at - (fault.when?.after ?? 0);
     if (left <= 0 || (fault.duration ?? 0) <= left) continue;

@@ -53,8 +53,9 @@ export function unmetDemands(
   { failOn, expected = {} }: Demands,
   trial: FailOnInput & Seen,
 ): Unmet[] {
+  const implied = trial.outcome?.stuckProcedures ? [PATIENCE] : [];
   return [
-    ...conditionsIn([...(failOn ?? []), PATIENCE]).flatMap(
+    ...conditionsIn([...(failOn ?? []), ...implied]).flatMap(
       (condition) => metCondition(condition, trial) ?? [],
     ),
     ...unexpected(expected, trial),
@@ -73,7 +74,8 @@ export function metCondition(condition: string, trial: FailOnInput): Unmet | nul
     ...(condition === PATIENCE
       ? {
           check: PATIENCE,
-          description: "Every fault and action that waits can go on within its patience.",
+          description:
+            "Every copy ends, and every fault and action that waits can go on within its patience.",
         }
       : {
           check: `--fail-on ${condition}`,

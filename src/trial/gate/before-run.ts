@@ -4,9 +4,9 @@ import { type UntestedRequirement, untested } from "../../scenario/requirement.t
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import { adminOperations } from "../../scenario/validation/admin-operations.ts";
 import {
+  isOpenEnded,
   isPacedBySteps,
   longerLoad,
-  longestLoad,
   type Written,
   writtenActions,
   writtenFaults,
@@ -32,8 +32,8 @@ export function whyUntestable(
 
 function dueTooLate(resolved: ResolvedScenario): UntestedRequirement[] {
   const { scenario, drawn } = resolved;
-  if (isPacedBySteps(scenario)) return [];
-  const load = longestLoad(resolved);
+  if (isPacedBySteps(scenario) || isOpenEnded(resolved)) return [];
+  const load = parseDuration(scenario.duration) as Micros;
   const isFixed = ({ needed }: Written<unknown>): boolean =>
     !drawn.some(({ path }) => path === "duration" || path.startsWith(needed.name));
   const late = ({ needed }: Written<unknown>, what: string, until: Micros): UntestedRequirement =>

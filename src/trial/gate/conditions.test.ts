@@ -60,15 +60,14 @@ describe("a written fault or action", () => {
     expect(requirements.at(-1)).toMatchObject({ name: "admin[0]", state });
   });
 
-  it("leaves the load alone if healing only cuts a fault short", () => {
+  it("extends the load for a fault that healing would cut short", () => {
     const { scenario, requirements } = run({ ...open, faults: [{ ...KILL, at: "59s" }] });
-    expect([scenario.duration, requirements[0].state]).toEqual(["60s", "met"]);
+    expect([scenario.duration, requirements[0].state]).toEqual(["63s", "met"]);
   });
 
   it.each([
     [{ faults: [{ ...KILL, at: "8s" }] }, "faults[0]"],
     [{ admin: [{ at: "9s", elect: "preferred" }] }, "admin[0]"],
-    [{ ...open, faults: [{ ...KILL, at: "90s" }] }, "faults[0]"],
   ])("is untested if it is due after the load: %j", (input, name) => {
     const [before] = whyUntestable([], resolve(input));
     expect(before.name).toBe(name);
@@ -148,14 +147,16 @@ describe("a condition on outages or latency", () => {
   });
 
   it.each([
-    [{ faults: [{ pause: "b1", at: "7800ms", for: "5s" }] }, "before its harm was over"],
-    [{ faults: [{ kill: "b1, b2, b3", at: "3s", for: "9s" }] }, "before its harm was over"],
-    [{ healAfter: "9s", faults: [{ ...KILL, at: "10s" }] }, "had records"],
+    [{ faults: [{ pause: "b1", at: "7800ms", for: "5s" }] }, "200ms into { pause"],
+    [{ faults: [{ kill: "b1, b2, b3", at: "3s", for: "9s" }] }, "5.0s into { kill"],
+    [{ healAfter: "9s", faults: [{ ...KILL, at: "10s" }] }, "ended before { kill"],
     [{ healAfter: "9s", faults: [{ kill: "b2", at: "10s" }] }, "had records"],
   ])("has a remedy that works if the load ends too soon: %j", (input, reason) => {
     const [lack] = untestedConditions(gate, run(input));
     expect(lack.reason).toContain(reason);
-    const duration = /duration to (\d+s)/.exec(lack.remedy)[1];
+    const duration = /^Remove duration/.test(lack.remedy)
+      ? undefined
+      : /duration to (\d+s)/.exec(lack.remedy)[1];
     const healAfter = /remove healAfter/i.test(lack.remedy) ? undefined : input.healAfter;
     expect(untestedConditions(gate, run({ ...input, duration, healAfter }))).toEqual([]);
   });
@@ -226,8 +227,8 @@ describe("a fault that the end of the load heals", () => {
 
   it.each([
     ["unavailable>5s", { partition: "leader(orders-0)", peers: "zookeeper", at: "4s" }, "default"],
-    ["under-min-isr>20s", { kill: "followers(orders-0)", at: "1s", for: "1m" }],
-    ["no-quorum>20s", { kill: "zookeeper", at: "5s", for: "1m" }],
+    ["under-min-isr>20s", { kill: "followers(orders-0)", at: "1s" }],
+    ["no-quorum>20s", { kill: "zookeeper", at: "5s" }],
   ])("leaves %s untested", (condition, fault, timeouts = "fast") => {
     const untested = untestedConditions([condition], run({ topics, timeouts, faults: [fault] }));
     expect(reasons(untested)).toContain("before its harm was over");
@@ -284,7 +285,7 @@ describe("a member of a group", () => {
 
 it.each([
   [{ kill: "b2", at: "1s" }, /giving it a "for"/],
-  [{ kill: "b2", at: "1s", for: "10s" }, /raise duration/],
+  [{ kill: "b2", at: "1s", for: "10s" }, /Remove duration/],
 ])("resync asks for a longer load only if that ends the fault: %j", (fault, remedy) => {
   const result = run({ duration: "3s", faults: [fault] });
   expect(untestedConditions(["resync>1m"], result)).toMatchObject([

@@ -4,6 +4,7 @@ import type {
   Requirement,
   UntestedRequirement,
 } from "../../scenario/requirement.ts";
+import { PATIENCE } from "../conditions/kind.ts";
 import type { Status } from "../status.ts";
 
 /** The requirement that no known bug loses a record. It is a part of every question. */
@@ -23,7 +24,7 @@ export interface ConditionFigure {
 
 /** The name of a condition among the requirements. */
 export function conditionName(condition: string): string {
-  return `--fail-on ${condition}`;
+  return condition === PATIENCE ? condition : `--fail-on ${condition}`;
 }
 
 /** Leaves out the figures of the conditions that were not tested, which would be too low. */

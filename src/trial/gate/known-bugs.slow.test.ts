@@ -75,7 +75,6 @@ test.each([
   const result = runTrial(
     optionsOf(`kafka: 4.4
 timeouts: fast
-duration: 25s
 converge: 10s
 cluster: { controllers: 1 }
 topics: [{ name: events, replicas: [[1, 2, 3]], config: { min.insync.replicas: 2 } }]

@@ -1,6 +1,7 @@
 /** Lists everything that the user's question requires of one trial, and what became of it. */
 import { isUnder } from "../../checks/waivers/table.ts";
 import {
+  ASPECTS,
   type Aspect,
   bearingOn,
   type FailedRequirement,
@@ -8,16 +9,18 @@ import {
   GUARANTEED,
   met,
   type Requirement,
+  untested,
 } from "../../scenario/requirement.ts";
 import {
   conditionsFor,
   type Demands,
+  expectationName,
   metCondition,
   type Unmet,
   unmetDemands,
 } from "../failure/requirements.ts";
 import type { TrialResult } from "../result.ts";
-import { aspectsOf, untestedConditions } from "./conditions.ts";
+import { aspectsOf, cutPlan, untestedConditions } from "./conditions.ts";
 import { conditionName, type Decision, decide } from "./decide.ts";
 import { conditionFigures } from "./figures.ts";
 import { lossToBugs, undividedConditions, withoutBugHarm } from "./known-bugs.ts";
@@ -76,7 +79,27 @@ export function requirementsBesideDemands(question: Question, result: Result): R
     ...(question.allowKnownBugs ? undividedConditions(result, question.failOn) : []),
     ...result.requirements,
     ...untestedConditions(conditionsOf(question, result), result),
+    ...untestedExpectations(question, result),
   ];
+}
+
+/** Only the expectation that nothing goes wrong needs the whole plan. */
+function untestedExpectations(
+  { expected = {}, isShipped }: Question,
+  result: Result,
+): Requirement[] {
+  const fields = [
+    ...(expected.status === "passed" ? [expectationName("status")] : []),
+    ...(expected.outside?.length === 0 ? [expectationName("outside")] : []),
+  ];
+  const lack = fields.length === 0 || isShipped ? null : cutPlan(ASPECTS, result);
+  if (lack === null) return [];
+  return fields.map((name) =>
+    untested(
+      { kind: "condition", name },
+      { ...lack, reason: `${name} cannot be tested, because ${lack.reason}` },
+    ),
+  );
 }
 
 export function requirementsOf(question: Question, result: Result): Requirement[] {

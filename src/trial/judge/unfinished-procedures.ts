@@ -2,7 +2,7 @@
 import { PROCEDURE_EXTRA } from "../../scenario/extras/procedures.ts";
 import { type Requirement, untested } from "../../scenario/requirement.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
-import { longerLoad } from "../../scenario/written-input.ts";
+import { wholePlan } from "../../scenario/written-input.ts";
 import { formatDuration, type Micros } from "../../sim/index.ts";
 import type { TimelineEvent } from "../events.ts";
 import type { StuckProcedure } from "../outcome/outcome.ts";
@@ -47,7 +47,7 @@ export function cutShort(
       { kind: action === undefined ? "fault" : "action", name },
       {
         reason: whyCutShort(unfinished),
-        remedy: longerLoad(resolved, at - loadFrom + procedure.timeNeeded),
+        remedy: wholePlan(resolved, at - loadFrom + procedure.timeNeeded),
       },
     );
   });

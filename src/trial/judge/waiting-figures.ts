@@ -1,15 +1,43 @@
-/** The figures of an outcome that are about waiting for the partitions to be in sync. */
+/** The figures of an outcome that are about the user's plan, and about waiting for the partitions to be in sync. */
+import { withoutDuration } from "../../scenario/written-input.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Assembly } from "../assembly.ts";
 import type { Outcome } from "../outcome/outcome.ts";
+import { endlessCopyOf, isEndlessForbidden } from "./endless-copy.ts";
+import { procedureTimes } from "./procedure-times.ts";
 import { stuckProcedures } from "./unfinished-procedures.ts";
 
-export function waitingFigures(
-  { phases, health, resyncs, procedures }: Assembly,
-  end: Micros,
-): Pick<Outcome, "resync" | "stuckProcedures"> {
+type Figures = "resync" | "stuckProcedures" | "procedures" | "endlessCopy" | "cutPlan";
+
+export function waitingFigures(parts: Assembly, end: Micros): Pick<Outcome, Figures> {
+  const { phases, health, resyncs, procedures, progress } = parts;
   const load = phases.find(({ name }) => name === "chaos") ?? { from: end, to: end };
-  const resync = resyncs.slowest(health.measured({ from: load.from, to: end }), load.to);
-  const stuck = stuckProcedures(procedures);
-  return { ...(resync && { resync }), ...(stuck.length > 0 && { stuckProcedures: stuck }) };
+  const measured = health.measured({ from: load.from, to: end });
+  const resync = resyncs.slowest(measured, load.to, progress.atEnd.copies);
+  const endlessCopy = endlessCopyOf(parts);
+  const stuck = [
+    ...(endlessCopy && isEndlessForbidden(parts)
+      ? [{ at: endlessCopy.at, description: endlessCopy.description }]
+      : []),
+    ...stuckProcedures(procedures),
+  ];
+  const times = procedureTimes(parts);
+  const cutPlan = cutPlanOf(parts);
+  return {
+    ...(resync && { resync }),
+    ...(stuck.length > 0 && { stuckProcedures: stuck }),
+    ...(times.length > 0 && { procedures: times }),
+    ...(endlessCopy && { endlessCopy }),
+    ...(cutPlan && { cutPlan }),
+  };
+}
+
+/** A trial that ended early has its own reason. */
+function cutPlanOf({ progress, options, phases }: Assembly): Outcome["cutPlan"] {
+  const { remaining } = progress.atEnd;
+  const place = options.scenario.written?.duration;
+  if (remaining === null || !place || !phases.some(({ name }) => name === "heal")) return undefined;
+  const { description, bearsOn } = remaining;
+  const reason = `the load ended ${description}`;
+  return { reason, remedy: withoutDuration(place), ...(bearsOn && { bearsOn }) };
 }

@@ -9,12 +9,15 @@ import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import {
   longerLoad,
   type Written,
+  wholePlan,
   writtenActions,
   writtenFaults,
 } from "../../scenario/written-input.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
 import { OPERATOR } from "../../workloads/admin.ts";
 import type { Assembly } from "../assembly.ts";
+import { unsettledCopy } from "./endless-copy.ts";
+import { rejectedActions } from "./rejected-actions.ts";
 import { cutShort } from "./unfinished-procedures.ts";
 
 interface Missed {
@@ -51,10 +54,15 @@ export function faultsAndActions(parts: Assembly): Requirement[] {
           ({ at }) => action && at > action.at && at < (action.endedAt ?? Infinity),
         ),
     );
+  const rejected = rejectedActions(parts);
   const actions = writtenActions(resolved).flatMap((action) => {
     if ((procedures.actions.get(action.index)?.state ?? "complete") !== "complete") return [];
     const problem = unanswered.find(({ index }) => index === action.index);
-    if (problem === undefined) return met(action.needed);
+    const rejection = action.entry.mayFail ? undefined : rejected.get(action.index);
+    if (problem === undefined) {
+      const remedy = `Correct the action or its time, or give it mayFail: true (${action.place})`;
+      return requirementOf(action, rejection === undefined ? null : { reason: rejection, remedy });
+    }
     const remedies = {
       late: longerLoad(resolved, problem.operation.at),
       unanswered: `Move the action to a time at which the cluster can answer it (${action.place})`,
@@ -67,6 +75,7 @@ export function faultsAndActions(parts: Assembly): Requirement[] {
     ...pickedFaults(resolved, injector, healedAt - loadFrom),
     ...actions,
     ...unfinished,
+    ...unsettledCopy(parts),
   ];
 }
 
@@ -106,7 +115,7 @@ function whyMissed(
     remedy,
   });
   const change = (what: string): string => `${what} (${place})`;
-  const longer = longerLoad(resolved, lastDue - loadFrom + (fault.duration ?? 0));
+  const needed = lastDue - loadFrom + (fault.duration ?? 0);
   if (stage === "waiting")
     return missed(
       "never fired: its trigger never occurred",
@@ -116,9 +125,10 @@ function whyMissed(
     return missed("never fired: its target matched no node", change("Name its nodes"));
   // A fault that is healed at the moment at which it begins has not happened.
   if (applied.every(({ at }) => at >= endsAt))
-    return missed("never fired: the load had already ended", longer);
+    return missed("never fired: the load had already ended", longerLoad(resolved, needed));
   if (omission !== undefined) {
-    const remedy = lastDue > endsAt ? longer : change("Ask only for nodes that exist");
+    const remedy =
+      lastDue > endsAt ? wholePlan(resolved, needed) : change("Ask only for nodes that exist");
     return missed(`took effect only in part: ${omission}`, remedy);
   }
   const failures = effects.flatMap(({ whyIdle, shortfall, targets }) => {

@@ -7,9 +7,12 @@
 import type { DiskUse, SaturatedDisk } from "../../observe/disk-use.ts";
 import type { EndlessState, Health, TopicHealth } from "../../observe/state/health.ts";
 import type { AbsentVoter } from "../../observe/state/quorum-health.ts";
+import type { UntestedRequirement } from "../../scenario/requirement.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { NotCounted } from "../../workloads/history-recorder.ts";
+import type { EndlessCopy } from "../progress/endless-copies.ts";
 import type { Volume, Volumes } from "../volume.ts";
+import type { ProcedureTime } from "./actions/action-result.ts";
 import type { ExistingOutcome } from "./existing-outcome.ts";
 import type { Load, SaturatedNetwork } from "./health/load.ts";
 import type { Resync } from "./health/resync-watch.ts";
@@ -153,8 +156,17 @@ export interface Outcome {
   readonly absentVoters?: readonly AbsentVoter[];
   /** How long restarted brokers took to be in sync. Absent if none restarted. */
   readonly resync?: Resync;
-  /** The faults and actions whose `patience` ran out, which fails the trial. Absent if there are none. */
+  /**
+   * The faults and actions whose `patience` ran out, and a written move or copy that never ends. Each fails the
+   * trial. Absent if there are none.
+   */
   readonly stuckProcedures?: readonly StuckProcedure[];
+  /** The total time of each rolling restart, plan of moves and chain of waits. Absent if there are none. */
+  readonly procedures?: readonly ProcedureTime[];
+  /** The replicas that never catch up at this load, whether or not that fails the trial. */
+  readonly endlessCopy?: EndlessCopy & StuckProcedure;
+  /** Present if a written `duration` ended the load before the written faults and actions had ended. */
+  readonly cutPlan?: Pick<UntestedRequirement, "reason" | "remedy" | "bearsOn">;
 }
 
 /** A fault or an action that gave up waiting. */

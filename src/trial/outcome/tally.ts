@@ -16,7 +16,7 @@ import type { TrialPhase } from "../result.ts";
 import type { FinalReads } from "../settle/final-reads.ts";
 import type { Amount, Volumes } from "../volume.ts";
 import type { ActionResult } from "./actions/action-result.ts";
-import { actionResults } from "./actions/action-results.ts";
+import { actionResults, type EndOfLoad } from "./actions/action-results.ts";
 import { readerOutcomes, topicOutcomes } from "./breakdown.ts";
 import { hiddenStates } from "./health/hidden-health.ts";
 import type { LagChange } from "./health/lags.ts";
@@ -200,8 +200,8 @@ export class Tally {
       .sort((a, b) => b.to - b.from - (a.to - a.from))[0]?.description;
   }
 
-  actions(): ActionResult[] {
-    return actionResults(this.#circumstances(), this.#parts.end);
+  actions(load: EndOfLoad): ActionResult[] {
+    return actionResults(this.#circumstances(), this.#parts.end, load);
   }
 
   #circumstances(): Evidence {

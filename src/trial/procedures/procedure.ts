@@ -37,6 +37,10 @@ export abstract class Procedure {
   readonly patience: Patience<Obstacle>;
   /** When the entry above it no longer held it up, or null if it still does. */
   readyAt: Micros | null = null;
+  /** The end of its latest deliberate pause. */
+  pausesUntil: Micros = 0;
+  /** True if it has waited for longer than its patience, because the cluster was advancing. */
+  wasPatient = false;
   protected readonly scene: Scene;
   protected readonly timing: Timing;
   readonly #above: Procedure | undefined;
@@ -67,7 +71,8 @@ export abstract class Procedure {
     return this.timing.followsPrevious && this.readyAt === null;
   }
 
-  poll(): void {
+  /** `advancedAt` is given if its patience runs only while nothing advances. */
+  poll(advancedAt?: Micros): void {
     if (this.state !== "running") return;
     const { now } = this.scene.world;
     if (this.#above?.state === "gave-up" || this.#above?.state === "abandoned") {
@@ -77,8 +82,22 @@ export abstract class Procedure {
     this.#task ??= this.#run();
     const next = this.#task.next();
     this.patience.note(next.value ?? null, now);
+    if (advancedAt !== undefined) this.patience.excuseUntil(advancedAt);
     if (next.done) this.state = "complete";
     else if (this.patience.hasRunOut(now)) this.state = "gave-up";
+    else this.wasPatient ||= this.patience.isOverdue(now);
+  }
+
+  /** The `patience` with which a rerun does what this procedure has done, or undefined if it needs none. */
+  get patienceAsRun(): Micros | undefined {
+    if (!this.wasPatient) return undefined;
+    const { world, loadFrom } = this.scene;
+    return this.state === "gave-up" ? this.patience.limit : world.now - loadFrom;
+  }
+
+  protected *pauseUntil(end: Micros): Task<never> {
+    this.pausesUntil = end;
+    yield* pauseUntil(this.scene.world, end);
   }
 
   /** Waits for the end of the entry above it, which has begun or does not wait. */
@@ -102,12 +121,12 @@ export abstract class Procedure {
   *#run(): Task<Obstacle> {
     const { world } = this.scene;
     const { at, followsPrevious, needsSync } = this.timing;
-    yield* pauseUntil(world, at);
+    yield* this.pauseUntil(at);
     while (this.#above?.state === "running") yield null;
     if (followsPrevious) yield* this.awaitPrevious();
     this.readyAt = world.now + (followsPrevious && needsSync ? RESTART_PAUSE : 0);
     this.onReady(this.readyAt);
-    yield* pauseUntil(world, this.readyAt);
+    yield* this.pauseUntil(this.readyAt);
     yield* this.awaitSync();
     yield* this.act();
   }

@@ -101,7 +101,7 @@ faults:
 });
 
 describe("an action", () => {
-  const MOVE = "{ at: 2s, reassign: orders-0, to: [4, 2, 3] }";
+  const MOVE = "{ at: 2s, reassign: orders-0, to: [4, 2, 3], mayFail: true }";
   const CUT = "kafka: 4.4\nfaults: [{ stop: b4, at: 1s, for: 5s }]";
 
   test("waits for the end of the move above it, and not only for the response", () => {

@@ -9,10 +9,11 @@ import type { Liveness } from "../../cluster/liveness.ts";
 import type { FaultInjector } from "../../faults/injector.ts";
 import { effectsOf, type Fault } from "../../faults/plan.ts";
 import { DEFAULT_PATIENCE, POLL } from "../../faults/waiting.ts";
-import { waitNamed, waitOf } from "../../faults/waits.ts";
+import { waitNamed, waitOf, withPatience } from "../../faults/waits.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
 import { adminOperations } from "../../scenario/validation/admin-operations.ts";
+import { type Input, writtenActions, writtenFaults } from "../../scenario/written-input.ts";
 import { type Micros, parseDuration, type World } from "../../sim/index.ts";
 import type { AdminOperation } from "../../workloads/admin.ts";
 import { Agenda } from "../../workloads/agenda.ts";
@@ -56,6 +57,12 @@ export class Procedures {
   readonly #operations: readonly AdminOperation[];
   readonly #released: AdminOperation[] = [];
   #running: Procedure[] = [];
+  /** The procedures that the user wrote. */
+  readonly #written = new Set<Procedure>();
+  /** Those of them that have no written `patience`. */
+  readonly #patient = new Set<Procedure>();
+  /** The `patience` that a rerun needs, for those that have waited for longer than the default. */
+  readonly patiences: Map<Procedure, Micros> = new Map();
   #pollAt: Micros = 0;
   /** All procedures of one poll see the same cluster. It is undefined until one of them has looked. */
   #obstacle: Obstacle | null | undefined;
@@ -63,7 +70,7 @@ export class Procedures {
   constructor(sources: Sources, admin: readonly AdminEntry[]) {
     this.#sources = sources;
     this.#entries = admin.some(({ when }) => when !== undefined) ? admin : [];
-    this.#operations = this.#entries.flatMap((entry) => adminOperations([entry]));
+    this.#operations = admin.flatMap((entry) => adminOperations([entry]));
     const timed = this.#operations.filter((_, i) => admin[i]?.when === undefined);
     this.agenda = this.#entries.length > 0 ? new Agenda(timed) : null;
     BY_WORLD.set(sources.world, this);
@@ -72,6 +79,22 @@ export class Procedures {
   /** When the next poll is due, or Infinity if nothing waits. */
   get pollAt(): Micros {
     return this.#running.length > 0 ? this.#pollAt : Infinity;
+  }
+
+  /** True if a written procedure is in a pause or a wait that has a limit. */
+  get isUnderWay(): boolean {
+    const { now } = this.#sources.world;
+    return this.#running.some(
+      (one) => this.#written.has(one) && (one.patience.obstacle !== null || one.pausesUntil >= now),
+    );
+  }
+
+  /** The operation of each entry of `admin` with its actual time, or null while it waits. */
+  get operations(): (AdminOperation | null)[] {
+    return this.#operations.map((timed, i) => {
+      const { operation = timed } = this.actions.get(i) ?? {};
+      return this.actions.has(i) && operation === timed ? null : operation;
+    });
   }
 
   /** True if the procedure carries out this very fault of the scenario. */
@@ -100,6 +123,22 @@ export class Procedures {
     this.#pollAt = world.now;
   }
 
+  /** Call it after `begin`, unless the trial replays a plan. */
+  markWritten(input: Input): void {
+    const add = (procedure: Procedure | undefined, patience: unknown): void => {
+      if (procedure === undefined) return;
+      this.#written.add(procedure);
+      if (patience === undefined) this.#patient.add(procedure);
+    };
+    for (const { entry } of writtenFaults(input))
+      add(
+        this.faults.find((procedure) => this.isOf(procedure, entry)),
+        entry.when?.patience,
+      );
+    for (const { entry, index } of writtenActions(input))
+      add(this.actions.get(index), entry.patience);
+  }
+
   #addActions(desk: Desk): void {
     for (const [i, { when, after = "0s", patience }] of this.#entries.entries()) {
       const wait = waitNamed(when);
@@ -116,12 +155,12 @@ export class Procedures {
     }
   }
 
-  /** Call it when the world has run until `pollAt`. */
-  poll(): void {
+  /** Call it when the world has run until `pollAt`, with the time at which the cluster last advanced. */
+  poll(advancedAt: Micros): void {
     this.#pollAt += POLL;
     this.#obstacle = undefined;
     for (const procedure of this.#running) {
-      procedure.poll();
+      procedure.poll(this.#patient.has(procedure) ? advancedAt : undefined);
       if (procedure.state === "gave-up") this.#noteUnfinished(procedure);
     }
     this.#running = this.#running.filter(({ state }) => state === "running");
@@ -131,6 +170,13 @@ export class Procedures {
   /** Call it at the end of the load. */
   end(): void {
     for (const procedure of this.#running.splice(0)) this.#noteUnfinished(procedure);
+    for (const procedure of this.#patient) {
+      const patience = procedure.patienceAsRun;
+      if (patience === undefined) continue;
+      this.patiences.set(procedure, patience);
+      if (procedure instanceof WaitingFault && procedure.progress.rest !== undefined)
+        procedure.progress.rest = withPatience(procedure.progress.rest, patience);
+    }
   }
 
   #noteUnfinished(procedure: Procedure): void {

@@ -75,7 +75,7 @@ export class WaitingFault extends Procedure {
       this.#injector.release(progress, { ...step, at });
       this.#left = steps.slice(i + 1).map(({ target }) => target);
       this.#leave(resumesAt, this.#left.join(", ") || "none");
-      yield* pauseUntil(world, resumesAt);
+      yield* this.pauseUntil(resumesAt);
       yield* this.awaitSync();
     }
     delete progress.rest;

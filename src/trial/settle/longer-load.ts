@@ -1,10 +1,10 @@
-/** Without a `duration`, keeps the load running until the written faults and actions have taken place. */
+/** Without a `duration`, keeps the load running until the written faults and actions have ended. */
 import type { Progress } from "../../faults/injector.ts";
 import { waitOf } from "../../faults/waits.ts";
 import { adminOperations } from "../../scenario/validation/admin-operations.ts";
 import {
+  hasEnd,
   isOpenEnded,
-  longestLoad,
   writtenActions,
   writtenFaults,
 } from "../../scenario/written-input.ts";
@@ -16,7 +16,7 @@ import type { Assembly } from "../assembly.ts";
  * enough. The load grows by whole seconds, so a scenario with that `duration` gives the same trial.
  */
 export function extendLoad(parts: Assembly, advance: (until: Micros) => boolean): Micros | null {
-  const { options, world, injector, procedures, duration } = parts;
+  const { options, world, injector, procedures, progress, duration } = parts;
   const { scenario: resolved, plan } = options;
   if (!isOpenEnded(resolved)) return null;
   const loadFrom = world.now - duration;
@@ -38,23 +38,46 @@ export function extendLoad(parts: Assembly, advance: (until: Micros) => boolean)
     procedures.pollAt < Infinity ||
     lastAction() >= world.now ||
     faults.some((fault) => isToCome(fault, world.now + healAfter));
-  if (!isPending()) return null;
-  const limit = loadFrom + longestLoad(resolved);
-  let end = world.now;
+  const isUnderWay = (): boolean =>
+    procedures.isUnderWay ||
+    lastAction() >= world.now ||
+    faults.some((fault) => isScheduled(fault, world.now, healAfter)) ||
+    progress.remaining() !== null;
+  const from = world.now;
+  const converge = parseDuration(resolved.scenario.converge) as Micros;
+  // A trigger may never occur, so it gets only `converge` after everything else has ended.
+  let limit = from + converge;
+  let end = from;
+  let hasHalted = false;
   const runWhile = (goesOn: () => boolean): void => {
-    while (end + SECOND <= limit && !parts.reporter.stopped && goesOn()) {
+    while (!parts.reporter.stopped && !hasHalted) {
+      if (isUnderWay()) limit = end + SECOND + converge;
+      else if (end + SECOND > limit || !goesOn()) return;
       end += SECOND;
-      if (!advance(end)) return;
+      hasHalted = !advance(end);
     }
   };
+  const isLate = isPending();
   runWhile(isPending);
   // What came late gets its own time, or the default duration if it has no end.
   const ends = faults
     .flatMap(({ applied }) => applied)
+    .filter(({ at }) => isLate || at >= from)
     .map(({ at, fault }) => at + (fault.duration || duration));
-  const last = Math.max(lastAction() >= loadFrom + duration ? lastAction() + duration : 0, ...ends);
+  const last = Math.max(lastAction() >= from ? lastAction() + duration : 0, ...ends);
   runWhile(() => end <= last);
-  return end - loadFrom;
+  return end === from ? null : end - loadFrom;
+}
+
+/** True if a time of the fault has yet to come. One without an end may begin during `healAfter`. */
+function isScheduled(
+  { fault, lastDue = 0 }: Readonly<Progress>,
+  now: Micros,
+  healAfter: Micros,
+): boolean {
+  const due = Math.max(fault.at, lastDue);
+  if (hasEnd(fault)) return due > now;
+  return ((fault.when?.repeat ?? 1) > 1 ? fault.at : due) >= now + healAfter;
 }
 
 /** True if the fault, or a step of it, would not begin before it is healed. */

@@ -39,8 +39,12 @@ const STOPS = {
 const EXITS_TOLD = 3;
 
 /** With `isAboutZooKeeper`, the state of each of its servers matters too. */
-export function clusterSentences(sources: StorySources, isAboutZooKeeper: boolean): Sentence[] {
-  const reader = new ClusterReader(sources, isAboutZooKeeper ? useful : minor);
+export function clusterSentences(
+  sources: StorySources,
+  isAboutZooKeeper: boolean,
+  healsFrom: Micros,
+): Sentence[] {
+  const reader = new ClusterReader(sources, isAboutZooKeeper ? useful : minor, healsFrom);
   for (const entry of sources.log.entries) reader.read(entry);
   return reader.drafts.map(({ wording: [singular, several = singular], nodes, ...sentence }) => {
     const names = [...nodes.keys()].sort();
@@ -61,6 +65,7 @@ class ClusterReader {
   readonly drafts: Draft[] = [];
   readonly #sources: StorySources;
   readonly #serverPriority: number;
+  readonly #healsFrom: Micros;
   readonly #sessions = new Map<number, { readonly owner: string; readonly since: Micros }>();
   readonly #expiring = new Set<number>();
   readonly #startedAt = new Map<string, Micros>();
@@ -77,7 +82,8 @@ class ClusterReader {
   #controllerEpoch = -1;
   #hasMajority = true;
 
-  constructor(sources: StorySources, serverPriority: number) {
+  constructor(sources: StorySources, serverPriority: number, healsFrom: Micros) {
+    this.#healsFrom = healsFrom;
     this.#sources = sources;
     this.#serverPriority = serverPriority;
     for (const { event, at } of sources.log.entries) {
@@ -116,10 +122,14 @@ class ClusterReader {
         this.#leaders.delete(node);
         this.#connected.delete(node);
         this.#fatalErrors.delete(node);
-        if (event.incarnation > 1) this.#returned(entry, "# restarts", "# restart");
+        if (event.incarnation === 1) break;
+        if (this.#isHealing(entry))
+          this.#returned(entry, "healing restarts #", "healing restarts #");
+        else this.#returned(entry, "# restarts", "# restart");
         break;
       case "NodeResumed":
-        this.#returned(entry, "# resumes", "# resume");
+        if (this.#isHealing(entry)) this.#returned(entry, "healing resumes #", "healing resumes #");
+        else this.#returned(entry, "# resumes", "# resume");
         break;
       case "NodeKilled":
       case "NodePoweredOff":
@@ -144,6 +154,26 @@ class ClusterReader {
         this.#tell({ node, at, marks }, "node", major, "a log directory of # goes offline");
       }
     }
+  }
+
+  /** After the load, a node comes back by itself only if its fault has run its course, or it had exited. */
+  #isHealing({ node, at }: LogEntry): boolean {
+    if (at < this.#healsFrom) return false;
+    const ended = this.#sources.faults.filter(
+      ({ end, targets }) => end === at && targets.includes(node),
+    );
+    if (ended.length > 0)
+      return ended.some(({ at: from, fault }) => at < from + (fault.duration ?? Infinity));
+    return at === this.#healsFrom || this.#isBounced({ node, at });
+  }
+
+  /** A supervisor pauses before it restarts a process, and healing does not. */
+  #isBounced({ node, at }: Occurrence): boolean {
+    if (at < this.#healsFrom) return false;
+    const kinds = this.#sources.log.entries
+      .filter((other) => other.at === at && other.node === node)
+      .map(({ event }) => event.kind);
+    return kinds.includes("NodeStarted") && kinds.some((kind) => kind in STOPS);
   }
 
   /** The fault's own sentence says what a wiped disk loses. */
@@ -173,8 +203,11 @@ class ClusterReader {
       this.#tell(occurrence, "node", major, `# exits: ${reason}`, `# exit: ${reason}`);
     } else if (isCutShort) {
       const occurrence = { node, at, marks: { symptom: "unfinished shutdown" } };
-      this.#tell(occurrence, "node", major, "# is killed before its shutdown has finished");
-    } else if (last?.at !== at)
+      const wording = this.#isHealing(entry) ? "healing kills #" : "# is killed";
+      this.#tell(occurrence, "node", major, `${wording} before its shutdown has finished`);
+    } else if (last?.at !== at && this.#isBounced(entry) && this.#isHealing(entry))
+      this.#tell(entry, "node", useful, "healing stops #", "healing stops #");
+    else if (last?.at !== at)
       this.#tell(entry, "node", isPlanned && isExit ? minor : major, ...wording);
     const { voters, running } = this.#votersAt(at);
     if (!this.#hasMajority || !voters.includes(node) || running > voters.length / 2) return;

@@ -99,11 +99,12 @@ function observedSentences(
 ): Sentence[] {
   const { log, watch } = sources;
   const isAboutZooKeeper = result.scenario.cluster.brokers === 0 || log.closeUp?.zooKeeper === true;
+  const healsFrom = result.phases.find(({ name }) => name === "heal")?.from ?? Infinity;
   const all = [
     ...faultSentences(sources, subject, result),
     ...customSentences(sources, subject),
     ...operatorSentences(watch.operator),
-    ...clusterSentences(sources, isAboutZooKeeper),
+    ...clusterSentences(sources, isAboutZooKeeper, healsFrom),
     ...toldPartitions(sources, subject).flatMap((name) => leadershipSentences(name, sources)),
     ...log.entries.flatMap((entry) => [...partitionSentence(entry), ...recordSentence(entry)]),
     ...log.rejections.sentences(),

@@ -37,6 +37,7 @@ import { formatExisting } from "../../trial/outcome/existing-outcome.ts";
 import type { RecordFigure } from "../../trial/outcome/harm-names.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import { mainWaitOf } from "../../trial/outcome/outages/outages.ts";
+import { formatProcedure, HELD_UP_FROM } from "../../trial/outcome/procedure-time.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { amountIn, briefAmount, formatAmount, sumAmounts } from "../../trial/volume.ts";
@@ -275,6 +276,10 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
     { label: "Load", lines: [verbose ? formatUnsent(sum) : unsentPhrase(sum)] },
     { label: "Outage", lines: [outagePhrase(summary)] },
     { label: "Available", lines: hasRecords || summary.znodes ? [availabilityPhrase(sum)] : [] },
+    {
+      label: "Operator",
+      lines: slowProcedures(sum).map((line) => `at worst in one trial: ${line}`),
+    },
     { label: "Health", lines: [health && `at worst in one trial: ${health}`] },
     { label: "Latency", lines: latencyLines(sum, verbose) },
     { label: "Checked", lines: verbose && summary.trials > 0 ? [counted] : [] },
@@ -324,4 +329,9 @@ function lagPhrase(sum: OutcomeSummary): string {
 
 function availabilityPhrase(sum: OutcomeSummary): string {
   return joined([formatAvailability(sum), sum.longestOutage === 0 ? "no outage" : lagPhrase(sum)]);
+}
+
+/** A quick plan of moves is no news. */
+function slowProcedures({ procedures = [] }: OutcomeSummary): string[] {
+  return procedures.filter(({ time }) => time >= HELD_UP_FROM).map(formatProcedure);
 }

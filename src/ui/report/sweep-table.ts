@@ -7,12 +7,15 @@ import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import type { Alternative, AlternativeSum, SweepSums } from "../../campaign/sweep.ts";
 import { formatFault } from "../../faults/written.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
+import { isOpenEnded } from "../../scenario/written-input.ts";
 import { formatDuration, parseDuration } from "../../sim/index.ts";
 import { formatLost } from "../../trial/failure/harms.ts";
 import { HEALTH_MEASURES, healthOf, isOfPartitions } from "../../trial/failure/health.ts";
 import { formatLatencyAmount, latencyAmount } from "../../trial/failure/latency.ts";
+import type { ProcedureTime } from "../../trial/outcome/actions/action-result.ts";
 import { unsentByUser } from "../../trial/outcome/health/load.ts";
 import type { Latency, Outage } from "../../trial/outcome/outcome.ts";
+import { formatProcedureTime, procedureAmount } from "../../trial/outcome/procedure-time.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status, type StatusCounts } from "../../trial/status.ts";
 import { amountIn, briefAmount, type Volumes } from "../../trial/volume.ts";
@@ -82,6 +85,33 @@ interface Measure {
 
 const OUTAGE_KINDS: readonly Outage["of"][] = ["writes", "reads"];
 
+const PROCEDURE_NAMES: { readonly [Kind in ProcedureTime["kind"]]: string } = {
+  restart: "rolling restart",
+  moves: "plan of moves",
+  chain: "chain of waits",
+};
+
+/** A procedure that had not ended counts as slower than any that had. */
+const PROCEDURES: readonly Measure[] = Object.entries(PROCEDURE_NAMES).map(([kind, name]) => {
+  const slowestOf = ({ procedures }: OutcomeSummary): ProcedureTime | undefined =>
+    procedures?.find((one) => one.kind === kind);
+  return {
+    name: `slowest ${name}`,
+    amount(sum) {
+      const slowest = slowestOf(sum);
+      if (slowest === undefined) return 0;
+      return slowest.state === "unfinished"
+        ? Number.MAX_SAFE_INTEGER / 2
+        : procedureAmount(slowest);
+    },
+    words(_, sum) {
+      const slowest = slowestOf(sum);
+      return slowest ? formatProcedureTime(slowest) : "-";
+    },
+    rare: true,
+  };
+});
+
 const MEASURES: readonly Measure[] = [
   { name: "acknowledged records lost", ...ofRecords("lost") },
   { name: "trials with a loss", amount: (sum) => sum.trialsWithLoss, words: grouped, rare: true },
@@ -133,6 +163,7 @@ const MEASURES: readonly Measure[] = [
     rare: true,
   },
   { name: "load not generated (maxOpen)", amount: unsentByUser, words: grouped, rare: true },
+  ...PROCEDURES,
   {
     name: "time without writes",
     harm: (share) => `no writes for ${share} of the time`,
@@ -310,7 +341,7 @@ function effectsOf(alternatives: readonly Alternative[], rows: readonly SweepRow
       const given = others(pair[0]) === "" ? "" : ` (given ${others(pair[0])})`;
       return `${key} mattered: ${name} ${high}, ${low}${given}`;
     }
-    return `${key} made no significant difference`;
+    return `${key} made no significant difference to these figures`;
   });
 }
 
@@ -323,6 +354,11 @@ function experimentRows(resolved: readonly ResolvedScenario[], seeds: number): S
       : ["depends on the settings"];
   };
   const isGenerated = resolved.some(({ drawn }) => drawn.length > 0);
+  const atLeast = resolved.some(
+    (one) => isOpenEnded(one) && one.scenario.faults.length + one.scenario.admin.length > 0,
+  )
+    ? "at least "
+    : "";
   const loadOf = ({ producers, consumers, duration }: Scenario) => {
     const rate = producers.reduce(
       (sum, one) => sum + (one.throughput ? 0 : one.count * one.rate),
@@ -334,7 +370,7 @@ function experimentRows(resolved: readonly ResolvedScenario[], seeds: number): S
     return load.length === 0
       ? []
       : [
-          `${load.join(" and ")} a second for ${formatDuration(parseDuration(duration) ?? 0)}, ${plural(readers, "consumer")}`,
+          `${load.join(" and ")} a second for ${atLeast}${formatDuration(parseDuration(duration) ?? 0)}, ${plural(readers, "consumer")}`,
         ];
   };
   const faultsOf = ({ faults, nemesis }: Scenario) => [
@@ -398,14 +434,22 @@ function headline(names: readonly string[], sums: readonly Sum[], status: Status
   const slower = [...outages, ...latencies].find(
     (one) => one.worst.amount > one.best.amount * NOTABLE_RATIO,
   );
+  const procedures = PROCEDURES.flatMap(({ name, amount, words }) => {
+    const { worst, best } = extremes(names, sums, amount);
+    if (worst.amount <= best.amount * NOTABLE_RATIO) return [];
+    const [high, low] = [worst, best].map(
+      (one) => `${words(one.amount, one.sum).replace(/^-$/, "none")} with ${one.name}`,
+    );
+    return `${name} ${high}, ${low}`;
+  });
   if (slower === undefined)
-    return harms.length > 0
-      ? joined([same, ...harms])
-      : `${same}, and no significant difference in timing`;
+    return harms.length + procedures.length > 0
+      ? joined([same, ...harms, ...procedures])
+      : `${same}, and no significant difference in outages or latency`;
   const [low, high] = [slower.best, slower.worst];
   const least = low.amount === 0 ? "none" : briefly(low.amount);
   const timing = `${slower.words} ${formatLatencyAmount(high.amount)} with ${high.name}, ${least} with ${low.name}`;
-  return joined([same, ...harms, timing]);
+  return joined([same, ...harms, ...procedures, timing]);
 }
 
 interface Extreme {

@@ -6,6 +6,7 @@ import type { Micros, World } from "../../../sim/index.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { getOrCreate, listOf } from "../../../util/maps.ts";
 import { type AdminOperation, OPERATOR } from "../../../workloads/admin.ts";
+import { StoppedCopies } from "./stopped-copies.ts";
 
 export type MoveOperation = Extract<AdminOperation, { kind: "reassign" | "reassign-by-znode" }>;
 
@@ -42,6 +43,7 @@ export interface DeletionState {
 }
 
 export class ActionLog {
+  readonly stoppedCopies: StoppedCopies;
   readonly #requests = new Map<object, Request>();
   /** By partition, from its first move on. */
   readonly #assignments = new Map<string, Assigned[]>();
@@ -51,6 +53,7 @@ export class ActionLog {
   constructor(world: World, view: ClusterView) {
     this.#view = view;
     const { observers } = world;
+    this.stoppedCopies = new StoppedCopies(observers, view);
     let latest: Request | undefined;
     observers.onStep("OperationAttempted", ({ operation, outcome }, node, at) => {
       const isOwn = world.node(node).name === OPERATOR;
@@ -118,6 +121,7 @@ export class ActionLog {
         const assignment =
           topics.get(operation.of.topic)?.[operation.of.partition]?.assignment ?? null;
         getOrCreate(this.#assignments, partitionOfMove(operation), () => [{ at, assignment }]);
+        this.stoppedCopies.watch(operation.of, operation.to, at);
         isMissing = assignment === null;
         absent = operation.to.filter((broker) => !liveBrokers.has(broker));
       }

@@ -23,6 +23,7 @@ import { coordinatorOf } from "../spans/group.ts";
 import { firstOf, type Instant } from "../spans/instant.ts";
 import { PartitionAt } from "../spans/partition.ts";
 import type { Request } from "./action-log.ts";
+import { STOPPED_FROM } from "./stopped-copies.ts";
 
 /** Returns null if nothing that was observed explains the wait. */
 export function waitOfMove(
@@ -76,6 +77,9 @@ function waitForReplicas(
     (broker) => linkTroubleOf(now, broker, leader) ?? machineTroubleOf(now, broker),
   );
   if (troubled !== null) return `waiting for ${troubled}`;
+  const stopped = withCondition(awaited, (broker) =>
+    hasStopped(now, of, partition.name, idOf(broker)) ? "is not copying" : null,
+  );
   const catchingUp = `waiting for ${formatNodes(awaited)} to catch up`;
   const rate = firstOf(awaited, (broker) =>
     usedUpRate(now, of, { follower: idOf(broker), leader: idOf(leader) }),
@@ -85,6 +89,7 @@ function waitForReplicas(
     ...(rate === null ? [] : [`under a throttle of ${grouped(rate)} bytes/s`]),
     ...(saturation === null ? [] : [`while ${saturation}`]),
   ];
+  if (stopped !== null) return [`waiting for ${stopped}`, ...limits].join(", ");
   if (limits.length > 0) return `${catchingUp} ${limits.join(", ")}`;
   const delayed =
     withCondition(awaited, (broker) =>
@@ -93,6 +98,19 @@ function waitForReplicas(
         : null,
     ) ?? withCondition([leader], (broker) => machineTroubleOf(now, broker));
   return delayed === null ? catchingUp : `waiting for ${delayed}`;
+}
+
+/** True if a replica appends nothing for a long time, in which neither its role nor the faults change. */
+function hasStopped(now: Instant, of: TopicPartition, name: string, broker: number): boolean {
+  const [pause] = now.during(now.watch.actions.stoppedCopies.of(of, broker));
+  if (pause === undefined) return false;
+  const changes = [
+    ...now.watch.beliefs.of(name).flatMap((role) => (role.broker === broker ? role.at : [])),
+    ...now.evidence.faults.flatMap(({ at, end }) => [at, end ?? Infinity]),
+  ];
+  const from = Math.max(pause.from, ...changes.filter((at) => !now.isBefore(at)));
+  const to = Math.min(pause.to, now.period.span.to, ...changes.filter((at) => at > now.at));
+  return to - from >= STOPPED_FROM;
 }
 
 /** Returns the lowest rate that applies to a replica and has been used up, or null. */

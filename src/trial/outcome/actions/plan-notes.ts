@@ -7,7 +7,7 @@ import { isMove, throttleOfPlan } from "../../../workloads/plans.ts";
 import { formatNodes } from "../spans/conditions.ts";
 import { isOfMove, type MoveOperation, partitionOfMove, type Request } from "./action-log.ts";
 
-type Plan = readonly [Request<MoveOperation>, ...Request<MoveOperation>[]];
+type Plan = readonly Request<MoveOperation>[];
 
 const TOOL = "kafka-reassign-partitions";
 
@@ -33,15 +33,21 @@ function problemsOf(plan: Plan): string[] {
   const operations = plan.map(({ operation }) => operation);
   const throttled = operations.filter(isMove);
   const rates = new Set(throttled.flatMap(({ throttle }) => throttle ?? []));
-  const failure = whyToolFails(plan);
+  const failure = toolFailure(plan);
   return [
-    ...(failure === null ? [] : [`${TOOL} would ${failure}`]),
+    ...(failure === null ? [] : [failure]),
     ...(rates.size > 1
       ? [
           `moves with the same at are one plan, so only the last throttle applies (${throttleOfPlan(throttled)} bytes/s)`,
         ]
       : []),
   ];
+}
+
+/** Says why Kafka's tool would start none of a plan's moves, or returns null. */
+export function toolFailure(plan: Plan): string | null {
+  const failure = whyToolFails(plan);
+  return failure && `${TOOL} would ${failure}`;
 }
 
 /** Follows the order of the tool's own steps. */

@@ -134,8 +134,9 @@ export class OperatorLog {
   /** For each of a scenario's `admin` entries, describes why it did not succeed, or gives null. */
   problemsOf(entries: readonly AdminEntry[]): (string | null)[] {
     const problems = entries.map((): string | null => null);
-    for (const { operation, index, predicate } of this.#problems(entries))
-      problems[index] = `"${describeOperation(operation)}" ${predicate}`;
+    for (const { operation, index, predicate, kind } of this.#problems(entries))
+      if (kind !== undefined || !entries[index]?.mayFail)
+        problems[index] = `"${describeOperation(operation)}" ${predicate}`;
     return problems;
   }
 
