@@ -172,7 +172,7 @@ test.each([["partition", "b1", 3], ["kill", "b1", 5], ...soakOnly(["partition", 
       producers: [{ sends, config: { "enable.idempotence": false } }],
       faults: [{ [kind]: target, at: `${2_000_000 + micros}us`, for: "6s" }],
     });
-    for (let micros = 200, code = 0; code === 0; micros += 200) {
+    for (let micros = 200, code = 0; code !== 1; micros += 200) {
       expect(micros).toBeLessThan(5_000);
       folder.write("race.yaml", JSON.stringify(race(micros)));
       const line = `run race.yaml --seed ${seed} --fail-on duplicate --out race.json`;
@@ -199,7 +199,7 @@ test.each([["kill", "3.9"], ...soakOnly(["power-off", "3.6"])])(
       faults: [UNREPLICATED, { [kind]: "b3", at: "1s", for: "1s" }],
     };
     folder.write("two.yaml", JSON.stringify(own));
-    for (let seed = 1, code = 0; code === 0; seed++) {
+    for (let seed = 1, code = 0; code !== 1; seed++) {
       expect(seed).toBeLessThan(40);
       const line = `run two.yaml --seed ${seed} --fail-on reorder --out two.json`;
       ({ code } = await folder.trial(...line.split(" ")));
@@ -237,7 +237,7 @@ test("no setting passes by moving the timing, while the producer's own setting s
       "own.yaml",
       JSON.stringify({ ...fields, producers: [{ sends, config }, bystander] }),
     );
-    for (let seed = 1, code = 0; code === 0; seed++) {
+    for (let seed = 1, code = 0; code !== 1; seed++) {
       expect(seed, harm).toBeLessThan(60);
       const line = `run own.yaml --seed ${seed} --fail-on ${harm} --out own.json`;
       ({ code } = await folder.trial(...line.split(" ")));
