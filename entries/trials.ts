@@ -1,6 +1,6 @@
 /** The core's ways to run a trial, with all extensions passed in. The package exports these. */
 
-import { Trial, type TrialOptions } from "../extensions/services/trial.ts";
+import { type TrialOptions, Trial as TrialWithServices } from "../extensions/services/trial.ts";
 import { type Verification, verifyWith } from "../src/analysis/replay/verify.ts";
 import {
   Shrinker as CoreShrinker,
@@ -9,16 +9,34 @@ import {
   type ShrinkRequest,
   type ShrinkResult,
 } from "../src/analysis/shrink/shrink.ts";
+import { withConditions } from "../src/api/with-conditions.ts";
 import type { TrialResult } from "../src/trial/result.ts";
 import { EXTENSIONS } from "./extensions.ts";
 
-export { Trial, type TrialOptions };
+export type { TrialOptions };
+
+/** A trial that can run in steps: call `start`, then `advance` any number of times, then `finish`. */
+export class Trial extends TrialWithServices {
+  /** Runs all phases. A failed check does not throw, but a mistake in your variant does. */
+  override run(): TrialResult {
+    return withConditions(super.run());
+  }
+
+  /**
+   * Heals all faults, lets the trial settle, reads everything back and runs the final checks. Only `run`
+   * also compares applications with a run without faults, and your variant with Kafka.
+   */
+  override finish(): TrialResult {
+    return withConditions(super.finish());
+  }
+}
 
 /**
  * Runs one trial to its end, synchronously.
  *
  * @param options The resolved scenario and the seed, plus optional faults, checks and limits.
- * @returns The result. Check `status`: a failed check does not throw.
+ * @returns The result. Check `status`: a failed check does not throw. A condition in the scenario's `failOn`
+ * makes it `violated` if the trial meets it, or `inconclusive` if it was not tested. `requirements` says why.
  * @throws If the trial cannot be run, for example because your variant throws or the simulator has a bug.
  * @example
  * const file = parseScenarioFile(text, "scenario.yaml");

@@ -4,7 +4,7 @@ import { namesIn, parseTarget } from "../faults/targets.ts";
 import { waitNamed, waitOf } from "../faults/waits.ts";
 import { formatDuration, type Micros, parseDuration } from "../sim/index.ts";
 import type { ParsedScenario } from "./schema/scenario-schema.ts";
-import { type Input, isOpenEnded, writtenActions, writtenFaults } from "./written-input.ts";
+import { type Input, isOpenEnded, plannedActions, plannedFaults } from "./written-input.ts";
 
 type Plan = Pick<ParsedScenario, "faults" | "admin" | "cluster">;
 
@@ -31,8 +31,8 @@ export function plannedEnd({ faults, admin, cluster }: Plan): Micros {
 export function withPlannedLoad(input: Input): ParsedScenario {
   const { scenario } = input;
   if (!isOpenEnded(input)) return scenario;
-  const faults = writtenFaults(input).map(({ entry }) => entry);
-  const admin = writtenActions(input).map(({ entry }) => entry);
+  const faults = plannedFaults(input).map(({ entry }) => entry);
+  const admin = plannedActions(input).map(({ entry }) => entry);
   const end = plannedEnd({ ...scenario, faults, admin });
   const isLonger = end > (parseDuration(scenario.duration) as Micros);
   return isLonger ? { ...scenario, duration: formatDuration(end) } : scenario;

@@ -26,10 +26,13 @@ export interface Written<Entry> {
   readonly place: string;
 }
 
+type Planned<Entry> = Pick<Written<Entry>, "entry" | "index">;
+
 /** The part of a resolved scenario that this file reads. */
 export interface Input {
   readonly scenario: ParsedScenario;
   readonly written?: WrittenInput | undefined;
+  readonly isShipped?: boolean | undefined;
 }
 
 const GENERATORS = ["focus", "situation", "cell"];
@@ -68,6 +71,26 @@ export function writtenFaults({ scenario, written }: Input): Written<Fault>[] {
 
 export function writtenActions({ scenario, written }: Input): Written<AdminEntry>[] {
   return entriesOf("action", "admin", scenario.admin, written?.admin);
+}
+
+/** The written faults, and those that the seed has picked from the user's lists. Only the latter may miss. */
+export function plannedFaults(input: Input): Planned<Fault>[] {
+  const all = plannedIn(input.scenario.faults, input.written?.faults, input);
+  return all.filter(({ entry }) => entry.target !== "none");
+}
+
+export function plannedActions(input: Input): Planned<AdminEntry>[] {
+  return plannedIn(input.scenario.admin, input.written?.admin, input);
+}
+
+function plannedIn<Entry>(
+  entries: readonly Entry[],
+  places: readonly (string | null)[] = [],
+  { isShipped }: Input,
+): Planned<Entry>[] {
+  return entries
+    .slice(0, places.length)
+    .flatMap((entry, index) => (places[index] === null && isShipped ? [] : { entry, index }));
 }
 
 function entriesOf<Entry>(

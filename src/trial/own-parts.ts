@@ -68,7 +68,7 @@ export interface WorkloadClient {
   consumer(config?: Partial<ConsumerConfig>): Consumer<string | null, string | null>;
   /** Returns an admin client. */
   admin(): Admin;
-  /** True once all faults have healed. The workload should then finish. */
+  /** True once all faults have healed. The workload must then return within `converge`, or the trial is inconclusive. */
   readonly stopped: boolean;
   /**
    * Appends an operation to the history for the black-box checks. Each incarnation of the node is
@@ -219,6 +219,24 @@ export class OwnRuntime implements Participant {
     const { scenario, recorder } = this.#surroundings;
     const isAlone = scenario.producers.length === 0 && recorder.acknowledged === 0;
     return invoked > 0 || (isAlone && [...this.#running.values()].includes(true));
+  }
+
+  /** A workload may return false after the load, as when it reads its records back. */
+  settle(isStopped: () => boolean): [] {
+    const { cluster, scenario } = this.#surroundings;
+    const { world } = cluster;
+    const unfinished = (): SimNode[] =>
+      this.#nodes.filter(({ name, running }) => running && this.#running.has(name));
+    if (unfinished().length === 0) return [];
+    const until = world.now + (parseDuration(scenario.converge) as Micros);
+    world.runUntilCondition(() => isStopped() || unfinished().length === 0, until);
+    for (const { name } of isStopped() ? [] : unfinished())
+      this.#leaveUntested(
+        { kind: "check", name: `the result of ${name}` },
+        `${OWN_WORKLOAD} "${name}" had not returned ${scenario.converge} after the cluster had recovered`,
+        "Let it return once client.stopped is true, or raise converge",
+      );
+    return [];
   }
 
   contribution(): Contribution {

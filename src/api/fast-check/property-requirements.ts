@@ -8,8 +8,13 @@ import {
   type Requirement,
   untested,
 } from "../../scenario/requirement.ts";
+import { SECOND } from "../../sim/index.ts";
+import { conditionKind, conditionOn } from "../../trial/conditions/index.ts";
+import type { FailOn } from "../../trial/conditions/kind.ts";
+import { HARMS } from "../../trial/failure/harms.ts";
 import { conditionsFor } from "../../trial/failure/requirements.ts";
-import { aspectsOf } from "../../trial/gate/conditions.ts";
+import { aspectsOf, asWritten, missingWork } from "../../trial/gate/conditions.ts";
+import { HARM_NAMES, type HarmName } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { Attempt } from "./effectiveness.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
@@ -18,7 +23,8 @@ import { watchAspects, watchDurations, watchKafkaParts } from "./predicate-reads
 
 /** Learns from a predicate's reads which questions it asks. */
 export class PredicateQuestions {
-  readonly #aspects = new Set<Aspect>(GUARANTEED);
+  /** What the figures that it has read are about. */
+  readonly #aspects = new Set<Aspect>();
   readonly #unanswered = new WeakMap<TrialResult, Requirement>();
 
   /** Returns an equal result, to be passed to the predicate. */
@@ -53,12 +59,34 @@ export class PredicateQuestions {
   requirementsOf(result: TrialResult): Requirement[] {
     // A trial cannot tell written faults and actions from generated ones, so the property lists them.
     const own = this.#unanswered.get(result);
-    const aspects = [...this.#aspects, ...aspectsOf(conditionsFor(result.scenario))];
+    const aspects = [...GUARANTEED, ...this.#aspects, ...aspectsOf(conditionsFor(result.scenario))];
     return [
       ...bearingOn(aspects, result.requirements).filter((one) => !isMiss(one)),
       ...(own === undefined ? [] : [own]),
+      ...HARM_NAMES.filter((harm) => this.#aspects.has(harm)).flatMap((harm) =>
+        unmeasuredHarm(harm, result),
+      ),
     ];
   }
+}
+
+/** The predicate's limit is unknown, so a client that sends every ten seconds is enough. */
+const OF_OUTAGES: FailOn = { of: "unavailable", longerThan: 20 * SECOND };
+
+/** A predicate may read the figures of consumers for workloads with and without them, so those need nothing. */
+function unmeasuredHarm(harm: HarmName, result: TrialResult): Requirement[] {
+  const condition = harm === "outage" ? OF_OUTAGES : conditionOn(harm);
+  if (conditionKind(condition).needs(condition).records === "read") return [];
+  const lack = missingWork(condition, asWritten(result));
+  if (lack === null) return [];
+  const figure = HARMS[harm].fields[0];
+  const reason = `The predicate reads a figure such as outcome.${figure}, which was not measured, because ${lack.reason}`;
+  return [
+    untested(
+      { kind: "check", name: `the figure ${figure}` },
+      { ...lack, reason, isOnceEnough: true },
+    ),
+  ];
 }
 
 function isMiss(one: Requirement): boolean {

@@ -12,9 +12,10 @@ import { unmetDemands } from "../../trial/failure/requirements.ts";
 import { findSought, type Sought } from "../../trial/failure/sought.ts";
 import {
   demandsOn,
-  failedDemand,
+  failedApartFromBugs,
   forbiddenLossToBugs,
   type Question,
+  withUnmet,
 } from "../../trial/gate/question.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
@@ -135,7 +136,10 @@ export function failedConditions(
   conditions: Omit<Conditions, "bugs">,
   result: TrialResult,
 ): FailedRequirement[] {
-  const unmet = unmetDemands(demandsOn(conditions, result), result).map(failedDemand);
+  const unmet = withUnmet(
+    unmetDemands(demandsOn(conditions, result), result),
+    failedApartFromBugs(conditions, result),
+  );
   const finding = result.outside.find(
     ({ check, bug }) => conditions.checks?.includes(check) && !(bug && conditions.allowKnownBugs),
   );

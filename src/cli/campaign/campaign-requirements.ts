@@ -31,7 +31,7 @@ import {
   testedFigures,
 } from "../../trial/gate/decide.ts";
 import { conditionFigures, worseFigure } from "../../trial/gate/figures.ts";
-import { aspectsOfQuestion, failedDemand, type Question } from "../../trial/gate/question.ts";
+import { aspectsOfQuestion, type Question, withUnmet } from "../../trial/gate/question.ts";
 import { noStatuses, type StatusCounts, worstStatus } from "../../trial/status.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { formatAmount } from "../../trial/volume.ts";
@@ -144,10 +144,9 @@ export class CampaignRequirements {
       (condition) => !trial.excused?.includes(condition),
     );
     const demands = { failOn, expected: expectedOfEach(scenario?.expected) };
-    return [
-      ...unmetDemands(demands, trial).map(failedDemand),
-      ...trial.requirements.filter((requirement) => requirement.state === "failed"),
-    ];
+    return withUnmet(unmetDemands(demands, trial), trial.requirements).filter(
+      (requirement) => requirement.state === "failed",
+    );
   }
 
   /** `file` is the path of the trial's failure file. Returns the decision on that trial alone. */

@@ -14,8 +14,10 @@ import { chanceOfNewFailure, quietSeeds, type Rate, rateOf } from "../../campaig
 import { TOOL } from "../../campaign/version.ts";
 import { isFailure, type TrialSummary } from "../../campaign/workers/task.ts";
 import { modelRunner, realRunner } from "../../campaign/workers/work.ts";
+import { catalogueEntry } from "../../checks/catalogue.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import { parseFailOn } from "../../trial/failure/conditions.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import {
   elapsed,
@@ -84,12 +86,24 @@ export async function oddsCommandLine(
   return isCut ? ExitCode.INTERRUPTED : ExitCode.HELD;
 }
 
+function rejectConditions(argument: string, failOn: readonly string[] = []): void {
+  if (failOn.length === 0) return;
+  throw new UsageError(
+    `${argument}: odds counts only the failures of checks, and not of ${failOn.join(", ")}. A campaign counts the seeds that meet a condition`,
+  );
+}
+
 async function subjectOf(argument: string, options: OddsOptions, io: Io): Promise<Subject> {
+  if (options.check !== undefined && parseFailOn(options.check) && !catalogueEntry(options.check))
+    rejectConditions("--check", [options.check]);
   const file = readFailureArgument(argument, options, io);
   if (file !== null) {
     const { variant, violations } = file;
     const check = options.check ?? violations[0]?.check;
-    if (check === undefined) throw new UsageError(`${argument}: no check failed in it`);
+    if (check === undefined) {
+      rejectConditions(argument, file.failOn);
+      throw new UsageError(`${argument}: no check failed in it`);
+    }
     const { scenario, overrides } = scenarioOfFailure(file, argument, io);
     const { kafka } = await backendFor(realKafkaOf(file), io);
     return { argument: scenario, variant, overrides, check, kafka };
@@ -104,6 +118,7 @@ async function subjectOf(argument: string, options: OddsOptions, io: Io): Promis
   const [first] = runAndWarn(trial, io).violations;
   const check = options.check ?? first?.check;
   if (check !== undefined) return { ...subject, check };
+  rejectConditions(argument, trial.scenario.scenario.failOn);
   throw new UsageError(
     `${argument}: nothing failed with seed ${trial.seed}; name a check with --check`,
   );

@@ -6,6 +6,7 @@ import {
   NO_LONGER_OCCURS,
 } from "../../analysis/replay/earlier-model.ts";
 import { Exposure } from "../../analysis/replay/exposure.ts";
+import { whyLighterLoad } from "../../analysis/replay/lighter-load.ts";
 import { withPropertyFailure } from "../../analysis/replay/property-failure.ts";
 import { RecordTimes } from "../../analysis/replay/record-times.ts";
 import {
@@ -224,6 +225,7 @@ function whyUntested(replay: Replay, recorded: Control | null): string | null {
   return (
     whyHiddenBySettings(file, result, control) ??
     replay.exposure.whyLessThan(recorded.exposure, !isOfStoredRecords(file, control)) ??
+    whyLighterLoad(conditionsOf(replay.conditions, result), result, control) ??
     whyStillAllowed(file, result, control)
   );
 }

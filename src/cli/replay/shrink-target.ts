@@ -22,8 +22,10 @@ import { NOT_COMPARED } from "../../trial/variant/report.ts";
 import { nearest } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import {
+  findingOfCondition,
   findingOfHarm,
   formatPropertyFailure,
+  isCondition,
   type NamedFailure,
 } from "../request/named-failure.ts";
 
@@ -64,7 +66,7 @@ export function validateFilters({ check, clause }: Filters): void {
     ...CATALOGUE.filter(({ modality }) => modality !== "sometimes").map((c) => c.name),
     ...HARM_NAMES,
   ];
-  if (names.includes(check)) return;
+  if (names.includes(check) || isCondition(check)) return;
   const near = nearest(check, names);
   const hint = near === null ? "See: trial list invariants" : `Did you mean "${near}"?`;
   throw new UsageError(`--check ${check}: no such check. ${hint}`);
@@ -173,6 +175,8 @@ function namedFinding(
   { check, clause }: Filters,
   { result, findings }: NamedFailure,
 ): TrialFinding | undefined {
+  if (check !== undefined && isCondition(check))
+    return findingOfCondition("--check", check, result);
   const hasClause = ({ waived }: TrialFinding): boolean =>
     clause === undefined || (waived !== undefined && isUnder(waived, clause));
   const ofChecks = [...result.violations, ...result.outside].map(ofCheck).filter(hasClause);

@@ -10,19 +10,25 @@ import {
   propertyPathOf,
 } from "../../campaign/files/property-file.ts";
 import { MAY_NOT_RUN } from "../../campaign/twins/property-recheck.ts";
+import { parseFailOn } from "../../trial/failure/conditions.ts";
 import {
   findingsOf,
   harmFindings,
   ofCheck,
+  ofDemand,
   type TrialFinding,
 } from "../../trial/failure/findings.ts";
 import { failedInvariant, type PropertyFailure } from "../../trial/failure/property.ts";
 import { predicateFailure, predicateSignature } from "../../trial/failure/property-code.ts";
-import { conditionsIn, type Demands } from "../../trial/failure/requirements.ts";
+import { conditionsIn, type Demands, metCondition } from "../../trial/failure/requirements.ts";
+import { untestedConditions } from "../../trial/gate/conditions.ts";
+import { conditionFigures } from "../../trial/gate/figures.ts";
+import { HARM_NAMES } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { firstLineOf } from "../../util/first-line.ts";
+import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { gateOf } from "../stored-code.ts";
 import { runAndWarn } from "./named-trial.ts";
@@ -83,6 +89,26 @@ export function findingOfHarm(
 ): TrialFinding | undefined {
   const named = findings.filter(({ kind, harm }) => kind === "harm" && harm === name);
   return named.find(({ stuck }) => stuck === undefined) ?? named[0];
+}
+
+/** True for the conditions that no harm's name stands for. */
+export function isCondition(text: string): boolean {
+  return !HARM_NAMES.some((name) => name === text) && parseFailOn(text) !== null;
+}
+
+/** Throws UsageError, which names the flag, unless the trial meets the condition. */
+export function findingOfCondition(
+  flag: string,
+  condition: string,
+  result: TrialResult,
+): TrialFinding {
+  const unmet = metCondition(condition, result);
+  if (unmet !== null) return ofDemand(unmet, result)[0] as TrialFinding;
+  const [untested] = untestedConditions([condition], result);
+  if (untested !== undefined)
+    throw new UsageError(`${flag}: ${untested.reason}. ${untested.remedy}`);
+  const [{ figure = "none" } = {}] = conditionFigures([condition], result);
+  throw new UsageError(`${flag}: this trial does not meet ${condition} (${figure})`);
 }
 
 interface Replayed {

@@ -251,7 +251,10 @@ export function registerRunning({ command, end, io }: Registrar): void {
     ]),
   )
     .option("--seed <seed>", "the failing seed, if the argument is a scenario")
-    .option("--check <name>", "the check or harm to keep (default: the headline's failure)")
+    .option(
+      "--check <name>",
+      "the check, harm or condition to keep (default: the headline's failure)",
+    )
     .option(
       "--clause <claim>",
       "minimize a waived finding instead, by its waiver or clause, such as unclean-election (C-8)",

@@ -43,10 +43,10 @@ export interface SampleReport extends Pick<Sample, "trials" | "tried" | "reducti
 
 /** What some ordinary trials showed of the conditions in the scenario's `failOn`. */
 export interface SampledConditions {
-  /** The inquiry whose answer reports them. */
+  /** The inquiry whose answer reports the untested ones. */
   readonly inquiry: number;
-  /** The first trial that met one. */
-  readonly broken: UnsavedHarm | null;
+  /** For each inquiry, the first trial that met one in its topics. */
+  readonly broken: readonly (UnsavedHarm | null)[];
   /** Those that none of the trials measured. Null if no trial applied them. */
   readonly untested: readonly UntestedRequirement[] | null;
 }

@@ -1,5 +1,8 @@
 /** Applies the conditions in a scenario's `failOn` to the ordinary trials of a search. */
+import { conditionKind } from "../../trial/conditions/index.ts";
+import { brokenBy, type FailOn, parseFailOn } from "../../trial/failure/conditions.ts";
 import { conditionsFor, unmetDemands } from "../../trial/failure/requirements.ts";
+import { topicsIn } from "../../trial/failure/scope.ts";
 import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
 import { untestedConditions } from "../../trial/gate/conditions.ts";
 import { undividedConditions } from "../../trial/gate/known-bugs.ts";
@@ -15,11 +18,12 @@ import type { FileSampleRequest } from "./trial-list.ts";
 export class FileConditions {
   readonly #request: FileSampleRequest;
   readonly #untested = new UntestedAcrossTrials();
-  #broken: UnsavedHarm | null = null;
+  readonly #broken: (UnsavedHarm | null)[];
   #hasTrials = false;
 
   constructor(request: FileSampleRequest) {
     this.#request = request;
+    this.#broken = request.sought.map(() => null);
   }
 
   add(result: TrialResult): void {
@@ -27,9 +31,9 @@ export class FileConditions {
     if (failOn.length === 0) return;
     const { allowKnownBugs } = this.#request;
     const unmet = unmetDemands(demandsOn({ allowKnownBugs }, result), result);
-    const { condition, observed } = unmet.find((one) => failOn.includes(one.condition ?? "")) ?? {};
-    if (condition !== undefined)
-      this.#broken ??= {
+    for (const { condition, observed } of unmet) {
+      if (condition === undefined || !failOn.includes(condition)) continue;
+      this.#broken[this.#inquiryOf(condition, result)] ??= {
         harm: "condition",
         description: `${observed}, which meets ${condition}`,
         faults: injectedFaults(result).length,
@@ -37,6 +41,7 @@ export class FileConditions {
         isTolerated: false,
         failure: unsavedFailure(result, [condition], "trial-condition"),
       };
+    }
     if (result.why !== null) return;
     this.#hasTrials = true;
     const lacks = untestedConditions(failOn, result);
@@ -46,11 +51,28 @@ export class FileConditions {
     ]);
   }
 
-  get sampled(): SampledConditions {
+  /** That of a topic in which the trial meets the condition. */
+  #inquiryOf(text: string, result: TrialResult): number {
+    const condition = parseFailOn(text) as FailOn;
+    const hasTopics = conditionKind(condition).scopes(condition).includes("topic");
+    const topics = (hasTopics ? topicsIn(condition.scope, result.outcome) : [])
+      .map(({ name }) => name)
+      .filter((scope) => brokenBy({ ...condition, scope }, result) !== null);
+    const index = this.#request.sought.findIndex((own) =>
+      own.some(({ inputs }) => inputs?.some(({ topic }) => topics.includes(topic))),
+    );
+    return index < 0 ? this.#mainInquiry : index;
+  }
+
+  get #mainInquiry(): number {
     const { sought } = this.#request;
     const ofPartition = sought.findIndex((own) => own.some(({ inputs }) => inputs !== null));
+    return ofPartition < 0 ? sought.findIndex((own) => own.length > 0) : ofPartition;
+  }
+
+  get sampled(): SampledConditions {
     return {
-      inquiry: ofPartition < 0 ? sought.findIndex((own) => own.length > 0) : ofPartition,
+      inquiry: this.#mainInquiry,
       broken: this.#broken,
       untested: this.#hasTrials ? this.#untested.list() : null,
     };
@@ -73,5 +95,5 @@ export function conditionsReport(
   const doubts = distinctBy(open, ({ name }) => name).map(
     ({ reason, remedy }): Doubt => ({ kind: "untested-condition", reason, remedy }),
   );
-  return { findings: own.flatMap(({ broken }) => broken ?? []), doubts };
+  return { findings: parts.flatMap(({ broken }) => broken[inquiry] ?? []), doubts };
 }

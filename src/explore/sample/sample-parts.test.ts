@@ -4,6 +4,7 @@ import { SampleParts } from "./sample-parts.ts";
 const loss = { harm: "loss", cause: null, faults: 1, failure: { label: "trial-loss" } };
 const part = (trials, findings = []) => ({
   reports: [{ trials, tried: [], reductions: [], doubts: [], findings }],
+  conditions: { inquiry: 0, broken: [null], untested: null },
   refutesAll: findings.length > 0,
 });
 

@@ -16,6 +16,7 @@ import type {
 } from "../outcome/outcome.ts";
 import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { OutsideFinding } from "../result.ts";
+import { amountIn, sumAmounts } from "../volume.ts";
 
 /**
  * How much of a trial's harm is left without its known bugs. `least` has only what they cannot have caused.
@@ -181,7 +182,7 @@ function withoutUndivided(outcome: Outcome, stalls: readonly Stall[]): Outcome {
   };
   const scopes = (outcome.scopes ?? []).map((scope): ScopeOutcome => {
     const { load: _load, health: _health, ...divided } = scope.figures;
-    const figures = isReached(scope, stalls) ? divided : scope.figures;
+    const figures = isReached(scope, stalls) ? withFailedSends(divided, []) : scope.figures;
     return { ...scope, figures: { ...figures, lag: ownLag(figures.lag) } };
   });
   const [lag = null] = [ownLag(outcome.lag), ...scopes.map(({ figures }) => figures.lag)]
@@ -195,10 +196,31 @@ function withoutUndivided(outcome: Outcome, stalls: readonly Stall[]): Outcome {
     topicHealth: _topics,
     resync: _resync,
     disks: _disks,
+    procedures: _procedures,
     ...rest
   } = outcome;
   const isLocal = stalls.every(({ isShared }) => !isShared);
-  return { ...rest, scopes, lag, ...(whole && isLocal && { health: leastHealth(whole, scopes) }) };
+  const topics = scopes.flatMap(({ kind, figures }) => (kind === "topic" ? figures : []));
+  const health = whole && isLocal && { health: leastHealth(whole, scopes) };
+  return { ...withFailedSends(rest, topics), scopes, lag, ...health };
+}
+
+type FailedSends = Pick<Outcome, "refused" | "indeterminate" | "volumes">;
+
+/** Replaces the failed sends of some figures by those of `parts`. */
+function withFailedSends<Figures extends FailedSends>(
+  figures: Figures,
+  parts: readonly FailedSends[],
+): Figures {
+  const refused = sumAmounts(parts.map((part) => amountIn(part, "refused")));
+  const indeterminate = sumAmounts(parts.map((part) => amountIn(part, "indeterminate")));
+  const volumes = { refused: refused.volume, indeterminate: indeterminate.volume };
+  return {
+    ...figures,
+    refused: refused.records,
+    indeterminate: indeterminate.records,
+    ...(figures.volumes && { volumes: { ...figures.volumes, ...volumes } }),
+  };
 }
 
 /** The cluster's figure is at least that of any topic. The stall of a partition spares the control plane's. */

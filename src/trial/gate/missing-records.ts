@@ -12,7 +12,10 @@ export function missingRecords({ scope }: FailOn, needs: Needs, trial: Trial): L
       remedy: `Correct or remove "${scope}:"`,
     };
   if (records === null) return null;
-  const where = scope === undefined ? "" : ` in ${scope}`;
+  const isTopic = trial.outcome.scopes?.some(
+    ({ kind, name }) => kind === "topic" && name === scope,
+  );
+  const where = scope === undefined ? "" : ` in ${isTopic ? scope : `the topics of ${scope}`}`;
   const written = topicsIn(scope, trial.outcome).filter((topic) => hadSends(topic, needs, trial));
   const hasOthers =
     (sources.includes("zookeeperClients") && scope === undefined && trial.znodes?.acknowledged) ||

@@ -13,6 +13,7 @@ import {
 } from "../../scenario/requirement.ts";
 import {
   conditionsFor,
+  conditionsIn,
   type Demands,
   expectationName,
   metCondition,
@@ -60,6 +61,28 @@ export function demandsOn(question: Question, result: Result): Demands {
   return { failOn, expected: question.expected };
 }
 
+/** The conditions that fail although known bugs are allowed. Their reasons have only the other harm. */
+export function failedApartFromBugs(question: Question, result: Result): FailedRequirement[] {
+  const rest = question.allowKnownBugs ? withoutBugHarm(result) : result;
+  if (rest === result) return [];
+  return conditionsIn(conditionsOf(question, result))
+    .filter((condition) => metCondition(condition, result) !== null)
+    .flatMap((condition) => metCondition(condition, rest) ?? [])
+    .map(failedDemand);
+}
+
+/** Adds the unmet demands to the requirements. One that is among those as failed keeps its reason. */
+export function withUnmet<Other extends Requirement>(
+  unmet: readonly Unmet[],
+  requirements: readonly Other[],
+): (Other | FailedRequirement)[] {
+  const demands = unmet.map(failedDemand);
+  const reworded = (demand: FailedRequirement): Other | FailedRequirement =>
+    requirements.find(({ name, state }) => name === demand.name && state === "failed") ?? demand;
+  const others = requirements.filter(({ name }) => !demands.some((one) => one.name === name));
+  return [...demands.map(reworded), ...others];
+}
+
 export function failedDemand({ check, observed }: Unmet): FailedRequirement {
   return failed({ kind: "condition", name: check }, observed);
 }
@@ -76,6 +99,7 @@ export function aspectsOfQuestion({ failOn = [] }: Question): Aspect[] {
 export function requirementsBesideDemands(question: Question, result: Result): Requirement[] {
   return [
     ...forbiddenLossToBugs(question, result),
+    ...failedApartFromBugs(question, result),
     ...(question.allowKnownBugs ? undividedConditions(result, question.failOn) : []),
     ...result.requirements,
     ...untestedConditions(conditionsOf(question, result), result),
@@ -103,12 +127,11 @@ function untestedExpectations(
 }
 
 export function requirementsOf(question: Question, result: Result): Requirement[] {
-  const unmet = unmetDemands(demandsOn(question, result), result).map(failedDemand);
   const others = bearingOn(
     aspectsOfQuestion({ failOn: conditionsOf(question, result) }),
     requirementsBesideDemands(question, result),
-  ).filter(({ name }) => !unmet.some((demand) => demand.name === name));
-  const listed = [...unmet, ...others];
+  );
+  const listed = withUnmet(unmetDemands(demandsOn(question, result), result), others);
   const held = conditionsOf(question, result)
     .map((condition) => met({ kind: "condition", name: conditionName(condition) }))
     .filter(({ name }) => !listed.some((other) => other.name === name));

@@ -1,10 +1,10 @@
 /** Finds when the writers of a trial had work, which a condition on outages or latency needs. */
 
-import { KINDS } from "../../faults/plan.ts";
+import { type Fault, KINDS } from "../../faults/plan.ts";
 import { formatFault } from "../../faults/written.ts";
 import { clipped, joined, type Span, without } from "../../observe/spans.ts";
 import { producerNames } from "../../scenario/facts.ts";
-import { writtenActions, writtenFaults } from "../../scenario/written-input.ts";
+import { plannedActions, plannedFaults } from "../../scenario/written-input.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
 import { getOrCreate, listOf } from "../../util/maps.ts";
 import type { Assembly } from "../assembly.ts";
@@ -51,15 +51,30 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const silent = [...producers.keys()].filter(
     (name) => !ofRecords.some(({ client }) => client === name),
   );
-  const faults = faultsInForce(parts, load.to, end, silent);
+  const written = writtenFaultsOf(parts);
+  const others = (parts.options.plan ?? scenario).faults.filter((one) => !written.includes(one));
+  const inForce = (list: readonly Fault[]): FaultInForce[] =>
+    faultsInForce(list, parts, load.to, end, silent);
+  const faults = inForce(written);
   const healedAt = Math.max(load.to, ...faults.map(({ to }) => to));
   const healthAtEnd = parts.health.summary({ from: healedAt - 1, to: healedAt });
-  const writers = [...ofRecords, ...ofZnodes];
-  return { faults, writers, areActionsWritten: areWritten(parts), loadEnd: load.to, healthAtEnd };
+  return {
+    faults,
+    otherFaults: inForce(others),
+    writers: [...ofRecords, ...ofZnodes],
+    areActionsWritten: areWritten(parts),
+    loadEnd: load.to,
+    healthAtEnd,
+  };
+}
+
+function writtenFaultsOf({ options }: Assembly): readonly Fault[] {
+  if (options.plan == null) return plannedFaults(options.scenario).map(({ entry }) => entry);
+  return options.isPlanWritten ? options.plan.faults : [];
 }
 
 function areWritten({ options, scenario }: Assembly): boolean {
-  if (options.plan == null) return writtenActions(options.scenario).length > 0;
+  if (options.plan == null) return plannedActions(options.scenario).length > 0;
   return options.isPlanWritten === true && scenario.admin.length > 0;
 }
 
@@ -77,16 +92,13 @@ function unconfirmedClients({ records, producerNames: names }: Tally): Set<strin
 
 /** `silent` has the producers that never sent a record. */
 function faultsInForce(
-  { options, injector, world, watch }: Assembly,
+  entries: readonly Fault[],
+  { injector, world, watch }: Assembly,
   loadEnd: Micros,
   traceEnd: Micros,
   silent: readonly string[],
 ): FaultInForce[] {
-  const written =
-    options.plan == null
-      ? writtenFaults(options.scenario).map(({ entry }) => entry)
-      : (options.isPlanWritten && options.plan.faults) || [];
-  return written.flatMap((entry) =>
+  return entries.flatMap((entry) =>
     (injector.progressOf(entry)?.applied ?? []).map(({ fault, at, end, targets }) => {
       // No client has work to show for the time after the load.
       const to = fault.isPermanent ? Math.max(at, loadEnd) : (end ?? traceEnd);

@@ -9,7 +9,10 @@ export const SHORTEST_PAUSE: Micros = 250 * MILLISECOND;
 
 /** When the written faults of a trial were in force, and when its writers had work. */
 export interface ClientWork {
+  /** The faults that the user wrote. */
   readonly faults: readonly FaultInForce[];
+  /** Those of a property, or of the plan in a failure file. */
+  readonly otherFaults: readonly FaultInForce[];
   readonly writers: readonly WriterWork[];
   /** True if the user wrote the operator's actions, or some of them. */
   readonly areActionsWritten: boolean;
@@ -19,7 +22,7 @@ export interface ClientWork {
   readonly healthAtEnd: Health;
 }
 
-/** One time that a written fault was in force. */
+/** One time that a fault was in force. */
 export interface FaultInForce {
   /** The fault as it was written. */
   readonly fault: string;

@@ -13,7 +13,7 @@ import { waitNamed, waitOf, withPatience } from "../../faults/waits.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
 import { adminOperations } from "../../scenario/validation/admin-operations.ts";
-import { type Input, writtenActions, writtenFaults } from "../../scenario/written-input.ts";
+import { type Input, plannedActions, plannedFaults } from "../../scenario/written-input.ts";
 import { type Micros, parseDuration, type World } from "../../sim/index.ts";
 import type { AdminOperation } from "../../workloads/admin.ts";
 import { Agenda } from "../../workloads/agenda.ts";
@@ -136,12 +136,12 @@ export class Procedures {
       this.#written.add(procedure);
       if (patience === undefined) this.#patient.add(procedure);
     };
-    for (const { entry } of writtenFaults(input))
+    for (const { entry } of plannedFaults(input))
       add(
         this.faults.find((procedure) => this.isOf(procedure, entry)),
         entry.when?.patience,
       );
-    for (const { entry, index } of writtenActions(input))
+    for (const { entry, index } of plannedActions(input))
       add(this.actions.get(index), entry.patience);
   }
 

@@ -17,8 +17,8 @@ import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import {
   hasEnd,
   isPacedBySteps,
-  writtenActions,
-  writtenFaults,
+  plannedActions,
+  plannedFaults,
 } from "../../scenario/written-input.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import { describeOperation } from "../../workloads/admin.ts";
@@ -99,7 +99,7 @@ export class PlanProgress {
   begin(): void {
     const { world, view, scenario, injector, options, clients } = this.#parts;
     if (scenario.faults.length + scenario.admin.length === 0 || isPacedBySteps(scenario)) return;
-    this.#faults = (options.plan == null ? writtenFaults(options.scenario) : [])
+    this.#faults = (options.plan == null ? plannedFaults(options.scenario) : [])
       .filter(({ entry }) => hasEnd(entry))
       .flatMap(({ entry }) => injector.progressOf(entry) ?? []);
     this.#copies = new Copies(world, view);
@@ -247,7 +247,7 @@ export class PlanProgress {
 
   #unfinishedActions(): ActionPart[] {
     const { options, procedures, watch } = this.#parts;
-    const written = options.plan == null ? writtenActions(options.scenario) : [];
+    const written = options.plan == null ? plannedActions(options.scenario) : [];
     if (written.length === 0) return [];
     const parts = partsByEntry(watch.actions, procedures.operations);
     return written.flatMap(({ index }) => parts[index] ?? []).filter(({ to }) => to === Infinity);

@@ -5,8 +5,8 @@ import { adminOperations } from "../../scenario/validation/admin-operations.ts";
 import {
   hasEnd,
   isOpenEnded,
-  writtenActions,
-  writtenFaults,
+  plannedActions,
+  plannedFaults,
 } from "../../scenario/written-input.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import type { Assembly } from "../assembly.ts";
@@ -24,9 +24,9 @@ export function extendLoad(parts: Assembly, advance: (until: Micros) => boolean)
     if (plan.loadDuration !== undefined) advance(loadFrom + plan.loadDuration);
     return plan.loadDuration ?? null;
   }
-  const faults = writtenFaults(resolved).flatMap(({ entry }) => injector.progressOf(entry) ?? []);
+  const faults = plannedFaults(resolved).flatMap(({ entry }) => injector.progressOf(entry) ?? []);
   const times = [
-    ...adminOperations(writtenActions(resolved).map(({ entry }) => entry)).map(({ at }) => at),
+    ...adminOperations(plannedActions(resolved).map(({ entry }) => entry)).map(({ at }) => at),
     ...(options.own?.faults ?? []).map(({ at }) => parseDuration(at) ?? 0),
   ];
   const lastTimed = times.reduce((a, b) => Math.max(a, b), 0);

@@ -1,7 +1,7 @@
 /** Applies the conditions in the `failOn` of a property's scenario. */
 import { type Requirement, untested } from "../../../scenario/requirement.ts";
 import { conditionsFor, type Unmet, unmetDemands } from "../../../trial/failure/requirements.ts";
-import { untestedConditions } from "../../../trial/gate/conditions.ts";
+import { asWritten, untestedConditions } from "../../../trial/gate/conditions.ts";
 import { undividedConditions } from "../../../trial/gate/known-bugs.ts";
 import { demandsOn } from "../../../trial/gate/question.ts";
 import { knownBugsOf } from "../../../trial/judge/status-rules.ts";
@@ -17,9 +17,9 @@ export function brokenConditions(result: TrialResult, allowed: AllowedBugs | und
 
 /** A property needs each condition measured in only one of its runs, but no run may leave one in doubt. */
 export function unmeasuredConditions(result: TrialResult): Requirement[] {
-  const unmeasured = untestedConditions(conditionsFor(result.scenario), result).map((lack) =>
-    untested(lack, { ...lack, isOnceEnough: true }),
-  );
+  if (result.scenario.failOn === undefined) return [];
+  const lacks = untestedConditions(conditionsFor(result.scenario), asWritten(result));
+  const unmeasured = lacks.map((lack) => untested(lack, { ...lack, isOnceEnough: true }));
   // The run has passed, so any bug that broke a condition is allowed.
   return [...unmeasured, ...undividedConditions(result)];
 }
