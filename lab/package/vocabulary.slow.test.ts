@@ -13,7 +13,7 @@ topics: [{ name: orders, config: { min.insync.replicas: 2 } }]
 producers: [{ rate: 10, config: { acks: 1 } }]
 faults:
   - { partition: b1, peers: "b2, b3", at: 1s, for: 1s }
-  - { kill: b1, at: 1900ms, for: 5s }
+  - { kill: b1, at: 1900ms }
 `;
 
 beforeAll(async () => {
