@@ -54,7 +54,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const written = writtenFaultsOf(parts);
   const others = (parts.options.plan ?? scenario).faults.filter((one) => !written.includes(one));
   const inForce = (list: readonly Fault[]): FaultInForce[] =>
-    faultsInForce(list, parts, load.to, end, silent);
+    faultsInForce(list, parts, load, end, silent);
   const faults = inForce(written);
   const healedAt = Math.max(load.to, ...faults.map(({ to }) => to));
   const healthAtEnd = parts.health.summary({ from: healedAt - 1, to: healedAt });
@@ -93,15 +93,17 @@ function unconfirmedClients({ records, producerNames: names }: Tally): Set<strin
 /** `silent` has the producers that never sent a record. */
 function faultsInForce(
   entries: readonly Fault[],
-  { injector, world, watch }: Assembly,
-  loadEnd: Micros,
+  { options, injector, world, watch }: Assembly,
+  load: Span,
   traceEnd: Micros,
   silent: readonly string[],
 ): FaultInForce[] {
+  // A plan has absolute times.
+  const offset = options.plan == null ? 0 : load.from;
   return entries.flatMap((entry) =>
     (injector.progressOf(entry)?.applied ?? []).map(({ fault, at, end, targets }) => {
       // No client has work to show for the time after the load.
-      const to = fault.isPermanent ? Math.max(at, loadEnd) : (end ?? traceEnd);
+      const to = fault.isPermanent ? Math.max(at, load.to) : (end ?? traceEnd);
       const { obstacle } = KINDS[fault.kind];
       const isOnClients = targets.every((name) => world.nodeNamed(name)?.group === "client");
       const isAbsent = (name: string): boolean =>
@@ -109,7 +111,7 @@ function faultsInForce(
         watch.stoppedSpans(name).some((down) => down.from < at && down.to >= to);
       const absent = isOnClients ? targets.filter(isAbsent) : [];
       return {
-        fault: formatFault(entry),
+        fault: formatFault({ ...entry, at: Math.max(0, entry.at - offset) }),
         from: at,
         to,
         length: fault.duration,
