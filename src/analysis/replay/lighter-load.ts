@@ -6,8 +6,8 @@ import type { FaultInForce } from "../../trial/outcome/work.ts";
 import type { TrialResult } from "../../trial/result.ts";
 
 /**
- * A shrunk trial has so few sends that a real fix leaves gaps between them. A gap therefore counts only if the
- * clients also sent less during that fault than they did in the `recorded` trial.
+ * A shrunk trial has so few sends that a real fix leaves gaps between them. A gap therefore counts only if
+ * the clients also sent less during that fault than they did in the `recorded` trial.
  */
 export function whyLighterLoad(
   failOn: readonly string[],

@@ -73,7 +73,7 @@ export class PredicateQuestions {
 /** The predicate's limit is unknown, so a client that sends every ten seconds is enough. */
 const OF_OUTAGES: FailOn = { of: "unavailable", longerThan: 20 * SECOND };
 
-/** A predicate may read the figures of consumers for workloads with and without them, so those need nothing. */
+/** One predicate may serve workloads with and without consumers, so their figures need nothing. */
 function unmeasuredHarm(harm: HarmName, result: TrialResult): Requirement[] {
   const condition = harm === "outage" ? OF_OUTAGES : conditionOn(harm);
   if (conditionKind(condition).needs(condition).records === "read") return [];

@@ -79,7 +79,7 @@ function subjectOf({ partitions, brokers, isMove }: EndlessCopy): string {
 
 function shortageOf({ bottleneck: { kind, limit, broker, rate, needed } }: EndlessCopy): string {
   const [has, needs] = [rate, needed].map((bytes) => `${formatSize(bytes)}/s`);
-  const isRate = kind === "throttle" || kind === "capacity";
-  const now = isRate ? ` from ${has}` : `, with which it gets ${has}`;
+  const isSize = kind === "window" || kind === "fetches";
+  const now = isSize ? `, with which it gets ${has}` : ` from ${has}`;
   return `${broker} needs more than ${needs}, so raise ${limit}${now}`;
 }

@@ -1,4 +1,4 @@
-/** The figures of an outcome that are about the user's plan, and about waiting for the partitions to be in sync. */
+/** The figures about the user's plan, and about waiting for the partitions to be in sync. */
 import { withoutDuration } from "../../scenario/written-input.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Assembly } from "../assembly.ts";
