@@ -45,6 +45,16 @@ test("run applies the field, the flag adds to it, and the failure can be followe
   expect([shrunk.code, shrunk.conditions.length]).toEqual([1, 1]);
 });
 
+test("shrink takes another condition, and odds rejects one by name", async () => {
+  const file = write("other", "[loss]", STOP);
+  const limits = ["--seed", "1", "--budget", "1s"];
+  await trial("shrink", file, "--check", "orders:under-replicated>1s", ...limits);
+  const { failed } = await trial("replay", "store/latest/failure.json");
+  expect(namesOf(failed)).toEqual(["orders:under-replicated>1s"]);
+  const odds = await trial("odds", file, ...limits);
+  expect([odds.code, odds.screen]).toEqual([64, expect.stringContaining("not of loss")]);
+});
+
 test("a campaign holds each scenario to its own conditions, and so does its journal", async () => {
   const files = [write("lax", "under-replicated>1m", STOP), write("tight", "isr-shrinks", STOP)];
   const result = await trial("campaign", ...files, "--seeds", "1", "--workers", "1", "--verbose");
@@ -74,6 +84,16 @@ describe("the search", () => {
     expect([code, screen]).toEqual([1, expect.stringMatching(/^VIOLATED in a trial.*p99>20ms/)]);
     const [, file] = /trial replay (\S+)/.exec(screen);
     expect(namesOf((await trial("replay", file)).failed)).toEqual(["p99>20ms"]);
+  });
+
+  test("names the topic in which a trial meets a condition", async () => {
+    const topics = "{ name: logs, config: { min.insync.replicas: 3 } }, { name: orders";
+    folder.write(
+      "two.yaml",
+      `${CLUSTER.replace("{ name: orders", topics)}failOn: orders:p99>0.1ms`,
+    );
+    const { screen } = await trial("explore", "two.yaml", "--faults", "0");
+    expect(screen).toMatch(/^VIOLATED orders: in a trial/);
   });
 
   test("needs a condition measured in one trial", async () => {

@@ -94,7 +94,6 @@ describe("with a bug that stalls events-0", () => {
     runTrial(
       optionsOf(`kafka: 4.4
 timeouts: fast
-duration: 20s
 converge: 10s
 cluster: { controllers: 1 }
 topics:
@@ -124,6 +123,11 @@ faults: [{ kill: b2, at: 5s, for: 1s }, ${faults}]`),
     expect(exitCodes(trialWith(""), expected)).toEqual(expected);
   });
 
+  test("sends that may have failed because of the bug are not held against the user", () => {
+    const expected = { "failed-send": 2, "events:failed-send": 2, "orders:failed-send": 0 };
+    expect(exitCodes(trialWith(""), expected)).toEqual(expected);
+  });
+
   test("the harm in another topic fails at the same time", () => {
     const expected = {
       "unavailable>4s": 1,
@@ -132,6 +136,9 @@ faults: [{ kill: b2, at: 5s, for: 1s }, ${faults}]`),
       "events:p99>1s": 2,
       "offline>2s": 1,
     };
-    expect(exitCodes(trialWith("{ kill: b3, at: 10s, for: 6s }"), expected)).toEqual(expected);
+    const result = trialWith("{ kill: b3, at: 10s, for: 6s }");
+    expect(exitCodes(result, expected)).toEqual(expected);
+    const { failed } = decideTrial({ failOn: ["unavailable>4s"], allowKnownBugs: true }, result);
+    expect(failed).toMatchObject([{ reason: expect.stringContaining("orders-0") }]);
   });
 });

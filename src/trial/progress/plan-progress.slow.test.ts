@@ -33,6 +33,11 @@ describe("without a duration, the load", () => {
       110,
     ],
     [
+      "a fault from a pick has ended",
+      "faults: [{ pick: [{ pause: b2, at: 10s, for: 2m }, { kill: b2, at: 10s, for: 2m }] }]",
+      130,
+    ],
+    [
       "a roll has ended",
       "converge: 20s\nfaults: [{ rolling-restart: brokers, at: 0s, for: 30s, by: 5s }]",
       135,
@@ -188,6 +193,22 @@ describe("a copy that keeps falling behind", () => {
     ]);
     expect(decided(raised, "loss").exitCode).toBe(0);
     expect(raised.outcome.endlessCopy).toBeUndefined();
+  });
+
+  test("names the socket buffers if a window holds it back, and ends once they are raised", () => {
+    const text = `${BUSY}\nzones: { names: [a, b, c, d], latency: 200ms }\n${RESTART}`;
+    const buffers = (value) =>
+      ["socket.send.buffer.bytes", "replica.socket.receive.buffer.bytes"].map((key) => ({
+        key,
+        value,
+      }));
+    const larger = { key: "replica.fetch.max.bytes", value: "63000" };
+    const { outcome } = run(text, [...buffers("3000"), larger]);
+    expect(outcome.endlessCopy.bottleneck).toMatchObject({
+      kind: "window",
+      limit: "socket.send.buffer.bytes and replica.socket.receive.buffer.bytes",
+    });
+    expect(decided(run(text, [...buffers("30000"), larger])).exitCode).toBe(0);
   });
 
   test("is no pass if the load ends too soon to show it", () => {
