@@ -66,6 +66,8 @@ export interface UntestedRequirement extends Needed {
   readonly bearsOn?: readonly Aspect[];
   /** True if a campaign or a property needs it in only one of its trials. */
   readonly isOnceEnough?: true;
+  /** The topics that had sends and acknowledged none. Only a trial in which they do can test it. */
+  readonly topics?: readonly string[];
 }
 
 /** One thing that the user's question needs, and what became of it. */

@@ -60,6 +60,10 @@ export async function readInputs(
   const written = parseText(source);
   const file = { ...written, value: withDescribedParts(written.value, overrides) };
   const { scenario, drawn, notes = [] } = prepare({ source, overrides }, file).scenarioFor("1");
+  if (scenario.failOn?.length)
+    throw new UsageError(
+      `${source.argument}: an audit has its own load and faults, so it cannot apply failOn: ${scenario.failOn.join(", ")}. Add --set failOn=[], and give the audit's conditions with --fail-on`,
+    );
   const random = drawn.find(({ path }) => OF_SYSTEM.test(path));
   if (random !== undefined)
     throw new UsageError(

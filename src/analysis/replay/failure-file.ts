@@ -181,6 +181,7 @@ export const failureFileSchema = z.strictObject({
         remedy: z.string(),
         bearsOn: z.array(z.enum(ASPECTS)).optional(),
         isOnceEnough: z.literal(true).optional(),
+        topics: z.array(z.string()).optional(),
       }),
     )
     .optional(),

@@ -9,7 +9,7 @@ import {
   untested,
 } from "../../scenario/requirement.ts";
 import { SECOND } from "../../sim/index.ts";
-import { conditionKind, conditionOn } from "../../trial/conditions/index.ts";
+import { conditionOn } from "../../trial/conditions/index.ts";
 import type { FailOn } from "../../trial/conditions/kind.ts";
 import { HARMS } from "../../trial/failure/harms.ts";
 import { conditionsFor } from "../../trial/failure/requirements.ts";
@@ -73,10 +73,8 @@ export class PredicateQuestions {
 /** The predicate's limit is unknown, so a client that sends every ten seconds is enough. */
 const OF_OUTAGES: FailOn = { of: "unavailable", longerThan: 20 * SECOND };
 
-/** One predicate may serve workloads with and without consumers, so their figures need nothing. */
 function unmeasuredHarm(harm: HarmName, result: TrialResult): Requirement[] {
   const condition = harm === "outage" ? OF_OUTAGES : conditionOn(harm);
-  if (conditionKind(condition).needs(condition).records === "read") return [];
   const lack = missingWork(condition, asWritten(result));
   if (lack === null) return [];
   const figure = HARMS[harm].fields[0];

@@ -303,7 +303,7 @@ export class PropertySearch {
    */
   #requireTested(run: Run): void {
     const own = this.#context.finder.requirementsOf(run);
-    this.#untested.add(own);
+    this.#untested.add(own, run.result.outcome);
     const requirements = [
       ...own.filter(({ state }) => state === "failed"),
       ...this.#untested.list(),

@@ -304,7 +304,7 @@ class TestTrials {
         expected: { ...ofFile, ...(isShown && { outside: [clause] }), ...demands.expected },
       };
       const requirements = requirementsOf({ ...question, ...this.#question, isShipped }, result);
-      across.add(requirements);
+      across.add(requirements, result.outcome);
       const decision = decide({
         status: result.status,
         requirements: requirements.filter(({ state }) => state === "failed"),

@@ -27,6 +27,8 @@ export class Waivers {
   readonly #registry: WaiverRegistry;
   readonly #meter: ExposureMeter;
   readonly #blockedWrites: BlockedWrites;
+  /** True once a bug has struck whose only harm may be an outage. */
+  coversOutages = false;
   readonly #overtaken: OvertakenBatches;
 
   /**
@@ -55,6 +57,9 @@ export class Waivers {
     use(Losses).start();
     this.#blockedWrites = use(BlockedWrites);
     this.#overtaken = use(OvertakenBatches);
+    this.#registry.onOpen((waiver) => {
+      this.coversOutages ||= waiver.bug !== undefined && waiver.waives({ check: "OwedOutcome" });
+    });
   }
 
   /** Whether a leader has rejected a batch since `from` because a later one had overtaken it. */

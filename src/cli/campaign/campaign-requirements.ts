@@ -174,7 +174,7 @@ export class CampaignRequirements {
       aspectsOfQuestion({ failOn: this.#conditionsOf(trial) }),
       trial.requirements,
     );
-    if (stored === null) evidence.untested.add(requirements);
+    if (stored === null) evidence.untested.add(requirements, trial.outcome);
     else this.#stored++;
     const ofEach = requirements.filter(
       (requirement) =>

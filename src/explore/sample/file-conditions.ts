@@ -1,14 +1,17 @@
 /** Applies the conditions in a scenario's `failOn` to the ordinary trials of a search. */
+
+import type { UntestedRequirement } from "../../scenario/requirement.ts";
 import { conditionKind } from "../../trial/conditions/index.ts";
 import { brokenBy, type FailOn, parseFailOn } from "../../trial/failure/conditions.ts";
 import { conditionsFor, unmetDemands } from "../../trial/failure/requirements.ts";
 import { topicsIn } from "../../trial/failure/scope.ts";
 import { UntestedAcrossTrials } from "../../trial/gate/across-trials.ts";
-import { untestedConditions } from "../../trial/gate/conditions.ts";
+import { missingWork, untestedAmong, untestedConditions } from "../../trial/gate/conditions.ts";
 import { undividedConditions } from "../../trial/gate/known-bugs.ts";
 import { demandsOn } from "../../trial/gate/question.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { distinctBy } from "../../util/group-by.ts";
+import { lazyCopy } from "../../util/lazy-copy.ts";
 import type { Doubt } from "../engine/doubts.ts";
 import { unsavedFailure } from "../engine/report.ts";
 import type { SampledConditions, SampleReport, UnsavedHarm } from "../engine/sought.ts";
@@ -28,8 +31,8 @@ export class FileConditions {
 
   add(result: TrialResult): void {
     const failOn = conditionsFor(result.scenario);
-    if (failOn.length === 0) return;
-    const { allowKnownBugs } = this.#request;
+    const { allowKnownBugs, failOn: searched } = this.#request;
+    if (failOn.length + searched.length === 0) return;
     const unmet = unmetDemands(demandsOn({ allowKnownBugs }, result), result);
     for (const { condition, observed } of unmet) {
       if (condition === undefined || !failOn.includes(condition)) continue;
@@ -44,11 +47,14 @@ export class FileConditions {
     }
     if (result.why !== null) return;
     this.#hasTrials = true;
-    const lacks = untestedConditions(failOn, result);
-    this.#untested.add([
-      ...lacks.map((lack) => ({ ...lack, isOnceEnough: true }) as const),
-      ...(allowKnownBugs ? undividedConditions(result) : []),
-    ]);
+    const lacks = [...unmeasuredBySearch(searched, result), ...untestedConditions(failOn, result)];
+    this.#untested.add(
+      [
+        ...lacks.map((lack) => ({ ...lack, isOnceEnough: true }) as const),
+        ...(allowKnownBugs ? undividedConditions(result) : []),
+      ],
+      result.outcome,
+    );
   }
 
   /** That of a topic in which the trial meets the condition. */
@@ -77,6 +83,20 @@ export class FileConditions {
       untested: this.#hasTrials ? this.#untested.list() : null,
     };
   }
+}
+
+/** The search has its own writes, so only trials show that the user's clients can measure a condition. */
+function unmeasuredBySearch(
+  searched: readonly string[],
+  result: TrialResult,
+): UntestedRequirement[] {
+  const { clientWork, scenario } = result;
+  if (scenario.cluster.brokers === 0 || clientWork.writers.length === 0) return [];
+  // It also has its own faults.
+  const trial = lazyCopy(result, {
+    clientWork: { ...clientWork, faults: [], areActionsWritten: false },
+  });
+  return untestedAmong(searched, (condition) => missingWork(condition, trial));
 }
 
 /** Returns what the conditions add to an inquiry's report. One trial of any job is enough to measure each. */

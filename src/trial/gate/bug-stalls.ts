@@ -56,7 +56,7 @@ export function withoutStalls(
 ): Outcome {
   const stalls = bugs.flatMap((finding): Stall | [] => {
     const stuck = outcome.stuck?.filter(({ waiver }) => waiver === finding.waiver) ?? [];
-    if (!isStall(finding) && stuck.length === 0) return [];
+    if (!isStall(finding) && !isOfOneOutage(finding) && stuck.length === 0) return [];
     const { topic, since = 0, at } = finding;
     return { finding, from: Math.min(since, at), stuck, isShared: topic?.startsWith("__") ?? true };
   });
@@ -133,6 +133,12 @@ function blameOfOutage(outage: Outage, stall: Stall, all: readonly Outage[]): Bl
   const { finding, stuck, isShared } = stall;
   const isStuck = stuck.some((one) => one.client === client);
   if (client === finding.group) return "bug";
+  if (isOfOneOutage(finding) && isIn(stall, partition)) {
+    const isOpen = (one: Outage): boolean =>
+      isIn(stall, one.partition) && one.from <= finding.at && finding.at <= one.to;
+    if (isOpen(outage) && all.filter(isOpen).length === 1) return "bug";
+    return spans.some(({ state }) => state === "former-leader") ? "unknown" : "other";
+  }
   if ([outage, ...spans].some((place) => isIn(stall, place.partition))) {
     if (isStuck || stuck.length === 0 || isOfWholePartition(stall)) return "bug";
     return stuck.some((one) => one.of === of) ? "unknown" : "other";
@@ -147,6 +153,10 @@ function blameOfOutage(outage: Outage, stall: Stall, all: readonly Outage[]): Bl
   const mayWaitForIt =
     finding.topic === undefined || spans.some(({ state }) => INDIRECT.includes(state));
   return mayWaitForIt ? "unknown" : "other";
+}
+
+function isOfOneOutage({ check, detail }: OutsideFinding): boolean {
+  return isCheck(check, "OwedOutcome") && detail === "outages";
 }
 
 /** The other stalls are those of single clients. */

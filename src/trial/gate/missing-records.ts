@@ -1,4 +1,6 @@
 /** Finds a topic whose records did not get as far as a condition needs. */
+import { isInternal } from "../../model/protocol/internal-topics.ts";
+import { transferNames } from "../../scenario/facts.ts";
 import { subscriptionOf } from "../assemble/clients.ts";
 import type { FailOn, Lack, Needs, Trial } from "../conditions/kind.ts";
 import { outcomesIn, topicsIn } from "../failure/scope.ts";
@@ -28,10 +30,11 @@ export function missingRecords({ scope }: FailOn, needs: Needs, trial: Trial): L
   if (records === "sent") return null;
   const atRisk = written.filter((topic) => records !== "read" || isMeantToBeRead(topic, trial));
   const place = ({ name }: ScopeOutcome): string => (written.length > 1 ? ` in ${name}` : where);
-  const unacknowledged = atRisk.find(({ figures }) => figures.acknowledged === 0);
-  if (unacknowledged !== undefined)
+  const unacknowledged = atRisk.filter(({ figures }) => figures.acknowledged === 0);
+  if (unacknowledged[0] !== undefined)
     return {
-      reason: `no record was acknowledged${place(unacknowledged)}`,
+      reason: `no record was acknowledged${place(unacknowledged[0])}`,
+      topics: unacknowledged.map(({ name }) => name),
       remedy: "Let some sends succeed, for example before the first fault",
     };
   if (records !== "read") return null;
@@ -44,10 +47,14 @@ export function missingRecords({ scope }: FailOn, needs: Needs, trial: Trial): L
 }
 
 /** A producer that cannot start a transaction never gets to a send, but it has an outage. */
-function hadSends({ name, figures }: ScopeOutcome, needs: Needs, { clientWork }: Trial): boolean {
+function hadSends({ name, figures }: ScopeOutcome, needs: Needs, trial: Trial): boolean {
   if (needs.sources.every((source) => source === "producers")) return figures.load !== undefined;
-  const hasWaited = needs.records === "sent" && figures.longestOutage > 0;
-  return hasWaited || clientWork.writers.some(({ topic }) => topic === name);
+  const uncounted = needs.sources.includes("transfers") ? [] : transferNames(trial.scenario);
+  const writers = trial.clientWork.writers.filter(({ topic }) => topic === name);
+  if (writers.some(({ client }) => !uncounted.includes(client))) return true;
+  const isOfTransfers =
+    uncounted.length > 0 && (name === trial.scenario.transfers?.topic || isInternal(name));
+  return needs.records === "sent" && figures.longestOutage > 0 && !isOfTransfers;
 }
 
 export function hasExistingData(

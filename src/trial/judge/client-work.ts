@@ -6,10 +6,10 @@ import { clipped, joined, type Span, without } from "../../observe/spans.ts";
 import { producerNames } from "../../scenario/facts.ts";
 import { plannedActions, plannedFaults } from "../../scenario/written-input.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
-import { getOrCreate, listOf } from "../../util/maps.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import type { Assembly } from "../assembly.ts";
 import { ZOOKEEPER } from "../outcome/outages/outages.ts";
-import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
+import { partitionNameOf, topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import type { Tally } from "../outcome/tally.ts";
 import {
   type ClientWork,
@@ -28,12 +28,17 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
     ),
   );
   const unconfirmed = unconfirmedClients(tally);
-  const writer = (client: string, topic: string, spans: readonly Span[]): WriterWork => {
+  const writer = (
+    client: string,
+    topic: string,
+    spans: readonly Span[],
+    partitions: readonly string[] = [],
+  ): WriterWork => {
     const stopped = clipped(watch.stoppedSpans(client), { from: 0, to: end });
     const working = spans.flatMap((span) => without(span, stopped));
     const heldUpBytes = watch.traffic.mostHeldUpBytesOf(client);
     const [isProducer, isUnconfirmed] = [producers.has(client), unconfirmed.has(client)];
-    return { client, topic, isProducer, isUnconfirmed, working, stopped, heldUpBytes };
+    return { client, topic, partitions, isProducer, isUnconfirmed, working, stopped, heldUpBytes };
   };
   const ofRecords = [...sendsOf(tally, end)].flatMap(([client, topics]) => {
     const { sends, start = "0s" } = producers.get(client) ?? {};
@@ -41,7 +46,9 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
     const edges = sends ? [] : [load.from + (parseDuration(start) as Micros), load.to];
     const instants = edges.map((at) => ({ from: at, to: at + 1 }));
     return [...topics].map(([topic, own]) =>
-      writer(client, topic, joined([...own, ...instants], SHORTEST_PAUSE)),
+      writer(client, topic, joined([...own.spans, ...instants], SHORTEST_PAUSE), [
+        ...own.partitions,
+      ]),
     );
   });
   const sessions = participants.flatMap(({ sessions = [] }) => sessions);
@@ -62,6 +69,9 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
     faults,
     otherFaults: inForce(others),
     writers: [...ofRecords, ...ofZnodes],
+    idleReaders: tally.readers.flatMap(({ reader, processed }) =>
+      processed > 0 ? [] : reader.name,
+    ),
     areActionsWritten: areWritten(parts),
     loadEnd: load.to,
     healthAtEnd,
@@ -125,19 +135,26 @@ function faultsInForce(
   );
 }
 
-/** Returns the time of each send, by client and topic. */
+interface Sends {
+  readonly spans: Span[];
+  readonly partitions: Set<string>;
+}
+
+/** Returns the sends by client and topic. */
 function sendsOf(
   { records, producerNames: names, keys }: Tally,
   end: Micros,
-): Map<string, Map<string, Span[]>> {
-  const sends = new Map<string, Map<string, Span[]>>();
+): Map<string, Map<string, Sends>> {
+  const sends = new Map<string, Map<string, Sends>>();
   for (const [partition, key] of keys.entries()) {
-    const topic = topicOfKey(key);
+    const [topic, name] = [topicOfKey(key), partitionNameOf(key)];
     for (const value of records.valuesOf(partition)) {
       const [from = -1, to = -1] = [records.sentAt[value], records.endedAt[value]];
       const client = names[records.producer[value] as number] ?? "outside";
-      const topics = getOrCreate(sends, client, () => new Map<string, Span[]>());
-      listOf(topics, topic).push({ from, to: to < from ? end : Math.max(to, from + 1) });
+      const topics = getOrCreate(sends, client, () => new Map<string, Sends>());
+      const own = getOrCreate(topics, topic, (): Sends => ({ spans: [], partitions: new Set() }));
+      own.spans.push({ from, to: to < from ? end : Math.max(to, from + 1) });
+      own.partitions.add(name);
     }
   }
   return sends;

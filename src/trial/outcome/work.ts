@@ -14,6 +14,8 @@ export interface ClientWork {
   /** Those of a property, or of the plan in a failure file. */
   readonly otherFaults: readonly FaultInForce[];
   readonly writers: readonly WriterWork[];
+  /** The groups, and the consumers without one, that processed no record. */
+  readonly idleReaders: readonly string[];
   /** True if the user wrote the operator's actions, or some of them. */
   readonly areActionsWritten: boolean;
   /** When the load ended. */
@@ -47,6 +49,8 @@ export interface WriterWork {
   readonly client: string;
   /** The topic's name, or `ZooKeeper` for one of the `zookeeperClients`. */
   readonly topic: string;
+  /** The partitions of that topic to which it sent, such as `orders-0`. */
+  readonly partitions: readonly string[];
   /** True for one of the scenario's `producers`, which are the only clients that measure latency. */
   readonly isProducer: boolean;
   /** True if it sent with `acks=0`, so that no broker responded. */

@@ -54,7 +54,7 @@ export class Processed implements GroupProcessing {
   readonly skips: Skip[] = [];
   /** The records that it skipped. Those of a group have their range. */
   readonly skipOf = new Map<number, Skip | null>();
-  readonly #reader: Reader;
+  readonly reader: Reader;
   readonly #ops: HistoryTable;
   readonly #records: RecordOutcomes;
   readonly #readers: Readers;
@@ -73,7 +73,7 @@ export class Processed implements GroupProcessing {
   readonly #lastRepeat = new Map<number, Repeat>();
 
   constructor(reader: Reader, ops: HistoryTable, records: RecordOutcomes, readers: Readers) {
-    this.#reader = reader;
+    this.reader = reader;
     this.#ops = ops;
     this.#records = records;
     this.#readers = readers;
@@ -82,7 +82,7 @@ export class Processed implements GroupProcessing {
   }
 
   get name(): string {
-    return this.#reader.name;
+    return this.reader.name;
   }
 
   /** Call this with each of the reader's completed ops, in order. */
@@ -118,7 +118,7 @@ export class Processed implements GroupProcessing {
   #work(poll: number, count: number, others: number): void {
     const { rowValue, rowOffset, rowEnd, values, time } = this.#ops;
     const marks = this.#marks;
-    const isGroup = this.#reader.kind === "group";
+    const isGroup = this.reader.kind === "group";
     const start = this.#ops.rowStart(poll);
     for (let row = start; row < (rowEnd[poll] as number); row++) {
       const value = ~(rowValue[row] as number);
@@ -184,7 +184,7 @@ export class Processed implements GroupProcessing {
   /** Finds the skipped records, and marks them in the outcomes. Call it after the last op. */
   finish(): void {
     const { offset: offsets } = this.#records;
-    for (const partition of this.#reader.partitions) {
+    for (const partition of this.reader.partitions) {
       const skipped = this.#records
         .valuesOf(partition)
         .filter((value) => this.#isSkipped(value, partition));
@@ -193,7 +193,7 @@ export class Processed implements GroupProcessing {
         this.skipOf.set(value, null);
       }
       this.skipped += skipped.length;
-      if (skipped.length === 0 || this.#reader.kind !== "group") continue;
+      if (skipped.length === 0 || this.reader.kind !== "group") continue;
       const kept = this.#records
         .valuesOf(partition)
         .filter((value) => this.#records.wasKept(value));
@@ -214,7 +214,7 @@ export class Processed implements GroupProcessing {
     const skipped = this.#records.offset[value] as number;
     let at = this.#records.endedAt[value] as Micros;
     for (let position = 0; position < ops.length; position++) {
-      const isOwn = this.#readers.of(ops.process[position] as number) === this.#reader;
+      const isOwn = this.#readers.of(ops.process[position] as number) === this.reader;
       if (!isOwn || ops.typeAt(position) !== Type.Ok || (ops.time[position] as Micros) < at)
         continue;
       at = ops.time[position] as Micros;

@@ -102,6 +102,7 @@ function briefDamageLines(summary: CampaignSummary, figures: readonly RecordFigu
 /** Without `isNamed`, a waiver has only its reason. */
 function formatCause({ cause, status, reason }: Omit<Cause, "records">, isNamed: boolean): string {
   if (status === "known-bug") return `${reason} (known bug ${cause})`;
+  if (reason.endsWith(`(${cause})`)) return reason;
   return isNamed || status !== "expected" ? `${reason} (${cause})` : reason;
 }
 
