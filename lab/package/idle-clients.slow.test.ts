@@ -101,6 +101,25 @@ test.each(subset(CASES, ({ gate, idle }) => gate === GATES[0] && idle === IDLE[0
   },
 );
 
+test.each([
+  ["skip", { consumers: [{ group: "g" }], faults: [{ kill: "c1", at: "0s", for: "ever" }] }],
+  ["failed-send", { producers: [], transfers: { topic: "orders", rate: 2 } }],
+  [
+    "unavailable>2s",
+    {
+      topics: [{ name: "orders", replicas: [[1], [1]] }],
+      producers: [{ rate: 10, config: { acks: 0 } }, { keys: 1 }],
+    },
+  ],
+])("%s is untested if only clients that cannot measure it have work", (condition, fields) => {
+  const text = scenarioWith({}, { ...fields, duration: "3s", failOn: [condition] });
+  const scenario = resolveScenario(parseScenarioFile(text, "s.yaml"), "1");
+  expect(runTrial({ scenario, seed: "1" }).requirements[0]).toMatchObject({
+    name: `--fail-on ${condition}`,
+    state: "untested",
+  });
+});
+
 test("a predicate on loss needs an acknowledged record in each topic that had sends", () => {
   const topics = [
     { name: "orders", replicas: [[1]] },

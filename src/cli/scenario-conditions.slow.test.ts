@@ -76,7 +76,38 @@ test.each([
   expect([code, screen]).toEqual([64, expect.stringMatching(message)]);
 });
 
+test("a campaign needs an acknowledged record in each topic that some trial sent to", async () => {
+  const text = CLUSTER.replace(
+    "}]\nproducers",
+    "}, { name: big, config: { max.message.bytes: 20 } }]\nproducers",
+  );
+  const producers = "[{ topics: [orders] }, { topics: { pick: [[big], [orders]] } }]";
+  folder.write("picked.yaml", `${text.replace("[{ rate: 5 }]", producers)}failOn: [loss]`);
+  const { code, untested } = await trial(
+    "campaign",
+    "picked.yaml",
+    "--seeds",
+    "1..4",
+    "--workers",
+    "0",
+  );
+  expect([code, untested]).toMatchObject([2, [{ topics: ["big"] }]]);
+});
+
 describe("the search", () => {
+  test("needs the clients that can measure what --fail-on names", async () => {
+    folder.write("blind.yaml", CLUSTER.replace("rate: 5", "rate: 5, config: { acks: 0 }"));
+    const limits = ["--faults", "1", "--only", "kill"];
+    const { code, screen } = await trial(
+      "explore",
+      "blind.yaml",
+      ...limits,
+      "--fail-on",
+      "unavailable",
+    );
+    expect([code, screen]).toEqual([2, expect.stringContaining("has acks=0")]);
+  });
+
   const explore = (...argv) => trial("explore", write(...argv), "--faults", "1");
 
   test("fails on a condition that only its ordinary trials can measure", async () => {

@@ -187,6 +187,7 @@ export function settled({ key, value, from }: Override): {
   if (path.at(-1) === "kinds" || path.at(-1) === "racks" || namesExtras) {
     return { path, value: itemsOf(value) };
   }
+  if (key === "failOn") return { path, value: itemsOf(value).filter((item) => item !== "") };
   if (path.at(-1) === "replicas" && /^\[\[\d+(,\d+|\],\[\d+)*\]\]$/.test(value)) {
     return { path, value: JSON.parse(value) };
   }

@@ -1,4 +1,5 @@
 /** Makes a summary show the decision on the user's question. Every screen, file and page goes through this. */
+import { PATIENCE } from "../../trial/conditions/kind.ts";
 import { conditionName, type Decision, NO_LOSS_TO_BUGS } from "../../trial/gate/decide.ts";
 import { grouped } from "../../util/numbers.ts";
 import { summedAlike } from "./alike.ts";
@@ -58,7 +59,8 @@ export function withDecision(summary: Summary, decision: Decision, isOfSeveral =
 function figureLines({ figures = [], failed }: Decision, isOfSeveral: boolean): string[] {
   const phrases = figures.flatMap(({ condition, figure, isExceeded }) => {
     const hasFailed = failed.some(({ name }) => name === conditionName(condition));
-    if (hasFailed && !isOfSeveral) return [];
+    // Every trial has the condition that no procedure gives up.
+    if (hasFailed ? !isOfSeveral : condition === PATIENCE) return [];
     return `${condition} (${figure}${isExceeded && !hasFailed ? ", with a known bug" : ""})`;
   });
   const opening = isOfSeveral ? "at worst in one trial: " : "";

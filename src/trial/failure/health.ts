@@ -66,7 +66,14 @@ export function isHealthName(name: string): name is HealthName {
 
 type Measured = Pick<
   Outcome,
-  "health" | "actualHealth" | "topicHealth" | "isHealthUndivided" | "absentVoters" | "resync"
+  | "health"
+  | "actualHealth"
+  | "topicHealth"
+  | "isHealthUndivided"
+  | "absentVoters"
+  | "resync"
+  | "endlessStates"
+  | "unfinishedCopies"
 >;
 
 /** Returns the figures that conditions test, which include internal topics. */
@@ -105,9 +112,19 @@ export function formatHealth(measured: Measured, verbose = false): string {
         summedAbsences(absentVoters),
       ];
   const resync = measured.resync && formatResync(measured.resync);
-  const text = [...phrases, resync].filter(Boolean).join("; ");
+  const text = [...phrases, formatBeyondTrial(measured, total), resync].filter(Boolean).join("; ");
   const isMixed = measured.isHealthUndivided && everyMeasure(withoutControlPlane(total)).length > 0;
   return isMixed ? `${text} (counting internal topics)` : text;
+}
+
+/** Says why the states would last longer than they did in the trial. */
+function formatBeyondTrial(
+  { endlessStates = [], unfinishedCopies }: Measured,
+  total: Health,
+): string {
+  const endless = STATES.find(({ field }) => endlessStates.some(({ state }) => state === field));
+  if (endless !== undefined) return `${endless.label} for good`;
+  return unfinishedCopies && total.underReplicated > 0 ? "longer if the load had gone on" : "";
 }
 
 /**
@@ -139,6 +156,7 @@ export function formatBriefHealth(measured: Measured, withRecovery: boolean): st
       STATES.filter((state) => state === worst || state === redundancy),
     ),
     isInternalWorse && formatInternal(internal, ofInternal),
+    (worst || redundancy) && formatBeyondTrial(measured, total),
     withRecovery && resync && formatResync(resync),
   ]
     .filter(Boolean)

@@ -142,3 +142,22 @@ faults: [{ kill: b2, at: 5s, for: 1s }, ${faults}]`),
     expect(failed).toMatchObject([{ reason: expect.stringContaining("orders-0") }]);
   });
 });
+
+test("a bug whose only harm is an outage is named and excused, and another outage is not", () => {
+  const trialWith = (fault) =>
+    runTrial(
+      optionsOf(`timeouts: fast
+cluster: { brokers: 3, zookeeper: 1 }
+topics: [{ name: orders, replicas: [[1, 2]] }]
+producers: [{ rate: 2 }]
+consumers: [{ config: { metadata.max.age.ms: 40000 } }]
+admin: [{ at: 3s, reassign: orders-0, to: [2, 3] }]
+faults: [{ session-expiry: b1, at: 500ms, for: 5s }, ${fault}]`),
+    );
+  const codesOf = (result) =>
+    [{ failOn: ["known-bug"] }, { failOn: ["unavailable>8s"], allowKnownBugs: true }].map(
+      (question) => decideTrial(question, result).exitCode,
+    );
+  expect(codesOf(trialWith(""))).toEqual([1, 0]);
+  expect(codesOf(trialWith("{ partition: p1, at: 12s, for: 10s }"))).toEqual([1, 1]);
+});

@@ -149,7 +149,7 @@ function timeOf(
   kind: ProcedureTime["kind"],
   description: string,
   steps: readonly Step[],
-  { at: end, copies, endless }: AtEndOfLoad,
+  { at: end, copies, endless, lost }: AtEndOfLoad,
 ): ProcedureTime[] {
   const { from, to } = joined(steps);
   if (from > end) return [];
@@ -160,7 +160,8 @@ function timeOf(
   const { partitions = [], brokers = [] } = endless?.isShown ? endless.copy : {};
   const isEndless = own.some(
     ({ partition, broker }) =>
-      partitions.includes(partition) && brokers.includes(brokerName(broker)),
+      lost.includes(broker) ||
+      (partitions.includes(partition) && brokers.includes(brokerName(broker))),
   );
   const unfinished = isEndless ? "endless" : "unfinished";
   return [

@@ -38,6 +38,8 @@ export function rejectedActions({
 /** An attempt without a result may have done what a later one is rejected for. */
 function whyRejected({ request: { operation, error, failures } }: ActionPart): string | null {
   const errors = [error ?? "", ...failures.map((failure) => failure.error)];
-  if (error === null || errors.some(isIndefinite)) return null;
-  return `"${describeOperation(operation)}" was rejected: ${error}`;
+  // The operator waits for enough brokers, but Kafka's tool does not.
+  const rejection = error ?? errors.find((one) => one === "INVALID_REPLICATION_FACTOR");
+  if (rejection === undefined || errors.some(isIndefinite)) return null;
+  return `"${describeOperation(operation)}" was rejected: ${rejection}`;
 }

@@ -13,6 +13,7 @@ type Figures =
   | "stuckProcedures"
   | "procedures"
   | "endlessCopy"
+  | "unfinishedCopies"
   | "cutPlan";
 
 export function waitingFigures(parts: Assembly, end: Micros): Pick<Outcome, Figures> {
@@ -36,6 +37,7 @@ export function waitingFigures(parts: Assembly, end: Micros): Pick<Outcome, Figu
     ...(stuck.length > 0 && { stuckProcedures: stuck }),
     ...(times.length > 0 && { procedures: times }),
     ...(endlessCopy && { endlessCopy }),
+    ...(progress.atEnd.copying.length > 0 && { unfinishedCopies: progress.atEnd.copying }),
     ...(cutPlan && { cutPlan }),
   };
 }

@@ -168,6 +168,11 @@ export interface Outcome {
   readonly procedures?: readonly ProcedureTime[];
   /** The replicas that never catch up at this load, whether or not that fails the trial. */
   readonly endlessCopy?: EndlessCopy & StuckProcedure;
+  /**
+   * The partitions that replicas were still copying when the load ended, after the user's faults and moves.
+   * Without the load, they were out of sync for less time. Absent if there are none.
+   */
+  readonly unfinishedCopies?: readonly string[];
   /** Present if a written `duration` ended the load before the written faults and actions had ended. */
   readonly cutPlan?: Pick<UntestedRequirement, "reason" | "remedy" | "bearsOn">;
 }

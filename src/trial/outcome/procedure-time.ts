@@ -22,7 +22,7 @@ export function slowerProcedure(first: ProcedureTime, second: ProcedureTime): Pr
 export function formatProcedure(procedure: ProcedureTime): string {
   const { description, time, state, steps, progress, kind } = procedure;
   if (state === "ended") return `${description} took ${briefly(time)}`;
-  if (state === "endless") return `${description} never ends at this load`;
+  if (state === "endless") return `${description} never ends`;
   const done = kind === "moves" ? [] : [`${steps} of its steps done`];
   const extent = [...done, ...(progress ? [formatProgress(progress)] : [])].join(", and ");
   return `${description} ${formatCutShort(time)}${extent && `, with ${extent}`}`;

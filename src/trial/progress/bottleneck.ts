@@ -16,7 +16,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import type { World } from "../../sim/index.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { sum } from "../../util/numbers.ts";
-import { type Copies, type Copy, trendOf } from "./copies.ts";
+import { type Copies, type Copy, steadyTrendOf, trendOf } from "./copies.ts";
 
 /** What limits a copy. */
 export interface Bottleneck {
@@ -89,7 +89,7 @@ function leaderOf({ partition }: Copy): number {
 
 function shortfallOf(copies: Copies, behind: readonly Copy[]): number {
   const shortfalls = behind.map((copy) => {
-    const { written, fetched } = trendOf(copy);
+    const { written, fetched } = steadyTrendOf(copy);
     return (written - fetched) * copies.overheadOf(copy);
   });
   return sum(shortfalls);
@@ -163,7 +163,7 @@ function ofWindow(
   const through = behind.filter(
     (other) => other.broker === copy.broker && leaderOf(other) === leaderOf(copy),
   );
-  const rate = sum(through.map((one) => trendOf(one).fetched * copies.overheadOf(one)));
+  const rate = sum(through.map((one) => steadyTrendOf(one).fetched * copies.overheadOf(one)));
   const needed = rate + shortfallOf(copies, through);
   const limit = settings.join(" and ");
   return { kind: "window", limit, broker: brokerName(copy.broker), rate, needed };

@@ -57,10 +57,15 @@ export class Copies {
   advancedAt: Micros;
   readonly #world: World;
   readonly #view: ClusterView;
+  readonly #hasLimits: boolean;
   readonly #flows = new Map<PartitionView, Flow>();
   #changedAt: Micros;
+  /** The brokers that have served existing data to a consumer since the last look. */
+  readonly #serving = new Set<number>();
 
-  constructor(world: World, view: ClusterView) {
+  /** `hasLimits` is true if a network or a disk has a rate. */
+  constructor(world: World, view: ClusterView, hasLimits: boolean) {
+    this.#hasLimits = hasLimits;
     this.#world = world;
     this.#view = view;
     this.advancedAt = world.now;
@@ -73,6 +78,29 @@ export class Copies {
         flow.offsets += batch.lastOffsetDelta + 1;
       } else flow.fetched[broker] = (flow.fetched[broker] ?? 0) + batch.sizeInBytes;
     });
+    world.observers.on("FetchServed", (served) => {
+      const { data } = view.existing.of(served) ?? {};
+      if (data && served.fetchOffset < existingEnd(data)) this.#serving.add(served.broker);
+    });
+  }
+
+  /**
+   * A reader's backlog is finite, so a copy that shares a limit with that reader gets more of it later.
+   * `brokers` are those that the reader fetches from, if that is known.
+   */
+  makeWayForReader(brokers?: ReadonlySet<number>): void {
+    const { settings } = this.#view;
+    const shares = ({ partition, broker }: Copy): boolean => {
+      const leader = partition.state?.leader ?? -1;
+      const isThrottled =
+        settings.throttleOn(broker, "follower", partition) !== null ||
+        settings.throttleOn(leader, "leader", partition) !== null;
+      return !isThrottled && [broker, leader].some((id) => brokers?.has(id) ?? true);
+    };
+    if (!this.#hasLimits || !this.open.some(shares)) return;
+    this.advancedAt = this.#world.now;
+    this.#startOver();
+    for (const copy of this.open) this.#measure(copy);
   }
 
   /** `isDisturbed` says that a fault or an action has begun or ended since the last look. */
@@ -97,6 +125,8 @@ export class Copies {
     // The others may get another share of a limit from now on.
     if (isDisturbed || hasEnded) this.#startOver();
     for (const copy of open) this.#measure(copy);
+    if (this.#serving.size > 0) this.makeWayForReader(this.#serving);
+    this.#serving.clear();
   }
 
   /** The bytes per second that were written to a partition since the last change. */
@@ -200,6 +230,14 @@ export function trendOf({ trend }: Copy): { time: Micros; written: number; fetch
   const rateOf = (field: "written" | "fetched"): number =>
     ((last[field] - first[field]) * SECOND) / Math.max(1, time);
   return { time, written: rateOf("written"), fetched: rateOf("fetched") };
+}
+
+/** Like `trendOf`, between the first and the last fetch. A copy may first have to wait for a connection. */
+export function steadyTrendOf(copy: Copy): ReturnType<typeof trendOf> {
+  const fetches = copy.trend.filter(
+    ({ fetched }, i) => fetched > (copy.trend[i - 1]?.fetched ?? fetched),
+  );
+  return trendOf(fetches.length > 2 ? { ...copy, trend: fetches } : copy);
 }
 
 /** Writes and fetches come in bursts, so the whole last third of the trend must be worse than the first. */

@@ -70,7 +70,11 @@ function generate(random) {
       step,
     ],
   ];
-  const [plan, lasts] = random.pick(plans);
+  const replacement = {
+    faults: [{ kill: "b1", at: `${at}s`, for: "ever" }],
+    admin: [{ at: `${at + 25}s`, ...move(0, [4, 2, 3]), throttle: random.pick([900, 4_000]) }],
+  };
+  const [plan, lasts] = random.pick([...plans, [replacement, 25]]);
   const isKRaft = random.below(2) === 0;
   const scenario = {
     kafka: isKRaft ? "4.4" : "3.9",

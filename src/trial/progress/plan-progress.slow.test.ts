@@ -65,6 +65,11 @@ describe("without a duration, the load", () => {
     );
   });
 
+  test("lasts for a minute after a node is lost", () => {
+    const result = run(`${QUIET}\nfaults: [{ kill: b1, at: 55s, for: ever }]`);
+    expect([loadOf(result), decided(result, "unavailable>30s").exitCode]).toEqual([116, 0]);
+  });
+
   test("waits for a consumer to catch up", () => {
     const text = `${QUIET}\nconsumers: [{ group: g }]\nfaults: [{ kill: c1, at: 50s, for: 5s }]`;
     // The member's old session lasts 45s.
@@ -171,6 +176,13 @@ describe("a copy that keeps falling behind", () => {
       [],
       20_000,
     ],
+    [
+      "capacity.b3.in",
+      `capacity: { b3: { in: 12KB/s } }\nadmin: [{ at: 25s, reassign: orders-0, to: [1, 3] }]
+faults: [{ kill: b2, at: 1s, for: ever }]`,
+      [],
+      20_000,
+    ],
     // Each response has one batch, and as many bytes of the next one.
     [
       "capacity.b2.in",
@@ -209,6 +221,29 @@ describe("a copy that keeps falling behind", () => {
       limit: "socket.send.buffer.bytes and replica.socket.receive.buffer.bytes",
     });
     expect(decided(run(text, [...buffers("30000"), larger])).exitCode).toBe(0);
+  });
+
+  test.each([
+    ["the scenario expects the throttle", `${RESTART}\nexpect: { outside: [throttled] }`],
+    ["a fault is in force", "faults: [{ stop: b2, at: 1s, for: 30s }, { pause: b4, at: 1s }]"],
+  ])("leaves a limit on its time untested if %s", (_, plan) => {
+    const result = run(`${BUSY}\n${plan}`, FOLLOWER);
+    const codes = [[], ["under-replicated>1h"]].map(
+      (failOn) => decided(result, ...failOn).exitCode,
+    );
+    expect(codes).toEqual([0, 2]);
+  });
+
+  test("is not one that only waits for a consumer to read its backlog", () => {
+    const result = run(`kafka: "4.4"
+cluster: { controllers: 1, config: { replica.fetch.max.bytes: 21000 } }
+topics: [{ name: orders, replicas: [[1]] }, { name: archive, replicas: [[1]], size: 2MB }]
+producers: [{ topics: [orders], rate: 2, padding: 10KB }]
+consumers: [{ topics: [archive], count: 3, behind: 1MB, config: { max.partition.fetch.bytes: 40000 } }]
+capacity: { b1: { out: 50KB/s } }
+admin: [{ at: 5s, reassign: orders-0, to: [2] }]`);
+    expect(decided(result).exitCode).toBe(0);
+    expect(result.actions[0].duration).toBeGreaterThan(80 * SECOND);
   });
 
   test("is no pass if the load ends too soon to show it", () => {
@@ -258,5 +293,15 @@ describe("an action that did not happen", () => {
     expect(untested.reason).toContain(reason);
     expect(decided(replay(run(text))).exitCode).toBe(0);
     expect(decided(run(text.replaceAll("{ at:", "{ mayFail: true, at:"))).exitCode).toBe(0);
+  });
+
+  test("is untested if only a retry that Kafka's tool does not make succeeds", () => {
+    const result = run(`cluster: { zookeeper: 1 }
+duration: 10s
+topics: [{ name: orders }]
+producers: [{ rate: 1 }]
+faults: [{ stop: b1, at: 1s, for: 5s }]
+admin: [{ at: 3s, create-topic: more, replicationFactor: 3 }]`);
+    expect(decided(result).untested[0].reason).toContain("INVALID_REPLICATION_FACTOR");
   });
 });

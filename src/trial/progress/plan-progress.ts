@@ -12,6 +12,7 @@ import { DEFAULT_PATIENCE } from "../../faults/waiting.ts";
 import { formatFault } from "../../faults/written.ts";
 import type { PartitionView } from "../../observe/state/cluster-view.ts";
 import { brokerName } from "../../observe/state/roles.ts";
+import { hasCapacity } from "../../scenario/cluster/traffic-limits.ts";
 import type { Aspect } from "../../scenario/requirement.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import {
@@ -56,6 +57,10 @@ export interface Remaining {
 export interface AtEndOfLoad extends EndOfLoad {
   readonly remaining: Remaining | null;
   readonly endless: Endless | null;
+  /** The partitions that replicas were still copying after the user's faults and moves. */
+  readonly copying: readonly string[];
+  /** The brokers that a move is to add, but that are gone for good. */
+  readonly lost: readonly number[];
 }
 
 interface Parts extends Omit<Sources, "copies"> {
@@ -72,7 +77,14 @@ interface Parts extends Omit<Sources, "copies"> {
 export class PlanProgress {
   /** Infinity if there is nothing to follow. */
   lookAt: Micros = Infinity;
-  atEnd: AtEndOfLoad = { at: Infinity, remaining: null, endless: null, copies: [] };
+  atEnd: AtEndOfLoad = {
+    at: Infinity,
+    remaining: null,
+    endless: null,
+    copying: [],
+    lost: [],
+    copies: [],
+  };
   readonly #parts: Parts;
   #copies: Copies | null = null;
   #readers: ReaderBacklogs | null = null;
@@ -102,7 +114,7 @@ export class PlanProgress {
     this.#faults = (options.plan == null ? plannedFaults(options.scenario) : [])
       .filter(({ entry }) => hasEnd(entry))
       .flatMap(({ entry }) => injector.progressOf(entry) ?? []);
-    this.#copies = new Copies(world, view);
+    this.#copies = new Copies(world, view, hasCapacity(scenario));
     if (this.#faults.length > 0) this.#readers = new ReaderBacklogs(view, clients.readers);
     this.lookAt = world.now;
   }
@@ -117,6 +129,7 @@ export class PlanProgress {
     this.#copies?.look(disturbances !== this.#disturbances);
     const recent = this.#applied.filter(({ end }) => (end ?? Infinity) > this.#lookedAt);
     this.#readers?.look(now, recent.length > 0);
+    if (this.#readers?.advancedAt === now) this.#copies?.makeWayForReader();
     if (recent.some((fault) => this.#hitsServer(fault))) {
       for (const copy of this.#copies?.open ?? []) this.#owed.add(copy);
       this.#areServersBack = false;
@@ -141,12 +154,21 @@ export class PlanProgress {
     this.lookAt = Infinity;
     const moving = this.#unfinishedActions().flatMap((part) => this.#movedBy(part) ?? []);
     const isOwn = (copy: Copy): boolean => this.#owed.has(copy) || moving.includes(copy.partition);
-    const isCalm = this.#parts.injector.inForce.length === 0;
+    // The cluster has to do without its lost nodes from now on.
+    const isCalm = this.#parts.injector.inForce.every(({ fault }) => fault.isPermanent);
     const { world, view, scenario } = this.#parts;
+    const held = this.#heldNodes();
+    const running = copies.open.filter(
+      (copy) => isOwn(copy) && !copy.isRelapse && this.#canFetch(copy) && !this.#isHeld(copy, held),
+    );
     this.atEnd = {
       at: world.now,
       remaining: this.remaining(),
       endless: isCalm ? endlessAmong({ world, view, scenario, copies }, isOwn) : null,
+      copying: [...new Set(running.map(({ partition }) => partition.name))],
+      lost: copies.open.flatMap(({ partition: { assignment }, broker }) =>
+        view.lost.broker(broker) && assignment?.addingReplicas.includes(broker) ? broker : [],
+      ),
       copies: copies.open.map((copy) => ({
         partition: copy.partition.name,
         broker: copy.broker,

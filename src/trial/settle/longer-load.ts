@@ -59,10 +59,10 @@ export function extendLoad(parts: Assembly, advance: (until: Micros) => boolean)
   };
   const isLate = isPending();
   runWhile(isPending);
-  // What came late gets its own time, or the default duration if it has no end.
+  // What came late gets its own time, or the default duration if it has no end. So does the loss of a node.
   const ends = faults
     .flatMap(({ applied }) => applied)
-    .filter(({ at }) => isLate || at >= from)
+    .filter(({ at, fault }) => isLate || at >= from || fault.isPermanent)
     .map(({ at, fault }) => at + (fault.duration || duration));
   const last = Math.max(lastAction() >= from ? lastAction() + duration : 0, ...ends);
   runWhile(() => end <= last);

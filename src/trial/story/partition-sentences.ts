@@ -5,7 +5,7 @@ import { effectsOf } from "../../faults/plan.ts";
 import { mainSaturation } from "../../observe/saturation.ts";
 import { coveredShare } from "../../observe/spans.ts";
 import { brokerName } from "../../observe/state/roles.ts";
-import { formatTime, MILLISECOND } from "../../sim/index.ts";
+import { formatTime, MILLISECOND, SECOND } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import type { RecordedState } from "../outcome/health/cluster-watch.ts";
 import { isActive, isSevere } from "../outcome/outages/blame.ts";
@@ -68,11 +68,16 @@ export function leadershipSentences(partition: string, recorded: Recorded): Sent
   });
 }
 
+const REMOVAL_FOLLOWS = SECOND;
+
 /** Tells a shrink together with its end, so that no story shows only one of them. */
 export function formatShrink(partition: string, index: number, recorded: Recorded): string {
   const states = recorded.watch.statesOf(partition);
   const state = states[index] as RecordedState;
-  const port = saturationBehind(partition, state, states[index - 1]?.isr ?? [], recorded);
+  // With ZooKeeper, a move takes a replica out of the ISR just before it removes it.
+  const { replicas } = states.findLast(({ at }) => at <= state.at + REMOVAL_FOLLOWS) ?? state;
+  const before = (states[index - 1]?.isr ?? []).filter((id) => replicas.includes(id));
+  const port = saturationBehind(partition, state, before, recorded);
   const reason = port === null ? "" : `, because ${port} is saturated`;
   return `shrinks to ${formatBrokers(state.isr)}${reason} (${endingsOf(states, index).join("; ")})`;
 }

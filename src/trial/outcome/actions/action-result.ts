@@ -62,7 +62,7 @@ export interface ProcedureTime {
   readonly from: Micros;
   /** Until its last step had ended and its brokers were in sync, or else until the end of the load. */
   readonly time: Micros;
-  /** `endless` means that it waited for a copy that never ends at this load. */
+  /** `endless` means that it waited for a copy that never ends at this load, or for a lost broker. */
   readonly state: "ended" | "unfinished" | "endless";
   /** How many of its restarts, moves or entries had ended under load. */
   readonly steps: number;
