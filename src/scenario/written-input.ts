@@ -9,10 +9,13 @@ import type { ScenarioFile } from "./scenario-file.ts";
 import type { AdminEntry } from "./schema/admin-schema.ts";
 import { DEFAULT_DURATION, type ParsedScenario } from "./schema/scenario-schema.ts";
 
-/** Where the input has its faults and actions, as in `shop.yaml:7`. A generated entry has null. */
+/** Undefined for a generated entry. */
+type Place = string | null | undefined;
+
+/** Where the input has its faults and actions, as in `shop.yaml:7`. An entry from a `pick` has null. */
 export interface WrittenInput {
-  readonly faults: readonly (string | null)[];
-  readonly admin: readonly (string | null)[];
+  readonly faults: readonly Place[];
+  readonly admin: readonly Place[];
   /** Null if the input has no `duration`. */
   readonly duration: string | null;
   /** Where it gives disks their size, by the key in `capacity`. Absent if it gives none. */
@@ -85,19 +88,19 @@ export function plannedActions(input: Input): Planned<AdminEntry>[] {
 
 function plannedIn<Entry>(
   entries: readonly Entry[],
-  places: readonly (string | null)[] = [],
+  places: readonly Place[] = [],
   { isShipped }: Input,
 ): Planned<Entry>[] {
-  return entries
-    .slice(0, places.length)
-    .flatMap((entry, index) => (places[index] === null && isShipped ? [] : { entry, index }));
+  return entries.flatMap((entry, index) =>
+    places[index] || (places[index] === null && !isShipped) ? { entry, index } : [],
+  );
 }
 
 function entriesOf<Entry>(
   kind: Needed["kind"],
   list: string,
   entries: readonly Entry[],
-  places: readonly (string | null)[] = [],
+  places: readonly Place[] = [],
 ): Written<Entry>[] {
   return entries.flatMap((entry, index) => {
     const place = places[index];

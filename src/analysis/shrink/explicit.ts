@@ -8,8 +8,7 @@ import type { Fault } from "../../faults/plan.ts";
 import { producerNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, type Micros } from "../../sim/index.ts";
-import { conditionKind } from "../../trial/conditions/index.ts";
-import { parseFailOn } from "../../trial/failure/conditions.ts";
+import { measuresProcedures } from "../../trial/gate/conditions.ts";
 import type { ClientProcesses } from "../../workloads/history-recorder.ts";
 import type { Outcome } from "./attempt.ts";
 import type { Case, Producer, Send, Topic } from "./case.ts";
@@ -27,10 +26,7 @@ export function explicitFaults(outcome: Outcome): Fault[] {
 }
 
 function isAboutProcedures({ sought }: Outcome): boolean {
-  const conditions = sought.kind === "condition" ? (sought.demands.failOn ?? []) : [];
-  return conditions
-    .flatMap((text) => parseFailOn(text) ?? [])
-    .some((condition) => conditionKind(condition).needs(condition).procedures);
+  return sought.kind === "condition" && measuresProcedures(sought.demands.failOn ?? []);
 }
 
 function injectedFaults({ trial, endedAt, loadFrom }: Outcome): Fault[] {

@@ -179,7 +179,8 @@ export class FailureFinder {
         code: own?.attach,
       };
     }
-    const [stuck] = hasWaits(result.scenario) ? (result.outcome.stuckProcedures ?? []) : [];
+    const hasPlan = this.#runner.hasScenarioFile || hasWaits(result.scenario);
+    const [stuck] = hasPlan ? (result.outcome.stuckProcedures ?? []) : [];
     if (stuck !== undefined)
       return { signature: PATIENCE, error: new Error(stuck.description), property: null };
     const [broken] = brokenConditions(result, this.#options.allowKnownBugs);

@@ -13,7 +13,7 @@ import { conditionOn } from "../../trial/conditions/index.ts";
 import type { FailOn } from "../../trial/conditions/kind.ts";
 import { HARMS } from "../../trial/failure/harms.ts";
 import { conditionsFor } from "../../trial/failure/requirements.ts";
-import { aspectsOf, asWritten, missingWork } from "../../trial/gate/conditions.ts";
+import { aspectsOf, asWritten, cutPlan, missingWork } from "../../trial/gate/conditions.ts";
 import { HARM_NAMES, type HarmName } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { Attempt } from "./effectiveness.ts";
@@ -63,11 +63,21 @@ export class PredicateQuestions {
     return [
       ...bearingOn(aspects, result.requirements).filter((one) => !isMiss(one)),
       ...(own === undefined ? [] : [own]),
+      ...cutPlanOf([...this.#aspects], result),
       ...HARM_NAMES.filter((harm) => this.#aspects.has(harm)).flatMap((harm) =>
         unmeasuredHarm(harm, result),
       ),
     ];
   }
+}
+
+function cutPlanOf(aspects: readonly Aspect[], result: TrialResult): Requirement[] {
+  const lack = aspects.length === 0 ? null : cutPlan(aspects, result);
+  if (lack === null) return [];
+  const reason = `The figures that the predicate reads are incomplete, because ${lack.reason}`;
+  return [
+    untested({ kind: "check", name: "the whole plan" }, { ...lack, reason, isOnceEnough: true }),
+  ];
 }
 
 /** The predicate's limit is unknown, so a client that sends every ten seconds is enough. */
@@ -91,12 +101,14 @@ function isMiss(one: Requirement): boolean {
   return (one.kind === "fault" || one.kind === "action") && "isOnceEnough" in one;
 }
 
-/** The actions in the `admin` of a scenario file that did not happen in this run. */
+/** The written actions that did not happen in this run of a scenario file. */
 export function missedActionsOfFile(
   { scenario }: GeneratedTrial,
   { requirements }: TrialResult,
 ): Requirement[] {
-  return scenario === undefined ? [] : requirements.filter(isMiss);
+  return scenario === undefined
+    ? []
+    : requirements.filter((one) => isMiss(one) && one.kind === "action");
 }
 
 /** The written faults and operator actions that did not happen in this run. */

@@ -75,6 +75,10 @@ export class TrialRunner {
     });
   }
 
+  get hasScenarioFile(): boolean {
+    return this.#own !== null;
+  }
+
   run(generated: GeneratedTrial, { timing, isOnKafka, twinOf, shortcuts }: RunOptions = {}): Run {
     const own = this.#own;
     const variant = isOnKafka ? null : (this.#options.variant ?? null);

@@ -47,3 +47,28 @@ test("a comparison has the time of a rolling restart", async () => {
   expect(out).toMatch(/slowest rolling restart +2\.\ds +9\.\ds/);
   expect(out).not.toContain("no significant difference");
 });
+
+test("a comparison does not call two unfinished procedures alike", async () => {
+  folder.write(
+    "cut.yaml",
+    `${BASE}\nduration: 5s\nfaults: [{ rolling-restart: b2, at: 1s, for: 20s }]`,
+  );
+  const { out } = await trial("campaign cut.yaml --seeds 1 --workers 0 --with faults[0].for=8s,9s");
+  expect(out).toMatch(/could\s+not\s+be\s+compared/);
+});
+
+test("a replay with other settings waits again, and so measures the procedure", async () => {
+  folder.write(
+    "slow.yaml",
+    `timeouts: fast
+cluster: { brokers: 3, zookeeper: 1, config: { replica.fetch.max.bytes: 21000 } }
+topics: [{ name: orders, replicas: [[1, 2, 3]] }]
+producers: [{ rate: 2, padding: 10KB }]
+capacity: { brokers: { in: 40KB/s } }
+faults: [{ rolling-restart: "b2, b3", at: 1s, when: in sync, for: 10s }]
+failOn: [procedure>27s]`,
+  );
+  const run = await trial("run slow.yaml --seed 1 --out slow.json");
+  const fixed = await trial("replay slow.json --set capacity.brokers.in=20MB/s");
+  expect([run.code, fixed.code], fixed.out).toEqual([1, 0]);
+});

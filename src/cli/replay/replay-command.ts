@@ -8,6 +8,9 @@ import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { CodeWithheld } from "../../campaign/code/code-gate.ts";
 import { variantDigest } from "../../campaign/variants/variant-files.ts";
 import { TOOL } from "../../campaign/version.ts";
+import { waitOf } from "../../faults/waits.ts";
+import { measuresProcedures } from "../../trial/gate/conditions.ts";
+import { conditionsOf } from "../../trial/gate/question.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runJson, trialDecisionJson } from "../../ui/report/files/json.ts";
@@ -33,7 +36,7 @@ import { NEEDS_REAL_KAFKA } from "./patched-file.ts";
 import { replayCallFile } from "./replay-calls.ts";
 import { joinReplay } from "./replay-parts.ts";
 import { type ReplayReport, reportToCi } from "./replay-report.ts";
-import { readReplayRequest } from "./replay-request.ts";
+import { type ReplayRequest, readReplayRequest } from "./replay-request.ts";
 import {
   describeVariations,
   readVariationLimits,
@@ -109,6 +112,17 @@ function withheldReport(error: unknown, output: Output): Omit<ReplayReport, "fil
   return { exitCode: ExitCode.UNKNOWN, status: "inconclusive", summary: [error.message], result };
 }
 
+/** A recorded plan has fixed times, which do not show how long a procedure takes with other settings. */
+function mustWaitAgain({ file, changes, conditions }: ReplayRequest): boolean {
+  const { scenario } = file;
+  return (
+    changes.length > 0 &&
+    scenario.nemesis === undefined &&
+    scenario.faults.some(waitOf) &&
+    measuresProcedures(conditionsOf(conditions, file))
+  );
+}
+
 async function replayFailure(
   path: string,
   options: ReplayOptions,
@@ -124,7 +138,8 @@ async function replayFailure(
   // A failure may have been shrunk or generated, and a fix must pass with the faults as they are.
   const isPlanWritten =
     !request.hasFailed && file.drawn.length === 0 && file.scenario.nemesis === undefined;
-  const trial = { ...recorded, scenario, isPlanWritten, allowUnchanged: request.isRepair };
+  const plan = mustWaitAgain(request) ? null : (recorded.plan ?? null);
+  const trial = { ...recorded, scenario, plan, isPlanWritten, allowUnchanged: request.isRepair };
   const parts = await joinReplay(file, options, output);
   const exposure = new Exposure();
   const watched = request.formerScenario === null ? trial : exposure.watching(trial);

@@ -73,8 +73,8 @@ export async function runVariations(
   { isControl = false } = {},
 ): Promise<Variations | null> {
   const { file, trial, result, conditions: sought } = replay;
-  // Recorded clients cannot react to another timing.
-  const canVary = file.inputs === undefined && limits.planned > 0;
+  // Recorded clients cannot react to another timing, and a procedure that waits again has no times to vary.
+  const canVary = file.inputs === undefined && trial.plan !== null && limits.planned > 0;
   if (!canVary || result.fingerprint === file.fingerprint) return null;
   const plan = planAsRun(file, result);
   const twins = variationsOf(

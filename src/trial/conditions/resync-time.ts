@@ -9,7 +9,7 @@ export function exceededResync(resync: Resync | undefined, limit: Micros): strin
   if (resync === undefined) return null;
   const { broker, time, state } = resync;
   if (time <= limit) return null;
-  return `${broker} took ${state === "unknown" || resync.afterLoad === broker ? "at least " : ""}${briefly(time)} to be in sync after its restart${formatRecovery(resync)}`;
+  return `${broker} took ${state === "unknown" || resync.isShortened ? "at least " : ""}${briefly(time)} to be in sync after its restart${formatRecovery(resync)}`;
 }
 
 /** Recovery reads the active segments whole, so smaller ones shorten it. */
@@ -19,7 +19,7 @@ function formatRecovery({ recovery = 0 }: Resync): string {
 }
 
 export function formatResync(resync: Resync): string {
-  return formatTimeToSync(resync) + formatRecovery(resync);
+  return formatTimeToSync(resync) + (resync.underLoad ? "" : formatRecovery(resync));
 }
 
 function formatTimeToSync(resync: Resync): string {
@@ -31,7 +31,8 @@ function formatTimeToSync(resync: Resync): string {
     return `${afterLoad} not yet in sync when the load ended, ${briefly(underLoad.time)} after its restart${left}`;
   }
   const slowest = brokers > 1 ? ` (slowest of ${brokers})` : "";
-  const caveat =
-    afterLoad === undefined ? "" : `, ${afterLoad === broker ? "" : `${afterLoad} `}without load`;
+  const other =
+    afterLoad === undefined || afterLoad === broker ? "" : `, ${afterLoad} without load`;
+  const caveat = resync.isShortened ? ", without load" : other;
   return `${broker} in sync after ${briefly(time)}${slowest}${caveat}`;
 }

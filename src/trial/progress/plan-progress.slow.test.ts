@@ -70,6 +70,15 @@ describe("without a duration, the load", () => {
     expect([loadOf(result), decided(result, "unavailable>30s").exitCode]).toEqual([116, 0]);
   });
 
+  test("does not wait for a move to a lost broker, which leaves no replica missing", () => {
+    const result = run(`${BUSY}\nfaults: [{ kill: b3, at: 21s, for: ever }]
+admin: [{ at: 20s, reassign: orders-0, to: [1, 3], throttle: 30KB/s }]`);
+    const codes = ["under-replicated>1h", "procedure>1h"].map(
+      (one) => decided(result, one).exitCode,
+    );
+    expect(codes).toEqual([0, 1]);
+  });
+
   test("waits for a consumer to catch up", () => {
     const text = `${QUIET}\nconsumers: [{ group: g }]\nfaults: [{ kill: c1, at: 50s, for: 5s }]`;
     // The member's old session lasts 45s.
@@ -102,6 +111,12 @@ admin: [{ at: 5s, when: in sync, elect: preferred }, { when: previous ends, desc
     expect(result.actions[0].from - result.phases[1].from).toBeGreaterThan(90 * SECOND);
     expect(result.outcome.procedures).toMatchObject([{ kind: "chain", state: "ended", steps: 2 }]);
     expect(replay(result).fingerprint).toBe(result.fingerprint);
+  });
+
+  test("runs out although a broker keeps starting its recovery over", () => {
+    const result = run(`${QUIET}
+faults: [{ slow-recovery: b2, at: 5s, by: 10s, restartAfter: 4s }, { stop: b1, at: 10s, when: in sync, for: 5s }]`);
+    expect([decided(result).exitCode, loadOf(result) < 100]).toEqual([1, true]);
   });
 
   test("runs out a minute after the last progress", () => {
@@ -146,6 +161,12 @@ admin: [{ at: 8s, reassign: orders-0, to: [1, 3] }]`);
     expect(progress.left / 1000).toBeCloseTo(12 * 20 - 4 * 30, -2);
     expect(decided(result, "procedure>1h").exitCode).toBe(2);
     expect(decided(result, "procedure>3s").exitCode).toBe(1);
+  });
+
+  test("leaves a lag untested that still grows after a member is lost", () => {
+    const result = run(`${QUIET}\nduration: 15s\nconsumers: [{ group: g }]
+faults: [{ power-off: c1, at: 10s, for: ever }]`);
+    expect(decided(result, "lag>30").exitCode).toBe(2);
   });
 
   test("tells what healing does as such", () => {
@@ -244,6 +265,15 @@ capacity: { b1: { out: 50KB/s } }
 admin: [{ at: 5s, reassign: orders-0, to: [2] }]`);
     expect(decided(result).exitCode).toBe(0);
     expect(result.actions[0].duration).toBeGreaterThan(80 * SECOND);
+  });
+
+  test("is not one whose load is a list of sends", () => {
+    const sends = Array.from({ length: 80 }, (_, i) => ({ at: `${i / 2}s`, to: "orders-0" }));
+    const producers = JSON.stringify([{ padding: "10KB", sends }]);
+    const result = run(
+      `${CLUSTER}\nproducers: ${producers}\nduration: 42s\n${MOVE.replace("20s", "9s")}`,
+    );
+    expect(result.outcome.endlessCopy).toBeUndefined();
   });
 
   test("is no pass if the load ends too soon to show it", () => {

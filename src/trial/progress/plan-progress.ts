@@ -14,7 +14,7 @@ import type { PartitionView } from "../../observe/state/cluster-view.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { hasCapacity } from "../../scenario/cluster/traffic-limits.ts";
 import type { Aspect } from "../../scenario/requirement.ts";
-import type { ResolvedScenario } from "../../scenario/scenario.ts";
+import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import {
   hasEnd,
   isPacedBySteps,
@@ -121,7 +121,7 @@ export class PlanProgress {
 
   /** Call it when the world has run until `lookAt`. */
   look(): void {
-    const { world, view, injector, operator, liveness, watch } = this.#parts;
+    const { world, view, injector, operator, liveness } = this.#parts;
     const { now } = world;
     const actions = `${operator.actions.length} ${liveness.operations.size}`;
     const disturbances = `${injector.applied.length} ${injector.inForce.length} ${actions}`;
@@ -139,8 +139,7 @@ export class PlanProgress {
       const others = world.nodes.filter(({ name }) => !held.has(name));
       this.#areServersBack = unreadyServer(others, view) === null;
     }
-    if (recent.length > 0 || isActing || watch.recoveries.some(({ to }) => to > this.#lookedAt))
-      this.#activeAt = now;
+    if (recent.length > 0 || isActing || this.#isRecovering()) this.#activeAt = now;
     this.#disturbances = disturbances;
     this.#lookedAt = now;
     this.lookAt = now + LOOK_EVERY;
@@ -164,7 +163,10 @@ export class PlanProgress {
     this.atEnd = {
       at: world.now,
       remaining: this.remaining(),
-      endless: isCalm ? endlessAmong({ world, view, scenario, copies }, isOwn) : null,
+      endless:
+        isCalm && hasEndlessLoad(scenario)
+          ? endlessAmong({ world, view, scenario, copies }, isOwn)
+          : null,
       copying: [...new Set(running.map(({ partition }) => partition.name))],
       lost: copies.open.flatMap(({ partition: { assignment }, broker }) =>
         view.lost.broker(broker) && assignment?.addingReplicas.includes(broker) ? broker : [],
@@ -189,6 +191,17 @@ export class PlanProgress {
     return reader === undefined || isStalled
       ? null
       : { description: `before ${reader} had caught up`, bearsOn: OF_READERS };
+  }
+
+  /** A recovery that a fault without an end keeps starting over gets nowhere. */
+  #isRecovering(): boolean {
+    const { recoveries } = this.#parts.watch;
+    return recoveries.some(
+      (recovery) =>
+        recovery.to > this.#lookedAt &&
+        (!this.#heldNodes().has(recovery.node) ||
+          recoveries.find(({ node }) => node === recovery.node) === recovery),
+    );
   }
 
   #remainingFault(): string | null {
@@ -280,6 +293,11 @@ export class PlanProgress {
     const { topic, partition } = request.operation.of;
     return this.#parts.view.partition(topic, partition);
   }
+}
+
+/** Any copy ends after a list of `sends`. */
+function hasEndlessLoad({ producers }: Scenario): boolean {
+  return producers.length === 0 || producers.some(({ sends }) => sends === undefined);
 }
 
 function peersOf(fault: AppliedFault["fault"]): string[] {

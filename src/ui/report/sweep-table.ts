@@ -92,6 +92,8 @@ const PROCEDURE_NAMES: { readonly [Kind in ProcedureTime["kind"]]: string } = {
 };
 
 /** A procedure that had not ended counts as slower than any that had. */
+const UNFINISHED = Number.MAX_SAFE_INTEGER / 2;
+
 const PROCEDURES: readonly Measure[] = Object.entries(PROCEDURE_NAMES).map(([kind, name]) => {
   const slowestOf = ({ procedures }: OutcomeSummary): ProcedureTime | undefined =>
     procedures?.find((one) => one.kind === kind);
@@ -100,9 +102,7 @@ const PROCEDURES: readonly Measure[] = Object.entries(PROCEDURE_NAMES).map(([kin
     amount(sum) {
       const slowest = slowestOf(sum);
       if (slowest === undefined) return 0;
-      return slowest.state === "unfinished"
-        ? Number.MAX_SAFE_INTEGER / 2
-        : procedureAmount(slowest);
+      return slowest.state === "unfinished" ? UNFINISHED : procedureAmount(slowest);
     },
     words(_, sum) {
       const slowest = slowestOf(sum);
@@ -341,7 +341,10 @@ function effectsOf(alternatives: readonly Alternative[], rows: readonly SweepRow
       const given = others(pair[0]) === "" ? "" : ` (given ${others(pair[0])})`;
       return `${key} mattered: ${name} ${high}, ${low}${given}`;
     }
-    return `${key} made no significant difference to these figures`;
+    const open = rows.find(({ cells }) => cells.some(({ amount }) => amount === UNFINISHED));
+    return open === undefined
+      ? `${key} made no significant difference to these figures`
+      : `${key} could not be compared, because the ${open.name} had not ended when the load did. Remove duration`;
   });
 }
 

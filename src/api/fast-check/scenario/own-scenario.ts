@@ -11,8 +11,10 @@ import type { ResolvedScenario } from "../../../scenario/scenario.ts";
 import { ScenarioError } from "../../../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../../../scenario/scenario-file.ts";
 import { rejectIgnoredInput } from "../../../scenario/settings/setting-requirements.ts";
+import type { WrittenInput } from "../../../scenario/written-input.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { checkParts, type GeneratedTrial, inTimeOrder, yamlOf } from "../generated-scenario.ts";
+import { originOf } from "../origins.ts";
 
 /** The parts of `trialProperty` that name files. */
 export interface ScenarioParts {
@@ -76,8 +78,12 @@ export class OwnScenario {
     checkParts(generated);
     const { notes, written } = this.resolve(generated.seed);
     const trial = prepare(this.#request, this.#fileOf(generated)).trialFor(String(generated.seed));
-    // The trial requires only what the file has. The property checks its own faults and actions.
-    return { ...trial, scenario: { ...trial.scenario, notes: notes ?? [], written } };
+    const whole = written && {
+      ...written,
+      faults: placesOf("faults", generated.faults),
+      admin: [...written.admin, ...placesOf("actions", generated.actions)],
+    };
+    return { ...trial, scenario: { ...trial.scenario, notes: notes ?? [], written: whole } };
   }
 
   /** What a report shows of a trial: only the parts that the property added to the file. */
@@ -112,6 +118,16 @@ export class OwnScenario {
     const written: unknown[] = JSON.parse(JSON.stringify(inTimeOrder(faults)));
     return isKRaft ? written.map(retargetFault) : written;
   }
+}
+
+/** The load follows what the user wrote in a part, as it does in a file. */
+function placesOf(
+  part: string,
+  entries: readonly { readonly at?: string }[],
+): WrittenInput["faults"] {
+  return inTimeOrder(entries).map((entry) =>
+    originOf(entry) === undefined ? `${part}[${entries.indexOf(entry)}]` : undefined,
+  );
 }
 
 /** A file that repeats the trial without the settings files. Its load does not wait for a late fault. */
