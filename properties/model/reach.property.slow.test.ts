@@ -18,6 +18,7 @@ const CONSTANT = {
   "broker feature.truncation": BREAKS,
   "broker unclean.leader.election.interval.ms": "it applies only to unclean elections",
   "broker min.insync.replicas": "the topic has a value of its own, which varies",
+  "broker replica.socket.receive.buffer.bytes": "the search's small records never fill a window",
   "broker default.replication.factor": UNUSED,
   "broker offsets.topic.replication.factor": UNUSED,
   "broker transaction.state.log.replication.factor": UNUSED,

@@ -8,7 +8,8 @@ test("a trial whose applications take seconds for each event reports every ten s
   const world = { now: 0, events: 0, afterEvent: null };
   const io = { terminal: false, now: () => now, err: (line) => lines.push(line) };
   const scenario = { duration: "30s", apps: [{}] };
-  new TrialProgress(io).attach({ world, scenario, options: { seed: "1" }, cluster: {} });
+  const options = { seed: "1", scenario: { scenario } };
+  new TrialProgress(io).attach({ world, scenario, options, cluster: {}, phases: [] });
   for (now = 1000; now <= 30_000; now += 1000) {
     world.now = now * 500;
     world.afterEvent(world);
