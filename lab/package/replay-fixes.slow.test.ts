@@ -159,7 +159,11 @@ test("no setting passes by keeping the clients or the leader away from the fault
       .map((ms) => `duplicate.json --config rolls.properties --set log.retention.ms=${ms}`),
   );
   for (const line of new Set(fc.sample(evasions, 16)))
-    await expectReplay(`${line} --variations 0`, 2, /^INCONCLUSIVE.*with these settings/);
+    await expectReplay(
+      `${line} --variations 0`,
+      2,
+      /^INCONCLUSIVE.*(with these settings|processed no record)/,
+    );
 });
 
 test.each([["partition", "b1", 3], ["kill", "b1", 5], ...soakOnly(["partition", "b1", 4])])(

@@ -36,7 +36,7 @@ let recorded = null;
 let header = null;
 const leave = folder.enter();
 
-const { execFileSync } = childProcess;
+const { execFileSync, spawnSync } = childProcess;
 
 function git(repository, ...words) {
   const user = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];
@@ -71,12 +71,12 @@ beforeAll(async () => {
   for (const repository of [".", "suite"]) git(repository, "init");
   git(".", "add", "small.yaml");
   git(".", "commit", "--message=First");
-  for (const name of ["spawn", "spawnSync", "execFile"])
+  for (const name of ["spawn", "execFileSync", "execFile"])
     vi.spyOn(childProcess, name).mockImplementation(ran);
   // The gate asks Git whether a file is committed.
-  vi.spyOn(childProcess, "execFileSync").mockImplementation((program, words, options) =>
-    program === "git" && words[2] === "cat-file"
-      ? execFileSync(program, words, options)
+  vi.spyOn(childProcess, "spawnSync").mockImplementation((program, words, options) =>
+    program === "git" && ["rev-parse", "cat-file"].includes(words[2])
+      ? spawnSync(program, words, options)
       : ran(program),
   );
   const read = fs.readFileSync;

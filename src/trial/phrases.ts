@@ -1,7 +1,7 @@
 /** The phrases that checks, stories and screens share. */
 
-import { type Micros, SECOND } from "../sim/index.ts";
-import type { MemberOutage, StuckClient } from "./outcome/outcome.ts";
+import { formatTime, type Micros, SECOND } from "../sim/index.ts";
+import type { MemberOutage, Outage, StuckClient } from "./outcome/outcome.ts";
 import { formatAmount } from "./volume.ts";
 
 /** Formats a duration to two or three digits: `1.5ms`, `2.6s`, `131s`. */
@@ -37,4 +37,8 @@ export function formatStuckState({
 export function formatMemberOutage({ of, client, group, from, to }: MemberOutage): string {
   const what = of === "commits" ? "commit offsets" : `join ${group}`;
   return `${client} could not ${what} for ${briefly(to - from)}`;
+}
+
+export function describeOutage({ client, of, partition, from, to }: Outage): string {
+  return `${client} could not ${of === "writes" ? "write" : "read"} ${partition} from ${formatTime(from)} to ${formatTime(to)}`;
 }

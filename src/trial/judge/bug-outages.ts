@@ -4,9 +4,8 @@ import type { Finding } from "../../checks/finding.ts";
 import type { Waivers } from "../../checks/waivers/waivers.ts";
 import { OUTAGE_FROM } from "../../observe/spans.ts";
 import { partitionOf } from "../../scenario/validation/admin-operations.ts";
-import { formatTime } from "../../sim/index.ts";
-import { formatInability } from "../failure/harms.ts";
 import type { Outage } from "../outcome/outcome.ts";
+import { describeOutage } from "../phrases.ts";
 import type { Reporter } from "./reporter.ts";
 
 /** An outage counts if its client still used a former leader for a second after the bug had struck. */
@@ -15,7 +14,8 @@ export function reportBugOutages(
   waivers: Waivers,
   reporter: Reporter,
 ): void {
-  for (const { client, of, partition, from, to, spans } of outages) {
+  for (const outage of outages) {
+    const { from, to, spans } = outage;
     const span = spans.findLast(({ state }) => state === "former-leader");
     if (span === undefined) continue;
     const finding: Finding = {
@@ -24,7 +24,7 @@ export function reportBugOutages(
       detail: "outages",
       ...partitionOf(span.partition),
       at: span.to - OUTAGE_FROM,
-      observed: `${client} ${formatInability(of, partition)} from ${formatTime(from)} to ${formatTime(to)}`,
+      observed: describeOutage(outage),
       excusedAs: "Convergence",
     };
     const waiver = finding.at < span.from ? null : waivers.outside(finding);

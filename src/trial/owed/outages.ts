@@ -7,7 +7,7 @@ import { formatTime, type Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import { ZOOKEEPER } from "../outcome/outages/outages.ts";
 import type { Outage } from "../outcome/outcome.ts";
-import { briefly } from "../phrases.ts";
+import { briefly, describeOutage } from "../phrases.ts";
 import { expiringSessions } from "../settle/blocking-settings.ts";
 import {
   disturbances,
@@ -22,7 +22,7 @@ import type { Breach, Evidence, Promised } from "./promise.ts";
 export const longOutages: Promised = (trial, except) => {
   const recoveries = new Map<string, Micros | null>();
   return trial.tally.outcome.outages.flatMap((outage): Breach[] => {
-    const { client, of, from, to } = outage;
+    const { client, of } = outage;
     if (outage.partition === ZOOKEEPER) return [];
     const place = partitionOf(outage.partition);
     const recovery = getOrCreate(recoveries, client, () => recoveryFor(trial, outage));
@@ -40,7 +40,7 @@ export const longOutages: Promised = (trial, except) => {
       without(outage, spans).find((part) => part.to - part.from >= OUTAGE_FROM);
     const late = lateBesides(allowed) && lateBesides([...allowed, ...heldFetches(trial, outage)]);
     if (late === undefined) return [];
-    const observed = `${client} could not ${of === "writes" ? "write" : "read"} ${outage.partition} from ${formatTime(from)} to ${formatTime(to)}, although the settings allow ${briefly(recovery)} for recovery, which had passed at ${formatTime(late.from)}`;
+    const observed = `${describeOutage(outage)}, although the settings allow ${briefly(recovery)} for recovery, which had passed at ${formatTime(late.from)}`;
     const breach = { at: late.from, observed };
     // A reader that stopped at an open transaction waits for the same reason as that transaction.
     const { transaction } = trial.tally.waitDuring(outage, late.from);
