@@ -104,7 +104,9 @@ test("the disks contradict a loss that did not happen", () => {
   );
   const history = trial.run().history.filter(({ final }) => final !== true);
   const outcome = { partitions: [{ partition: "orders-0", lost: 3 }] };
-  expect(countOnDisks(trial, { history, outcome })).toMatchObject([{ lost: 3, onNoDisk: 0 }]);
+  expect(countOnDisks(trial, { history, outcome, harmedRecords: [] })).toMatchObject([
+    { lost: 3, onNoDisk: 0 },
+  ]);
 });
 
 test.each(["3.9", ...soakOnly("4.4")])(

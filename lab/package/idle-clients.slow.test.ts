@@ -102,7 +102,14 @@ test.each(subset(CASES, ({ gate, idle }) => gate === GATES[0] && idle === IDLE[0
 );
 
 test.each([
-  ["skip", { consumers: [{ group: "g" }], faults: [{ kill: "c1", at: "0s", for: "ever" }] }],
+  [
+    "skip",
+    {
+      cluster: { zookeeper: 1 },
+      consumers: [{ group: "g" }],
+      faults: [{ kill: "c1", at: "0s", for: "ever" }],
+    },
+  ],
   ["failed-send", { producers: [], transfers: { topic: "orders", rate: 2 } }],
   [
     "unavailable>2s",
