@@ -39,7 +39,7 @@ test.skipIf(lacksTool)(
       );
       const { status, actions } = JSON.parse(out);
       expect(status, err).toBe("passed");
-      return actions[0].to - actions[0].from;
+      return actions[0].endedAfterLoad - actions[0].from;
     };
     const ratio = (await timeOfMove()) / (await timeOfMove("--real"));
     expect(Math.abs(ratio - 1)).toBeLessThan(0.04);

@@ -137,7 +137,7 @@ export const CONTROLLER_FACTS = {
     premises: {
       "the operator is not changing the settings": {
         kind: "OperationAttempted",
-        operation: { kind: "configure", topic: "orders" },
+        operation: { kind: "configure", topic: "orders", set: {} },
         outcome: null,
       },
       "the brokers use settings that were once committed": {
