@@ -137,7 +137,7 @@ export const CONTROLLER_FACTS = {
     premises: {
       "the operator is not changing the settings": {
         kind: "OperationAttempted",
-        operation: { kind: "configure", topic: "orders", set: {} },
+        operation: { kind: "configure", topic: "orders", settings: {} },
         outcome: null,
       },
       "the brokers use settings that were once committed": {
