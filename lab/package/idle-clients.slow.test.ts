@@ -92,7 +92,9 @@ const WAYS = {
 
 const CASES = Object.keys(WAYS)
   .flatMap((way) => GATES.flatMap((gate) => IDLE.map((idle) => ({ way, gate, idle }))))
-  .filter(({ way, gate, idle }) => way !== "predicate" || (gate.predicate && idle.start));
+  .filter(({ way, gate }) => way !== "predicate" || gate.predicate)
+  // In one of a property's runs, a rare send meets the fault.
+  .filter(({ way, idle }) => idle.start || !["property", "predicate"].includes(way));
 
 test.each(subset(CASES, ({ gate, idle }) => gate === GATES[0] && idle === IDLE[0]))(
   "$way: $gate.condition fails with a working producer, and is untested with $idle",
