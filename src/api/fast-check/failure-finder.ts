@@ -245,7 +245,7 @@ export class FailureFinder {
     const { allowNoFaults, allowMisses } = this.#options;
     const required = this.#required(attempts);
     return [
-      ...this.questions.requirementsOf(result),
+      ...this.questions.requirementsOf(result, generated),
       ...unmeasuredConditions(result),
       ...this.#effectiveness.impossibleObservations(generated, this.#runner.observed),
       ...this.#effectiveness.futileOptions(required),

@@ -8,9 +8,9 @@ import {
   type Requirement,
   untested,
 } from "../../scenario/requirement.ts";
-import { SECOND } from "../../sim/index.ts";
+import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { conditionOn } from "../../trial/conditions/index.ts";
-import type { FailOn } from "../../trial/conditions/kind.ts";
+import type { FailOn, Lack } from "../../trial/conditions/kind.ts";
 import { HARMS } from "../../trial/failure/harms.ts";
 import { conditionsFor } from "../../trial/failure/requirements.ts";
 import { aspectsOf, asWritten, cutPlan, missingWork } from "../../trial/gate/conditions.ts";
@@ -55,15 +55,18 @@ export class PredicateQuestions {
     );
   }
 
-  /** The trial's requirements that bear on those questions. Call it after the predicate. */
-  requirementsOf(result: TrialResult): Requirement[] {
+  /**
+   * The trial's requirements that bear on those questions. Call it after the predicate.
+   * A stored trial has no generated parts.
+   */
+  requirementsOf(result: TrialResult, generated?: GeneratedTrial): Requirement[] {
     // A trial cannot tell written faults and actions from generated ones, so the property lists them.
     const own = this.#unanswered.get(result);
     const aspects = [...GUARANTEED, ...this.#aspects, ...aspectsOf(conditionsFor(result.scenario))];
     return [
       ...bearingOn(aspects, result.requirements).filter((one) => !isMiss(one)),
       ...(own === undefined ? [] : [own]),
-      ...cutPlanOf([...this.#aspects], result),
+      ...cutPlanOf([...this.#aspects], result, generated),
       ...HARM_NAMES.filter((harm) => this.#aspects.has(harm)).flatMap((harm) =>
         unmeasuredHarm(harm, result),
       ),
@@ -71,13 +74,38 @@ export class PredicateQuestions {
   }
 }
 
-function cutPlanOf(aspects: readonly Aspect[], result: TrialResult): Requirement[] {
-  const lack = aspects.length === 0 ? null : cutPlan(aspects, result);
+function cutPlanOf(
+  aspects: readonly Aspect[],
+  result: TrialResult,
+  generated: GeneratedTrial | undefined,
+): Requirement[] {
+  const lack =
+    aspects.length === 0
+      ? null
+      : (cutPlan(aspects, result) ?? (generated ? cutFault(generated, result) : null));
   if (lack === null) return [];
   const reason = `The figures that the predicate reads are incomplete, because ${lack.reason}`;
   return [
     untested({ kind: "check", name: "the whole plan" }, { ...lack, reason, isOnceEnough: true }),
   ];
+}
+
+/** A generated workload has its own duration, which may end before a fault that the user wrote does. */
+function cutFault({ scenario, faults }: GeneratedTrial, result: TrialResult): Lack | null {
+  if (scenario !== undefined) return null;
+  const timeOf = (text = "0s"): Micros => parseDuration(text) ?? 0;
+  const load = timeOf(result.scenario.duration) + timeOf(result.scenario.healAfter);
+  const index = faults.findIndex(
+    (fault) =>
+      originOf(fault) === undefined &&
+      timeOf(fault.at) < load &&
+      timeOf(fault.at) + timeOf(fault.for) > load,
+  );
+  if (index < 0) return null;
+  return {
+    reason: `the load ended during faults[${index}]`,
+    remedy: "Raise the workload's duration, or shorten that fault",
+  };
 }
 
 /** The predicate's limit is unknown, so a client that sends every ten seconds is enough. */

@@ -248,7 +248,7 @@ describe("a run does not refute a variant", () => {
       workload: { duration: "3s", producers: [{ rate: 20 }] },
       faults: [
         { reset: "any(brokers)", peers: "brokers", at: "90ms" },
-        { kill: "leader(orders-0)", at: "202ms", for: "2800ms" },
+        { kill: "leader(orders-0)", at: "202ms", for: "2798ms" },
       ],
     };
     const { failed, numSkips } = check(parts, predicate, {

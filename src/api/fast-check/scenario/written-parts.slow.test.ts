@@ -30,3 +30,14 @@ test.each([
     message,
   );
 });
+
+test("a generated workload that ends during a written fault does not pass", () => {
+  const parts = {
+    workload: { duration: "4s", producers: [{ rate: 5 }] },
+    faults: [{ stop: "b2", at: "1s", for: "100s" }],
+  };
+  const property = trialProperty(parts, ({ outcome }) => outcome.lost === 0, { cwd: folder.path });
+  expect(() => assertProperty(property, { seed: 1, numRuns: 1, endOnFailure: true })).toThrow(
+    /ended\s+during\s+faults\[0\]/,
+  );
+});
