@@ -63,10 +63,11 @@ test("a machine is away for longer than the clients wait for it", () => {
 test("storage and the grace period shape a rolling restart", () => {
   const fields =
     "replicas: 3, storage: { type: ephemeral }, template: { pod: { terminationGracePeriodSeconds: 10 } }";
-  expect(attacks("rolling-restart", strimzi(fields))[0].faults.slice(0, 3)).toMatchObject([
+  const [{ cluster, faults }] = attacks("rolling-restart", strimzi(fields));
+  expect(cluster.ephemeral).toBe("brokers");
+  expect(faults.slice(0, 2)).toMatchObject([
     { kind: "stop", target: "b3", at: 22e6 },
     { kind: "kill", target: "b3", at: 32e6 },
-    { kind: "wipe-disk", target: "b3" },
   ]);
 });
 

@@ -93,6 +93,7 @@ export function miniatureOf(
         ),
       ),
       zookeeperConfig: system.zookeeperConfig,
+      ...(system.deployment.isEphemeral && { ephemeral: "brokers" }),
     },
     zones: { names: zonesBySize(system), nodes: Object.fromEntries(zoneOfNode) },
     // The leader of the first partition is a follower of the second.

@@ -11,10 +11,9 @@ import {
 } from "../../src/scenario/settings/read-settings.ts";
 import {
   type Deployment,
-  EPHEMERAL_WARNING,
+  EPHEMERAL_QUORUM,
   RACKS_NOTE,
   RACKS_WARNING,
-  STORAGE_NOTE,
   USUAL_ZONES,
 } from "./deployment.ts";
 import type { Installation } from "./kubernetes/installations.ts";
@@ -329,7 +328,11 @@ export class FileContents {
   setEphemeral(line: number): void {
     const files = new Set(this.deployment.ephemeralIn).add(this.locate(line).file);
     this.deployment = { ...this.deployment, isEphemeral: true, ephemeralIn: [...files] };
-    this.remark(line, EPHEMERAL_WARNING, STORAGE_NOTE);
+    this.accounted.add(line);
+  }
+
+  setPersistent(): void {
+    this.deployment = { ...this.deployment, hasPersistentLogs: true };
   }
 
   /** Records that the logs are written to `folder`, and not to the volume at `volume`. */
@@ -343,17 +346,19 @@ export class FileContents {
     );
   }
 
-  /** Records a doubt about the storage. Only an audit replaces containers, so only it shows these. */
+  /** Records a doubt about storage that is taken as persistent. */
   doubtStorage(line: number, text: string): void {
     const place = this.locate(line);
     this.deployment = { storageDoubt: `${place.file}:${place.line}: ${text}`, ...this.deployment };
   }
 
-  warnEphemeralQuorum(line: number): void {
+  /** A scenario gets the storage too, but an audit's incidents keep the quorum's disks. */
+  setEphemeralQuorum(line: number): void {
+    this.deployment = { ...this.deployment, isQuorumEphemeral: true };
     this.unknown(
       { ...MORE_PARTS, remedy: "give the quorum persistent storage" },
       line,
-      "the quorum's ephemeral storage is not simulated",
+      EPHEMERAL_QUORUM,
       "file",
       HARMLESS,
     );

@@ -23,6 +23,12 @@ export interface Deployment {
   readonly releaseSource?: string;
   /** A replaced pod starts with an empty disk. */
   readonly isEphemeral?: boolean;
+  /** True if that storage is a tmpfs, which a container loses whenever it ends. */
+  readonly isInMemory?: boolean;
+  /** True if some of the brokers' logs are on a persistent volume. */
+  readonly hasPersistentLogs?: boolean;
+  /** The same as `isEphemeral`, for ZooKeeper servers and dedicated controllers. */
+  readonly isQuorumEphemeral?: boolean;
   /** The files that define the ephemeral storage. */
   readonly ephemeralIn?: readonly string[];
   /** The mount path of a volume that the brokers have, but do not write their logs to. */
@@ -63,12 +69,10 @@ export function dynamicQuorum(from: string): Override {
   return { ...staticQuorum(from), value: "1" };
 }
 
-/** The names of the notes that say that `run` and `campaign` do not apply these facts. */
-export const STORAGE_NOTE = "storage";
+/** The name of the note on racks that `run` and `campaign` assume. */
 export const RACKS_NOTE = "racks";
 
-export const EPHEMERAL_WARNING =
-  "ephemeral storage is not simulated. A replaced pod loses its logs, which trial audit and the wipe-disk fault show";
+export const EPHEMERAL_QUORUM = "the quorum's ephemeral storage is not simulated in an audit";
 export const RACKS_WARNING =
   "the platform assigns the racks, so three are assumed. To name them, set cluster.racks";
 /** Platforms that assign racks usually have this many zones. */

@@ -109,7 +109,7 @@ test("StatefulSets give the node counts, and an application's Deployment does no
     ].join("\n---\n"),
   );
   expect(set).toMatchObject({ kafka: "4.1", brokers: "5", controllers: "3", combined: "false" });
-  expect(deployment).toEqual({ unit: "StatefulSet" });
+  expect(deployment).toEqual({ unit: "StatefulSet", hasPersistentLogs: true });
 });
 
 test("brokers without a volume have ephemeral storage", () => {

@@ -30,12 +30,15 @@ export function readSettingsFiles(
   };
 }
 
-/** Leaves out the notes about unknown values that these flags state, by their path or as a broker's setting. */
+/** Leaves out the notes about the values that these flags state, by their path or as a broker's setting. */
 export function withoutSettled(
   notes: readonly SettingNote[],
   flags: readonly Override[],
 ): SettingNote[] {
   const isStated = (path: string): boolean =>
     flags.some(({ key }) => path === key || path === `cluster.config.${key}`);
-  return notes.filter(({ unknown }) => !unknown?.keys.length || !unknown.keys.every(isStated));
+  return notes.filter(({ unknown, settledBy }) => {
+    const keys = settledBy === undefined ? (unknown?.keys ?? []) : [settledBy];
+    return keys.length === 0 || !keys.every(isStated);
+  });
 }

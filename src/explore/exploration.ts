@@ -52,6 +52,7 @@ import { JobTracker } from "./running/job-tracker.ts";
 import { MemoryLimit } from "./running/memory-limit.ts";
 import { POLL_MS, Threads } from "./running/threads.ts";
 import { SampleParts } from "./sample/sample-parts.ts";
+import { unsearchedStorage } from "./storage.ts";
 
 export interface ExplorationRequest
   extends ScenarioRequest,
@@ -226,7 +227,11 @@ export class Exploration {
   /** Worst first. Call it after `run` has ended. Throws VariantError. */
   answers(): AnyAnswer[] {
     const { resolved, allowKnownBugs } = this.#plan;
-    const notes = [...(resolved.notes ?? []), ...notesOfTrial(resolved, undefined)];
+    const notes = [
+      ...(resolved.notes ?? []),
+      ...notesOfTrial(resolved, undefined),
+      ...unsearchedStorage(this.#plan),
+    ];
     const warnings = notes.flatMap(({ isOfCost, warning }) => (isOfCost ? (warning ?? []) : []));
     // The unknown values are among the scenario's doubts, and their notes say why.
     const unknowns = notes.flatMap(({ unknown, warning }) => (unknown ? (warning ?? []) : []));

@@ -114,3 +114,10 @@ export function onlyKills({ node, disk }: DeclaredEffects): boolean {
 export function slowsSyncs({ node, disk }: DeclaredEffects): boolean {
   return disk?.syncDelay !== undefined || node?.stalls === "syncs";
 }
+
+/** True if the node returns in a new pod. A process that only crashes is restarted in the same one. */
+export function replacesPod(effects: DeclaredEffects, fault: HasKind): boolean {
+  const { node, disk } = effects;
+  if (node?.diesAtDiskStep) return "by" in fault && fault.by === "power-off";
+  return node?.shutdown === "graceful" || disk?.loses === "unsynced";
+}

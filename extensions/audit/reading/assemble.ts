@@ -14,7 +14,7 @@ import { settingOf } from "../../../src/scenario/settings/names/spelling.ts";
 import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { distinctBy, groupBy } from "../../../src/util/group-by.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
-import { RACKS_NOTE, STORAGE_NOTE } from "../../settings-files/deployment.ts";
+import { EPHEMERAL_QUORUM, RACKS_NOTE } from "../../settings-files/deployment.ts";
 import { MACHINES_NOTE } from "../../settings-files/hosts.ts";
 import { brokersOf } from "../../settings-files/node-settings.ts";
 import {
@@ -56,9 +56,10 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
 
   const readings = withReadings(files, given, remarks);
   const { parts, nodes, ofCluster, stated } = partsOf(readings, given, remarks);
-  const { from, topics, producers, consumers, deployment } = parts;
+  const { from, topics, producers, consumers } = parts;
   doubtHigherMinimums(parts, remarks);
   const { scenario, notes: left } = resolve(parts, remarks);
+  const deployment = withStatedStorage(parts, scenario, remarks);
   const zoned = placeNodes(scenario.cluster, nodes.pools, deployment, topics.brokerIds, remarks);
   const placement = withMachines(zoned, nodes.pools, readings, remarks);
   const { ids: _, ...placed } = placement;
@@ -117,6 +118,18 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
       ...remarks.notes,
     ],
   };
+}
+
+/** `cluster.ephemeral`, from a scenario or a flag, takes precedence over the files. */
+function withStatedStorage(
+  { deployment, from }: Parts,
+  { cluster: { ephemeral } }: Scenario,
+  remarks: Remarks,
+): Parts["deployment"] {
+  if (ephemeral === undefined) return deployment;
+  if ((ephemeral === "quorum" || ephemeral === "all") && !deployment.isQuorumEphemeral)
+    remarks.doubt(EPHEMERAL_QUORUM, "give the quorum persistent storage", from);
+  return { ...deployment, isEphemeral: ephemeral === "brokers" || ephemeral === "all" };
 }
 
 /** The fields of a scenario that are not part of a system. */
@@ -323,7 +336,7 @@ function isAccountedFor(
   isRackAware: boolean,
 ): boolean {
   return (
-    [STORAGE_NOTE, RACKS_NOTE, MACHINES_NOTE, "replicationFactor"].includes(name) ||
+    [RACKS_NOTE, MACHINES_NOTE, "replicationFactor"].includes(name) ||
     // A topic that states its own size needs no warning.
     (name === "num.partitions" && overriddenBy === "topic") ||
     (isRackAware && warning === undefined && settingOf(name) === "broker.rack")

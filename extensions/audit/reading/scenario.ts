@@ -79,7 +79,7 @@ function notesOnDisks(scenario: Scenario): SettingNote[] {
 function overridesOfCluster(scenario: Scenario, audited: AuditedScenario): Override[] {
   const { cluster, topics, kafka, timeouts } = scenario;
   const { zookeeper, zookeeperConfig, controllers, combined } = cluster;
-  const { brokers, firstBroker, config, brokerConfig } = cluster;
+  const { brokers, firstBroker, config, brokerConfig, ephemeral } = cluster;
   const quorum =
     controllers === undefined ? { zookeeper, zookeeperConfig } : { controllers, combined };
   const racks = racksOf(scenario).filter(Boolean).join() || undefined;
@@ -88,7 +88,7 @@ function overridesOfCluster(scenario: Scenario, audited: AuditedScenario): Overr
     kafka: releaseOfScenario(scenario).name,
     timeouts,
     clients: audited.file.value["clients"],
-    cluster: { ...quorum, brokers, firstBroker, racks, config, brokerConfig },
+    cluster: { ...quorum, brokers, firstBroker, racks, config, brokerConfig, ephemeral },
   };
   return [
     ...overridesAt([], "", fields, audited),

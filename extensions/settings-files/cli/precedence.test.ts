@@ -241,11 +241,6 @@ test.each([
   ["a", "broker.id=1\nnum.io.threads=8\nmax.connections=5", "could matter: max.connections"],
   ["a", "acks=1\nclient.id=a\npartitioner.class=a.B", "could matter: partitioner.class"],
   ["a", "spring.kafka.listener.ack-mode=manual", "could matter: spring.kafka.listener.ack-mode"],
-  [
-    "a.yaml",
-    "kind: KafkaNodePool\nspec: { replicas: 3, roles: [broker], storage: { type: ephemeral } }",
-    "a.yaml:2: ephemeral storage is not simulated",
-  ],
 ])("what is not simulated but could matter gets a warning: %s %j", (name, text, warning) => {
   expect(resolved(name, text).warnings).toEqual([expect.stringContaining(warning)]);
 });

@@ -72,6 +72,7 @@ export function addPodStorage(
   if (volume === undefined) contents.setEphemeral(node.line);
   else if (exposed === null) doubtLogDir(node, contents);
   else if (exposed !== undefined) contents.setMissedVolume(node.line, exposed, volume.target);
+  else contents.setPersistent();
 }
 
 /** Compose restarts a container with its files, so only tmpfs and a missed volume count as ephemeral. */
@@ -90,13 +91,18 @@ export function addServiceStorage(
     node,
     isHidden ? [...volumes, { target: anonymous, isDurable: false }] : volumes,
   );
-  if (exposed === undefined) return;
+  if (exposed === undefined) {
+    contents.setPersistent();
+    return;
+  }
   const isKept = exposed !== null && anonymous !== undefined && isInside(exposed, anonymous);
   const isInMemory = volumes.some(
     ({ target, isDurable }) => !isDurable && exposed !== null && isInside(exposed, target),
   );
-  if (isInMemory && !(isKept && isHidden)) contents.setEphemeral(node.line);
-  else if (volume === undefined || isKept) {
+  if (isInMemory && !(isKept && isHidden)) {
+    contents.setEphemeral(node.line);
+    contents.deployment = { ...contents.deployment, isInMemory };
+  } else if (volume === undefined || isKept) {
     const text = `${node.name} has no volume for its logs${exposed ? ` in ${exposed}` : ""}, so docker compose down deletes them. The incidents keep its container`;
     contents.doubtStorage(node.line, text);
   } else if (exposed === null) doubtLogDir(node, contents);

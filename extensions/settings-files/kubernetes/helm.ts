@@ -477,12 +477,13 @@ function addDeployment(
   const [[volatile, second], [lost]] = [volatileIn(sections), volatileIn(quorum)];
   if (volatile !== undefined) contents.setEphemeral(volatile.line);
   if (volatile !== undefined && second === undefined && brokers.length > 1) {
+    contents.setPersistent();
     contents.remark(
       volatile.line,
       "only some brokers have ephemeral storage, but an audit treats all of them that way",
     );
   }
-  if (lost !== undefined) contents.warnEphemeralQuorum(lost.line);
+  if (lost !== undefined) contents.setEphemeralQuorum(lost.line);
   const [ignored] = layout === "bitnami" ? volatileIn([values]) : [];
   if (ignored !== undefined)
     contents.remark(

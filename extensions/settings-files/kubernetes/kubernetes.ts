@@ -57,11 +57,11 @@ export function addWorkloads(resources: readonly Tree[], contents: FileContents)
     if (roles.includes("broker")) {
       contents.setGrace(textAt(container.pod, "terminationGracePeriodSeconds"));
       addPodStorage(node, container.volumes, contents);
-    } else if (!container.isDurable) contents.warnEphemeralQuorum(line);
+    } else if (!container.isDurable) contents.setEphemeralQuorum(line);
   }
   const servers = contents.shape.find(({ key }) => key === "cluster.zookeeper");
   const volatile = containers.find(({ line, isDurable }) => line === servers?.line && !isDurable);
-  if (volatile !== undefined) contents.warnEphemeralQuorum(volatile.line);
+  if (volatile !== undefined) contents.setEphemeralQuorum(volatile.line);
   // The ConfigMaps of the other clusters must not pass for loose settings of this one.
   const ofKafka = containers.filter((one) => rolesOf(one).length > 0);
   return [...nodes.map(({ container }) => container), ...ofKafka].flatMap(({ used }) => used);

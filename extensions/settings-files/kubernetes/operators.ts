@@ -270,13 +270,14 @@ export function addStorage(
   if (computed !== undefined) contents.warnComputed(computed.line, "the type of storage", ANYTHING);
   const [volatile, lost] = [volumes.find(isVolatile), quorum.flatMap(volumesOf).find(isVolatile)];
   if (volatile !== undefined) contents.setEphemeral(at(volatile, "type")?.line ?? volatile.line);
+  if (volumes.some((one) => textAt(one, "type") === "persistent-claim")) contents.setPersistent();
   if (volatile !== undefined && !volumes.every(isVolatile)) {
     contents.remark(
       volatile.line,
       "only some volumes are ephemeral, but an audit treats all of them that way",
     );
   }
-  if (lost !== undefined) contents.warnEphemeralQuorum(at(lost, "type")?.line ?? lost.line);
+  if (lost !== undefined) contents.setEphemeralQuorum(at(lost, "type")?.line ?? lost.line);
   const own = volumesOf(brokers[0]);
   if (own.length < 2) return;
   const folders = own.map((_, i) => `/var/lib/kafka/data-${i}`).join(",");

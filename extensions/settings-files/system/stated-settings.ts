@@ -14,6 +14,7 @@ import { firstBrokerOf, ownSettingsOf } from "./own-brokers.ts";
 import { type Parts, partsOf } from "./parts.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { Remarks } from "./remarks.ts";
+import { storageNotes, storageOverrides } from "./stated-storage.ts";
 import type { DescribedTopic } from "./topics.ts";
 import { isOfSize, shortName, UNSAFE_READING, withReadings } from "./unknowns.ts";
 import { lacksFactor, takesDefaultFactor, usualValues } from "./usual-values.ts";
@@ -91,9 +92,11 @@ function settingsUnder(
     ...firstBrokerOf(nodes.pools, remarks),
     ...ownSettingsOf(parts.differing, nodes.pools, flags),
     ...racksOf(parts, nodes),
+    ...storageOverrides(parts),
     ...parts.topics.described.flatMap((topic) => topicOverrides(topic, parts)),
     ...withOlderProducers(clientOverrides(parts, readings, request)),
   ];
+  remarks.notes.push(...storageNotes(parts));
   const overrides = side === "safe" ? all.flatMap((one) => asSafeGuess(one, hasScenario)) : all;
   return { overrides, readings, guesses: unknowns.guesses, remarks };
 }

@@ -40,6 +40,7 @@ import { atomicFilesSchema } from "./atomic-files-schema.ts";
 import { behindSchema, REPLICAS, sizeSchema } from "./data-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema, failOnSchema } from "./ending-schema.ts";
+import { ephemeralSchema } from "./ephemeral-schema.ts";
 import { generationFields } from "./generation-schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { owedSchema } from "./owed-schema.ts";
@@ -273,6 +274,7 @@ function build(wrap: Wrap, forFile: boolean) {
             .describe("The settings of the ZooKeeper servers"),
           ...REAL_CLUSTER_FIELDS,
           atomicZooKeeperFiles: atomicFilesSchema,
+          ephemeral: ephemeralSchema,
         })
         .prefault({})
         .describe("The servers: the brokers, and either ZooKeeper or KRaft controllers"),

@@ -58,6 +58,10 @@ export interface Consequence {
   readonly isMistake?: true;
   /** True if it is enough that one trial of a campaign applies it. */
   readonly isOnceEnough?: true;
+  /** Set if it can change the answer only of a trial in which this happens to a broker. */
+  readonly onlyAfter?: "replacement" | "crash";
+  /** The path of a value whose flag, such as `--kafka`, replaces what the note is about. */
+  readonly settledBy?: string;
   /** True if it is about the cost of a trial, and so remains a warning. */
   readonly isOfCost?: true;
 }

@@ -101,3 +101,12 @@ export function domainsOf({ brokers, racks, zones }: Layout, unit: Unit): readon
 export function singly(nodes: readonly string[]): Domain[] {
   return nodes.map((name) => ({ target: name, nodes: [name] }));
 }
+
+/** The servers that lose their disk when their pod is replaced. */
+export function ephemeralServersOf(scenario: Scenario): string[] {
+  const { ephemeral } = scenario.cluster;
+  return [
+    ...(ephemeral === "brokers" || ephemeral === "all" ? brokersOf(scenario) : []),
+    ...(ephemeral === "quorum" || ephemeral === "all" ? quorumServersOf(scenario) : []),
+  ];
+}

@@ -1,8 +1,12 @@
 /** Collects what a trial's own input requires of it. The conditions are added by src/trial/gate. */
 
+import { effectsOf } from "../../faults/plan.ts";
+import { replacesPod } from "../../observe/declared-effects.ts";
 import { type Requirement, untested } from "../../scenario/requirement.ts";
+import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { untestedSettings } from "../../scenario/settings/setting-requirements.ts";
 import type { Assembly } from "../assembly.ts";
+import { brokersOf } from "../down/layout.ts";
 import type { Contribution } from "../participant.ts";
 import { notesOfTrial } from "./settings.ts";
 import { faultsAndActions } from "./written-faults.ts";
@@ -12,13 +16,25 @@ export function requirementsOfTrial(
   contributions: readonly Contribution[],
 ): Requirement[] {
   const { cluster, options } = parts;
-  const { notes = [] } = options.scenario;
+  const notes = (options.scenario.notes ?? []).filter((note) => isReached(note, parts));
   return [
     ...requirementsOfInput(parts),
     ...untestedSettings([...notes, ...notesOfTrial(options.scenario, cluster.real)]),
     ...(cluster.rollout?.untested ?? []),
     ...[cluster, ...contributions].flatMap(({ requirements = [] }) => requirements),
   ];
+}
+
+function isReached({ onlyAfter }: SettingNote, { injector, scenario }: Assembly): boolean {
+  if (onlyAfter === undefined) return true;
+  const brokers = brokersOf(scenario);
+  return injector.applied.some(({ fault, targets }) => {
+    const effects = effectsOf(fault);
+    const isReplaced = replacesPod(effects, fault);
+    const isCrash = !isReplaced && effects.node?.shutdown === "crash";
+    const isMet = onlyAfter === "replacement" ? isReplaced : isCrash;
+    return isMet && targets.some((name) => brokers.includes(name));
+  });
 }
 
 /** What the written faults, actions and `checkReplicas` require. */

@@ -21,9 +21,17 @@ export function notesOfTrial(resolved: ResolvedScenario, real: string | undefine
   return [
     ...ofProducers(scenario),
     ...ofDiskUse(resolved),
+    ...ofStorage(scenario),
     ...unusedFeatureLevels(resolved, real),
     ...remarks.map((text) => remark("scenario", text)),
   ];
+}
+
+/** Only faults replace pods. */
+function ofStorage({ cluster: { ephemeral = "none" }, rollout }: Scenario): SettingNote[] {
+  if (ephemeral === "none" || rollout === undefined) return [];
+  const text = "a rollout restarts each server with its disk, although the storage is ephemeral";
+  return [warningNote("ephemeral", text, { remedy: "Remove cluster.ephemeral" })];
 }
 
 function ofDiskUse({ scenario, notes = [] }: ResolvedScenario): SettingNote[] {

@@ -63,12 +63,14 @@ export function faultSentences(
         rolesOf(node, at, sources, subject).slice(0, most),
       );
     const target = withRoles(Infinity);
-    const isCutShort = end !== null && end < at + (fault.duration ?? Infinity);
+    const isWiped = effectsOf(fault).disk?.loses === "everything";
+    // The wipe of a replaced pod takes no time.
+    const isInstant = isWiped && end === at;
+    const isCutShort = end !== null && !isInstant && end < at + (fault.duration ?? Infinity);
     const healed = isCutShort ? `, healed at ${formatTime(end)}` : "";
     const isIdle = !isBlamed && faults.every(({ index }) => idle.has(index));
     const priority =
       (isIdle || isSlight(first)) && fired.length > 3 ? PRIORITY.background : PRIORITY.input;
-    const isWiped = effectsOf(fault).disk?.loses === "everything";
     const wiped = isWiped ? `; ${targets.length > 1 ? "they lose" : "it loses"} everything` : "";
     const describe = (nodes: string): string =>
       `${describeStart({ ...fault, target: nodes }, targets, sources)}${healed}${wiped}${isIdle ? ", with no effect" : ""}`;

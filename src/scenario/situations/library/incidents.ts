@@ -279,7 +279,6 @@ function rollingRestart({ shape: { brokerIds }, deployment, extra }: Site): Plan
     return [
       { stop: node, at, for: down },
       ...(grace < GRACE ? [{ kill: node, at: at + grace, for: down - grace }] : []),
-      ...(isEphemeral ? [{ "wipe-disk": node, at: at + down - 1, for: 1 }] : []),
     ];
   });
   const disk = isEphemeral ? " with an empty disk" : "";

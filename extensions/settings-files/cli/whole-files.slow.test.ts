@@ -1,0 +1,70 @@
+/** What a file says reaches the trial, or keeps it from passing. */
+import { afterAll, describe, expect, test } from "vitest";
+import { TestFolder } from "../../../src/cli/testing/captured.ts";
+import { SETTINGS_FILES_CLI } from "./extension.ts";
+
+const folder = new TestFolder();
+folder.extensions = [SETTINGS_FILES_CLI];
+afterAll(() => folder.remove());
+
+const SMALL = `timeouts: fast
+duration: 5s
+topics: [{ name: orders }]
+producers: [{ rate: 5 }]
+`;
+
+async function gate(fields: string, flags: string, files = {}) {
+  for (const [name, text] of Object.entries({ ...files, "a.yaml": SMALL + fields }))
+    folder.write(name, text);
+  const { code, out, err } = await folder.trial(
+    ...`run a.yaml --seed 1 --fail-on loss ${flags}`.trim().split(" "),
+  );
+  return { code, text: (out + err).replace(/\s+/g, " ") };
+}
+
+function pools(...specs: string[]): string {
+  const pool = (spec: string, i: number) => {
+    const [replicas, role, type] = spec.split(" ");
+    return `kind: KafkaNodePool
+metadata: { name: pool${i} }
+spec: { replicas: ${replicas}, roles: [${role}], storage: { type: ${type} } }`;
+  };
+  return specs.map(pool).join("\n---\n");
+}
+
+describe("ephemeral storage", () => {
+  const files = { "k.yaml": pools("1 controller persistent-claim", "3 broker ephemeral") };
+
+  test.each([
+    ["stop: brokers", 1],
+    ["power-off: brokers, unsynced: kept", 1],
+    ["new-address: brokers, down: 200ms", 1],
+    ["kill: brokers", 0],
+    ["stop: b1", 0],
+  ])("%s exits with %i", async (fault, code) => {
+    const fields = `faults: [{ ${fault}, at: 1s, for: 500ms }]`;
+    expect(await gate(fields, "--config k.yaml", files)).toMatchObject({ code });
+  });
+
+  test("a replay wipes the same disks", async () => {
+    const fields = "faults: [{ rolling-restart: brokers, at: 1s, for: 100ms, by: 0s }]";
+    const { code, text } = await gate(fields, "--config k.yaml", files);
+    expect(code).toBe(1);
+    const [file] = /\S+failure\.json/.exec(text);
+    const replay = await folder.trial("replay", file, "--json");
+    expect(replay.code).toBe(1);
+    expect(replay.out).toContain(/--fingerprint (\w+)/.exec(text)[1]);
+  });
+
+  test("on only some brokers is untested once a pod is replaced", async () => {
+    const mixed = {
+      "k.yaml": pools("1 controller jbod", "2 broker ephemeral", "1 broker persistent-claim"),
+    };
+    const under = async (kind: string, flags = "") =>
+      (await gate(`faults: [{ ${kind}: b1, at: 1s, for: 1s }]`, `--config k.yaml ${flags}`, mixed))
+        .code;
+    expect(await under("stop")).toBe(2);
+    expect(await under("kill")).toBe(0);
+    expect(await under("stop", "--set cluster.ephemeral=brokers")).toBe(0);
+  });
+});
