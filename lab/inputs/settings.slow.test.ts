@@ -266,7 +266,7 @@ function isIgnored({ kafka, mode }: Cluster, { name, owner }: Place, key: string
     return true;
   // Each of these needs a second setting.
   if (/\.throttled\.|^client\.rack$/.test(key)) return true;
-  if (name === "consumers") return keysOf(owner).indexOf(key) >= keysOf(owner).indexOf("group.id");
+  if (name === "consumers") return keysOf(owner).indexOf(key) > keysOf(owner).indexOf("group.id");
   if (name === "producers" && key.startsWith("transaction")) return true;
   if (owner !== "broker") return key === "partitioner.ignore.keys";
   if (/^group\.consumer\.|^transaction\.version/.test(key) && Number(kafka) < 4) return true;

@@ -165,7 +165,7 @@ it.each([
 
 it("a consumer that is no member cannot commit for a group that has members", () => {
   const { status, outcome } = run(`${LOADED}
-consumers: [{ group: billing, commit: never }, { commit: auto, config: { group.id: billing } }]`);
+consumers: [{ group: billing, commit: never }, { assign: true, config: { group.id: billing } }]`);
   expect(status).toBe("expected");
   expect(outcome.stuck).toMatchObject([{ of: "commits", error: "COMMIT_FAILED" }]);
 });

@@ -4,6 +4,7 @@
  */
 import { Document, isPair, isScalar, visit } from "yaml";
 import { toWritten } from "../../faults/schema.ts";
+import { writtenConsumer } from "../../scenario/clients/group-id.ts";
 import { type Fields, isFields } from "../../scenario/fields.ts";
 import { plannedEnd } from "../../scenario/planned-load.ts";
 import type { Expected } from "../../scenario/scenario.ts";
@@ -22,7 +23,9 @@ export function regressionText(
 
 /** Returns a resolved scenario in the notation of scenario files. */
 export function writtenScenario(scenario: ShrinkResult["scenario"]): Fields {
-  return { ...withoutReleaseDefaults(scenario), faults: scenario.faults.map(toWritten) };
+  const own = withoutReleaseDefaults(scenario);
+  const consumers = own.consumers.map(writtenConsumer);
+  return { ...own, consumers, faults: scenario.faults.map(toWritten) };
 }
 
 /** `expected` is written even if it is the default, because only a written expectation is enforced. */

@@ -15,11 +15,11 @@ type Consumer = Scenario["consumers"][number];
 
 /** Returns the problem with a `consumers:` entry, or null. */
 export function impossibleMember(consumer: Consumer, scenario: Scenario): FieldProblem | null {
-  const { group, reassignEvery } = consumer;
+  const { group, reassignEvery, assign } = consumer;
   if (group === undefined) return withoutGroup(consumer);
-  if (reassignEvery !== undefined) {
+  if (reassignEvery !== undefined || assign) {
     return {
-      field: "reassignEvery",
+      field: assign ? "assign" : "reassignEvery",
       message: "cannot be used with a group, which assigns partitions itself",
     };
   }

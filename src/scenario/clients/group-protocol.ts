@@ -11,6 +11,7 @@ import { withConcerned } from "../random/concerned.ts";
 import { drawValues, isPick } from "../random/draw.ts";
 import { GROUP_PROTOCOLS } from "../schema/scenario-schema.ts";
 import { remark, type SettingNote } from "../settings/read-settings.ts";
+import { withGroupOfId } from "./group-id.ts";
 
 const PROTOCOL = "group.protocol";
 
@@ -78,7 +79,8 @@ export interface ProtocolContext {
 }
 
 /**
- * Turns `protocol` into `group.protocol`. A randomly chosen one falls back to classic on a cluster
+ * Settles each entry's group, and turns `protocol` into `group.protocol`.
+ * A randomly chosen one falls back to classic on a cluster
  * that has no other. If the protocol was chosen randomly or by an override, the scenario's own
  * classic settings give way to it.
  */
@@ -88,27 +90,30 @@ export function withGroupProtocols(scenario: unknown, context: ProtocolContext):
   const level =
     isFields(cluster) && isFields(cluster["config"]) && cluster["config"]["group.version"];
   const others: Fields[] = [];
-  const consumers = consumersOf(scenario).map((entry, i) => {
-    if (!isFields(entry) || !isFields(entry["config"] ?? {})) return entry;
-    const { protocol, ...member } = entry;
-    if (protocol !== undefined && !GROUP_PROTOCOLS.some((one) => one === protocol)) return entry;
-    const config = (member["config"] ?? {}) as Fields;
-    const written = consumersOf(context.written)[i];
-    const isDrawn = isFields(written) && isPick(written["protocol"]);
-    const isGiven = (key: string) => overrideAt(["consumers", i, "config", key], context.overrides);
-    const wish = wantsConsumerProtocol(entry) && (level === 1 || !isDrawn) ? protocol : "classic";
-    const chosen = config[PROTOCOL] ?? wish;
-    if (chosen !== "consumer" && chosen !== "mixed") return member;
-    const converted = { ...member, config: { ...config, [PROTOCOL]: "consumer" } };
-    const yields = isDrawn || chosen === "mixed" || isGiven(PROTOCOL) !== null;
-    const notes = isDrawn || chosen === "mixed" ? [] : context.notes;
-    const own = yields ? withoutClassicSettings(converted, isGiven, notes) : converted;
-    const count = Number(member["count"] ?? 1);
-    if (chosen !== "mixed" || !(count > 1)) return own;
-    // The new entry goes last, so that the positions in error messages stay right.
-    others.push({ ...own, count: count - 1 });
-    return { ...member, count: 1 };
-  });
+  const consumers = consumersOf(scenario)
+    .map(withGroupOfId)
+    .map((entry, i) => {
+      if (!isFields(entry) || !isFields(entry["config"] ?? {})) return entry;
+      const { protocol, ...member } = entry;
+      if (protocol !== undefined && !GROUP_PROTOCOLS.some((one) => one === protocol)) return entry;
+      const config = (member["config"] ?? {}) as Fields;
+      const written = consumersOf(context.written)[i];
+      const isDrawn = isFields(written) && isPick(written["protocol"]);
+      const isGiven = (key: string) =>
+        overrideAt(["consumers", i, "config", key], context.overrides);
+      const wish = wantsConsumerProtocol(entry) && (level === 1 || !isDrawn) ? protocol : "classic";
+      const chosen = config[PROTOCOL] ?? wish;
+      if (chosen !== "consumer" && chosen !== "mixed") return member;
+      const converted = { ...member, config: { ...config, [PROTOCOL]: "consumer" } };
+      const yields = isDrawn || chosen === "mixed" || isGiven(PROTOCOL) !== null;
+      const notes = isDrawn || chosen === "mixed" ? [] : context.notes;
+      const own = yields ? withoutClassicSettings(converted, isGiven, notes) : converted;
+      const count = Number(member["count"] ?? 1);
+      if (chosen !== "mixed" || !(count > 1)) return own;
+      // The new entry goes last, so that the positions in error messages stay right.
+      others.push({ ...own, count: count - 1 });
+      return { ...member, count: 1 };
+    });
   return { ...scenario, consumers: [...consumers, ...others] };
 }
 

@@ -81,5 +81,5 @@ export function addMembers(trial: Draft, large: string, small: string): void {
   if (!trial.oneIn(3)) return;
   const protocol = drawn("classic", "consumer");
   const config = { "group.id": trial.pick(small, "export"), "group.protocol": protocol };
-  trial.consumers.push({ topics: ["payments"], config });
+  trial.consumers.push({ topics: ["payments"], assign: true, config });
 }

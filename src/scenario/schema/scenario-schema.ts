@@ -439,7 +439,12 @@ function build(wrap: Wrap, forFile: boolean) {
               .min(1)
               .optional()
               .describe(
-                "The `group.id` of the consumer group in which these consumers share partitions. Entries of the same group can differ in all other fields",
+                "The `group.id` of the consumer group in which these consumers share partitions. Entries of the same group can differ in all other fields. The default is the `group.id` in `config`",
+              ),
+            assign: wrap(z.boolean())
+              .optional()
+              .describe(
+                "Makes consumers with a `group.id` in `config` call `assign()` instead of `subscribe()`. They then commit offsets for that group without joining it",
               ),
             static: wrap(z.boolean())
               .default(false)

@@ -116,7 +116,6 @@ function* ofGroup(
   const id = config["group.id"];
   const path = [...entry, "config", "group.id"];
   if (group === undefined) {
-    if (id) yield { path, outcome: "is used only to commit offsets", reason: WITHOUT_GROUP };
     const unused = changed(id ? OF_MEMBERS : [...OF_MEMBERS, ...OF_COMMITS]);
     yield* unused.map((path) => ({ path, reason: WITHOUT_GROUP }));
     return;
