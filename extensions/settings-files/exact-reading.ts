@@ -11,6 +11,7 @@ import {
 } from "../../src/scenario/settings/names/spelling.ts";
 import { expectedInstead } from "../../src/scenario/settings/names/unsimulated-values.ts";
 import { readSettings } from "../../src/scenario/settings/read-settings.ts";
+import { formatRejection } from "../../src/scenario/settings/rejected-values.ts";
 import { libraryOf } from "./clients/client-libraries.ts";
 import type { FileContents } from "./contents.ts";
 import { JAVA_FILE } from "./java-readings.ts";
@@ -83,7 +84,7 @@ export function rejectsUnsimulated(
   if (setting === "compression.type" && (mayBeOf("producer") || mayBeOf("broker"))) return false;
   if (later.some((one) => one.name === name && one.place === place && one.topic === topic))
     return false;
-  contents.reject(line, `Kafka rejects ${name}=${value}, because it expects ${expected}`, name);
+  contents.reject(line, formatRejection(name, value, expected), name);
   return true;
 }
 

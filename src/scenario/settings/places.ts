@@ -5,6 +5,7 @@ import { splitLibrarySettings } from "./clients/library-settings.ts";
 import type { SettingOwner } from "./names/aliases.ts";
 import { isWarning } from "./names/relevance.ts";
 import { type ReadSettings, readSettings, type SettingNote } from "./read-settings.ts";
+import { rejectedValues } from "./rejected-values.ts";
 
 export interface SettledScenario {
   readonly value: Fields;
@@ -41,7 +42,7 @@ export function settleSettings(
     if (place !== null) {
       const [own, others] = hasLibrary ? splitLibrarySettings(inner as Fields, place) : [{}, inner];
       const read = readSettings(others as Fields, place);
-      for (const note of read.notes)
+      for (const note of [...rejectedValues(others as Fields, place), ...read.notes])
         notes.push(
           locate && isWarning(note) ? { ...note, place: locate([...path, note.name]) } : note,
         );

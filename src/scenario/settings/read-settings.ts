@@ -46,7 +46,7 @@ export interface SettingNote extends Consequence {
 
 /** What a note means for a result. Without `bearsOn`, its `warning` can change any answer. */
 export interface Consequence {
-  /** Set if a failure file has kept another kind of requirement than a setting in this form. */
+  /** Set if it is another kind of requirement than a setting. */
   readonly kind?: Needed["kind"];
   /** The questions whose answer it can change. If there are none, the setting is met. */
   readonly bearsOn?: readonly Aspect[];
@@ -268,7 +268,7 @@ const TIMES: { readonly [unit: string]: number } = {
 };
 
 /** Parses `604800000` or `1_048_576`, and Spring's `16KB` or `500ms` for sizes and times. */
-function numberIn(text: string, key: string): number | null {
+export function numberIn(text: string, key: string): number | null {
   const [, digits, unit = ""] = /^(-?\d[\d_]*(?:\.\d+)?)\s*([a-z]*)$/i.exec(text) ?? [];
   if (digits === undefined) return null;
   const number = Number(digits.replace(/_/g, ""));
