@@ -1,6 +1,8 @@
 /** The runtime that executes applications, drivers and databases from this Node process. */
 
+import { readFileSync } from "node:fs";
 import { ScenarioError } from "../../src/scenario/scenario-error.ts";
+import { orElse } from "../../src/util/or-else.ts";
 import { decompress } from "../runtime/compression.ts";
 import { platformObstacle } from "../runtime/platform.ts";
 import { driverOf } from "./clients/libraries.ts";
@@ -26,6 +28,8 @@ import { watch } from "./watch.ts";
  * what is stuck.
  */
 const LONGEST_EXTERNAL_TURN_MS = 120_000;
+
+const SCRIPT = /\.([cm]?[jt]s|py|rb|sh)$/;
 
 const isExternal = ({ module, command }: DriverProgram): boolean =>
   command !== undefined || isJava(module);
@@ -62,6 +66,7 @@ export function nodeRuntime(longestTurnMs?: number): ApplicationRuntime {
     secrets: readSecrets,
     engine: engineOf,
     service: serviceOf,
+    source: (file) => (SCRIPT.test(file) ? orElse(() => readFileSync(file, "utf8"), null) : null),
     sentence: firstComment,
     watch: (world, applications, hung) =>
       watch(

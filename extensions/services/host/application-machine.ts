@@ -29,6 +29,7 @@ import { maskedRecords } from "./masked-records.ts";
 import { Addresses, isLoopback } from "./neighbors/addresses.ts";
 import { type Peer, plaintextOnly } from "./plaintext.ts";
 import type { Secrets } from "./secrets.ts";
+import { UnknownClusters } from "./unknown-clusters.ts";
 
 /** A loop that prints takes almost no virtual time, so a run that waits for the program would never end. */
 const MOST_LINES_AT_STARTUP = 100_000;
@@ -80,6 +81,7 @@ export class ApplicationMachines {
   readonly #trial: Pick<MachineOptions, "isBrief" | "faults" | "seesRealHost">;
   /** The IDs of the nodes that run the user's code. */
   readonly #own = new Set<number>();
+  readonly #clusters = new UnknownClusters();
   readonly secrets: Secrets;
   readonly addresses = new Addresses();
   /** Explains what a machine lacked, such as a file or a connection to a port that is open. */
@@ -129,6 +131,8 @@ export class ApplicationMachines {
       noted: (text) => this.limits.add(text),
       connect: (host, port, handler) => {
         const broker = this.#brokerAt(host, port);
+        if (broker !== null && broker.name !== host)
+          this.#requireOneCluster(name, role, host, port);
         const self = this.#cluster.world.node(context.node);
         const target =
           broker === null ? this.addresses.route(host, port, self) : { node: broker, port };
@@ -172,6 +176,16 @@ export class ApplicationMachines {
         exit(code, reason);
       },
     });
+  }
+
+  #requireOneCluster(name: string, role: Role, host: string, port: number): void {
+    const { module, command = [], env, args } = role;
+    const texts = (): string[] => [
+      ...this.secrets.reveal([...Object.values(env), ...command, ...args]),
+      ...[module, ...command.slice(1), ...args].flatMap((file) => this.#runtime.source(file) ?? []),
+    ];
+    const why = this.#clusters.connect(name, host, port, texts);
+    if (why !== null) this.#giveUp(this.secrets.mask(why), name);
   }
 
   #peers(): [name: string, node: number][] {

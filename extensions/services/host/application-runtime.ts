@@ -129,6 +129,8 @@ export interface ApplicationRuntime {
   engine(service: ServiceSpec): ChosenEngine;
   /** Creates the nth service of its kind in a trial, counting from 0. */
   service(service: ServiceSpec, place: number, world: World): ServiceData;
+  /** Returns the text of a script, or null if `file` is anything else. */
+  source(file: string): string | null;
   /** Returns a module's leading comment, or null. */
   sentence(module: string): string | null;
   /** Interrupts a process that never yields, and then throws the error that `hung` returns. */

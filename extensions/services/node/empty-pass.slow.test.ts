@@ -295,3 +295,14 @@ test("an application that is gone for good is not blamed for the work that it le
   const { headline } = consume("", { effects: undefined, compare: {}, faults });
   expect(headline).toMatch(/^inconclusive: .*cannot be checked, because worker1 is gone for good/);
 });
+
+test("an application that copies between two clusters is inconclusive", () => {
+  const { headline } = run(
+    `for (const brokers of [["source:9092"], ["target:9092"]])
+      new (require("kafkajs").Kafka)({ brokers, logLevel: 0 }).producer().connect();`,
+    { duration: "1s" },
+  );
+  expect(headline).toMatch(
+    /^inconclusive: .*connects to Kafka at both source:9092 and target:9092/,
+  );
+});
