@@ -2,7 +2,11 @@
 import { KAFKA_RELEASES, NEWEST_KAFKA } from "../../src/scenario/cluster/kafka-release.ts";
 import type { Mode } from "../../src/scenario/cluster/mode.ts";
 import type { Override } from "../../src/scenario/overrides.ts";
-import { remark, type SettingNote } from "../../src/scenario/settings/read-settings.ts";
+import {
+  remark,
+  type SettingNote,
+  warningNote,
+} from "../../src/scenario/settings/read-settings.ts";
 
 /** Selects the release for the version that a file names, with a note if it is a different one. */
 export function releaseOf(
@@ -20,7 +24,12 @@ export function releaseOf(
   const value = nearestRelease(minor, isKRaft ? "kraft" : isZooKeeper ? "zookeeper" : null);
   if (value !== minor) {
     const warning = `${from} names Kafka ${minor}, which is not simulated for this cluster. The closest release is ${value}`;
-    notes.push(remark("version", warning));
+    const remedy = `Add --kafka ${value}, to test that release instead`;
+    notes.push(
+      isBeyondReleases(minor)
+        ? warningNote("version", warning, { kind: "release", settledBy: "kafka", remedy })
+        : remark("version", warning),
+    );
   }
   const mode = isKRaft && has("mode") === undefined ? [{ key: "mode", value: "kraft", from }] : [];
   return [...mode, { key: "kafka", value, from }];
@@ -29,6 +38,11 @@ export function releaseOf(
 function ordinal(version: string): number {
   const [major = 0, minor = 0] = version.split(".").map(Number);
   return major * 100 + minor;
+}
+
+function isBeyondReleases(version: string): boolean {
+  const known = KAFKA_RELEASES.map(({ name }) => ordinal(name));
+  return ordinal(version) < Math.min(...known) || ordinal(version) > Math.max(...known);
 }
 
 /** Returns the oldest release in `mode` that is not older than `version`, or else the newest. */

@@ -20,6 +20,7 @@ import { UsageError } from "../../../src/util/usage-error.ts";
 import { diskAt } from "../../settings-files/cli/disk.ts";
 import { readFiles, type SystemDisk } from "../../settings-files/system/files.ts";
 import type { Readings } from "../../settings-files/system/readings.ts";
+import { requireUse } from "../../settings-files/system/unused.ts";
 import { readingsOfScenario } from "../reading/scenario.ts";
 import { SNAPSHOT } from "./audit-outputs.ts";
 import { type LiveOptions, readLiveCluster } from "./live-cluster.ts";
@@ -54,6 +55,7 @@ export async function readInputs(
     );
   const others = files.filter((file) => file !== source?.argument);
   const read = others.length === 0 ? null : readFiles(others, disk, { strict: config, flags });
+  if (read !== null) requireUse(config, read);
   if (source === undefined) return { files, readings: read as Readings };
   const request = { config: others, cwd: io.cwd, flags, hasScenario: true };
   const { overrides } = readSettingsFiles(request, io.extensions);

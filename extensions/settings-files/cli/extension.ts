@@ -10,6 +10,7 @@ import type { SettingsFile } from "../settings-file.ts";
 import { sourcesOf } from "../sources.ts";
 import { readFiles } from "../system/files.ts";
 import { type StatedSettings, statedSettings } from "../system/stated-settings.ts";
+import { requireUse } from "../system/unused.ts";
 import { diskAt } from "./disk.ts";
 import { readRolloutFile } from "./rollout-files.ts";
 
@@ -20,6 +21,7 @@ function readSettingsFiles(request: SettingsFilesRequest): GivenSettings {
   const disk = { ...diskAt(cwd), context: { library: runningLibrary(flags) } };
   if (!rollout) {
     const files = readFiles(config, disk, { strict: config, flags });
+    requireUse(config, files, request.isReal);
     return completed(statedSettings(files, request), files.readings, request);
   }
   // A rollout edits each server's file, and a migration has both control planes.

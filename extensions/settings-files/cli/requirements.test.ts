@@ -67,9 +67,13 @@ test("a setting that real Kafka does not get is untested if it can matter", () =
   ]);
 });
 
+test.each(["none", "producer"])("compression.type=%s is valid, but not enough", (value) => {
+  expect(() => untestedIn("a.properties", `compression.type=${value}`)).toThrow(
+    /nothing in it applies: none of its settings is simulated/,
+  );
+});
+
 test.each([
-  "compression.type=none",
-  "compression.type=producer",
   "broker.id=1\nnum.io.threads=0\nnum.io.threads=+8 ",
   "broker.id=1\nconnections.max.idle.ms=9223372036854775807",
 ])("%j is valid", (text) => {

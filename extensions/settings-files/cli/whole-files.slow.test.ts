@@ -1,4 +1,6 @@
 /** What a file says reaches the trial, or keeps it from passing. */
+import { mkdirSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { TestFolder } from "../../../src/cli/testing/captured.ts";
 import { SETTINGS_FILES_CLI } from "./extension.ts";
@@ -14,8 +16,10 @@ producers: [{ rate: 5 }]
 `;
 
 async function gate(fields: string, flags: string, files = {}) {
-  for (const [name, text] of Object.entries({ ...files, "a.yaml": SMALL + fields }))
+  for (const [name, text] of Object.entries({ ...files, "a.yaml": SMALL + fields })) {
+    mkdirSync(dirname(join(folder.path, name)), { recursive: true });
     folder.write(name, text);
+  }
   const { code, out, err } = await folder.trial(
     ...`run a.yaml --seed 1 --fail-on loss ${flags}`.trim().split(" "),
   );
@@ -66,5 +70,39 @@ describe("ephemeral storage", () => {
     expect(await under("stop")).toBe(2);
     expect(await under("kill")).toBe(0);
     expect(await under("stop", "--set cluster.ephemeral=brokers")).toBe(0);
+  });
+});
+
+test.each([
+  ["confluentinc/cp-kafka:5.3.1", "", 2],
+  ["apache/kafka:4.9.0", "", 2],
+  ["apache/kafka:4.9.0", "--kafka 4.4", 0],
+])("the release of %s with %j exits with %i", async (image, flag, code) => {
+  const files = {
+    "compose.yaml": `services:\n  k: { image: "${image}", environment: { KAFKA_NUM_PARTITIONS: 1 } }`,
+  };
+  expect(await gate("", `--config compose.yaml ${flag}`, files)).toMatchObject({ code });
+});
+
+describe("a file of which nothing applies", () => {
+  const broker = { "b.properties": "min.insync.replicas=2" };
+
+  test.each([
+    ["c.properties", "max.poll.records=5", "the scenario has no consumers"],
+    ["c.properties", "ssl.keystore.type=PEM", "none of its settings is simulated"],
+    ["apps/c.properties", "group.id=g\nmax.poll.records=5", "the scenario has no consumers"],
+    ["docs/site.yaml", "title: Shop", "no Kafka settings"],
+  ])("%s with %j is an error beside one that applies", async (file, text, reason) => {
+    const [named] = file.split("/");
+    const flags = `--config b.properties --config ./${named}`;
+    expect(await gate("", flags, { ...broker, [file]: text })).toEqual({
+      code: 64,
+      text: expect.stringMatching(new RegExp(`${named}.* applies.*${reason}`)),
+    });
+  });
+
+  test("is no error inside a folder of which something applies", async () => {
+    const files = { "all/b.properties": "min.insync.replicas=2", "all/c.properties": "group.id=g" };
+    expect(await gate("", "--config all", files)).toMatchObject({ code: 0 });
   });
 });

@@ -105,9 +105,17 @@ export function readFiles(
     notes.push(remark("file", NO_BROKERS));
   if (readings.length > 0)
     return withSummedReferences({
-      readings: preferSnapshot(readings),
+      readings: preferSnapshot(readings).map((reading) => ({
+        ...reading,
+        notes: reading.notes.filter(({ settledBy }) => !flags.some(({ key }) => key === settledBy)),
+      })),
       skipped: withReason(skipped, ofReleases, "a Helm release that is not read"),
       notes: unlessDescribed(notes, readings),
+      consulted: [
+        ...[...read].filter((file) => !used.includes(file)),
+        ...named.filter((file) => file.endsWith(".tfvars")),
+        ...installations.map(({ file }) => file),
+      ],
     });
   throw noSettingsError(paths, notes, [...found.failures.values()][0], [...unrelated.values()][0]);
 }

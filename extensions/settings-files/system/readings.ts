@@ -24,6 +24,8 @@ export interface Skipped {
 export interface Readings {
   readonly readings: readonly Reading[];
   readonly skipped: readonly Skipped[];
+  /** The files that have no reading of their own, but that another's depends on. */
+  readonly consulted?: readonly string[];
   readonly notes: readonly SettingNote[];
 }
 

@@ -25,6 +25,7 @@ import { ignoredByRealKafka } from "./real-releases.ts";
 import { unappliedFields } from "./scenario-fields.ts";
 import { unappliedServerSettings } from "./server-settings.ts";
 import { type Path, type Unapplied, valueAt } from "./unapplied.ts";
+import { unusedFiles } from "./unused-files.ts";
 
 export interface Sources {
   /** The file as it is written, or null if the user did not write it. */
@@ -101,7 +102,11 @@ export function unappliedNotes(scenario: ParsedScenario, sources: Sources): Sett
     const name = nameOf(value);
     return name === null ? [] : { ...value, name, consequence: consequenceOf(value) };
   });
-  const notes = [...notesOf(named), ...unappliedFlags(scenario, overrides)];
+  const notes = [
+    ...notesOf(named),
+    ...unusedFiles(scenario, overrides),
+    ...unappliedFlags(scenario, overrides),
+  ];
   return distinctBy(notes, ({ warning }) => warning);
 }
 
