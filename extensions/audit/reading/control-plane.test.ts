@@ -44,14 +44,18 @@ test("settings of either control plane select it, and those of KRaft outweigh le
         const config = [...new Set([...order, "server.properties"])];
         for (const name of config) folder.write(name, files[name]);
         const audited = systemIn(files, config);
-        const { overrides } = readSettingsOptions(
-          { config },
-          { cwd: folder.path, extensions: folder.extensions },
-        );
-        const { scenario } = resolveScenario(file, "1", overrides);
         const hasOnlyControllers =
           config.includes("controller.properties") && !config.includes("zoo.cfg");
         const isKRaft = ofKRaft.length > 0 || hasOnlyControllers;
+        const read = (names: string[]) =>
+          readSettingsOptions(
+            { config: names },
+            { cwd: folder.path, extensions: folder.extensions },
+          );
+        const unused = isKRaft ? "zoo.cfg" : "controller.properties";
+        if (config.includes(unused)) expect(() => read(config)).toThrow(`${unused}: nothing in it`);
+        const { overrides } = read(config.filter((name) => name !== unused));
+        const { scenario } = resolveScenario(file, "1", overrides);
         expect(audited.quorum.kind).toBe(isKRaft ? "controllers" : "zookeeper");
         expect(scenario.cluster.zookeeper > 0).toBe(!isKRaft);
         expect(releaseOfScenario(audited).name).toBe(releaseOfScenario(scenario).name);
