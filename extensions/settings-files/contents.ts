@@ -213,6 +213,12 @@ export class FileContents {
     return this.#files.find((one) => one.file === file)?.before ?? this.append(file, text);
   }
 
+  /** Accounts for all lines of an included file that is also read on its own. */
+  accountFor(file: string): void {
+    for (let line = 1; line <= this.#rows.length; line++)
+      if (this.locate(line).file === pathFrom("", file)) this.accounted.add(line);
+  }
+
   /** Returns the text of a line. */
   row(line: number): string {
     return this.#rows[line - 1] ?? "";

@@ -305,3 +305,63 @@ describe("files that cannot configure Kafka", () => {
     expect(warningsOf(systemIn(files, ["."]))).toContain("a file is not read: tf/b.tf");
   });
 });
+
+describe("the tool that installs a chart and the values that it names are one source", () => {
+  const values = {
+    "v/base.yaml": "controller:\n  replicaCount: 3\nextraConfig: |\n  min.insync.replicas=2\n",
+    "v/large.yaml": "controller:\n  replicaCount: 5\n",
+  };
+  const release = (list: string) => `resource "helm_release" "a" {
+  repository = "https://charts.bitnami.com/bitnami"
+  chart = "kafka"
+  version = "31.0.0"
+  values = [${list}]
+}`;
+  const FILES = 'file("v/base.yaml"), file("v/large.yaml")';
+
+  test.each([
+    ["main.tf", release(FILES)],
+    ["up.sh", "helm install a bitnami/kafka --version 31.0.0 -f v/base.yaml -f v/large.yaml"],
+    [
+      "helmfile.yaml",
+      "releases: [{ name: a, chart: bitnami/kafka, version: 31.0.0, values: [v/base.yaml, v/large.yaml] }]",
+    ],
+  ])("%s", (tool, text) => {
+    for (const named of [["."], [tool], [tool, "v/large.yaml", "v/base.yaml"]]) {
+      const { brokers, config, guesses } = systemIn({ ...values, [tool]: text }, named);
+      expect([brokers.length, config["min.insync.replicas"], guesses]).toEqual([5, 2, []]);
+    }
+  });
+
+  test("unless it has further values", () => {
+    const files = { ...values, "main.tf": release(`${FILES}, var.more`) };
+    expect(warningsOf(systemIn(files, ["."]))).toContain("helm_release a are not read");
+  });
+});
+
+describe("a folder supplies the file that a named one needs", () => {
+  test("a module for the values of one environment", () => {
+    const files = {
+      "m/main.tf": `variable "n" {}
+resource "aws_msk_cluster" "a" {
+  kafka_version = "3.6.0"
+  number_of_broker_nodes = var.n
+}`,
+      "m/envs/a.tfvars": "n = 6",
+      "m/envs/b.tfvars": "n = 9",
+    };
+    const system = systemIn(files, ["m/envs/a.tfvars", "m"]);
+    expect(system.brokers).toHaveLength(6);
+    expect(warningsOf(system)).not.toContain("not applied");
+  });
+
+  test("the override of a Compose file", () => {
+    const override = "services:\n  kafka:\n    environment: { KAFKA_NUM_PARTITIONS: 7 }\n";
+    const system = systemIn({ ...LAPTOP, "compose.override.yaml": override }, [
+      "compose.yaml",
+      ".",
+    ]);
+    expect(system.config["num.partitions"]).toBe(7);
+    expect(warningsOf(system)).not.toContain("not applied");
+  });
+});

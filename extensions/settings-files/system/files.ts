@@ -18,6 +18,7 @@ import { withEnsemble } from "./ensemble.ts";
 import { readFolder } from "./folder.ts";
 import { findInstallations, installationNotes } from "./installed.ts";
 import { connectorNotes, leftoverNotes, watched } from "./leftovers.ts";
+import { withFilesOfFolders, withInstalledValues } from "./named-files.ts";
 import { NO_SETTINGS, type Reading, type Readings, type Skipped } from "./readings.ts";
 import { withSummedReferences } from "./references.ts";
 import { releaseNotes } from "./releases.ts";
@@ -47,12 +48,18 @@ export function readFiles(
   { strict = [], flags = [] }: ReadingOptions = {},
 ): Readings {
   const listings = paths.map((path) => ({ path, files: written.filesIn(path) }));
-  const own = listings.flatMap(({ path, files }) => (files === null ? path : []));
-  const inFolders = listings.flatMap(({ files }) => files ?? []);
+  const single = listings.flatMap(({ path, files }) => (files === null ? path : []));
+  // The named values of a module rule out those of its other environments.
+  const hasValues = single.some((file) => file.endsWith(".tfvars"));
+  const inFolders = listings
+    .flatMap(({ files }) => files ?? [])
+    .filter((file) => !(hasValues && file.endsWith(".tfvars")));
+  const own = [...new Set(withFilesOfFolders(single, inFolders))];
   const templates = new TerraformTemplates(own, inFolders, written);
-  const named = [...new Set([...own, ...templates.ofNamedModules])];
+  const listedFiles = [...new Set([...own, ...templates.ofNamedModules])];
   const given = templates.disk;
-  const installations = findInstallations(named, inFolders, given);
+  const installations = findInstallations(listedFiles, inFolders, given);
+  const named = withInstalledValues(listedFiles, installations, given);
   const disk = { ...given, context: { ...given.context, installations } };
   const found = readFolder(
     inFolders.filter((file) => !named.includes(file)),
@@ -70,6 +77,9 @@ export function readFiles(
   if (template !== null) readings.push(template);
   const used = readings.flatMap(filesOf);
   const modules = templates.modulesOf(used);
+  const installers = installations.flatMap(({ file, valueFiles }) =>
+    valueFiles.some((one) => used.includes(one)) ? file : [],
+  );
   const { skipped, notes: ofConnectors } = withConnectors(
     [
       ...found.skipped.filter(({ file }) => file !== template?.source.files[0].file),
@@ -80,7 +90,7 @@ export function readFiles(
     ].filter(({ file, reason }) => reason !== NO_SETTINGS || !modules.includes(file)),
     disk,
   );
-  for (const { file, reason } of skipped)
+  for (const { file, reason } of skipped.filter(({ file }) => !installers.includes(file)))
     if (reason === NO_SETTINGS && strict.includes(file) && unrelated.has(file))
       throw unrelated.get(file);
   // A file that another refers to was of no use if they gave no cluster.
@@ -114,7 +124,8 @@ export function readFiles(
       consulted: [
         ...[...read].filter((file) => !used.includes(file)),
         ...named.filter((file) => file.endsWith(".tfvars")),
-        ...installations.map(({ file }) => file),
+        ...installers,
+        ...installations.flatMap(({ file, product }) => (product === "strimzi" ? file : [])),
       ],
     });
   throw noSettingsError(paths, notes, [...found.failures.values()][0], [...unrelated.values()][0]);

@@ -21,6 +21,7 @@ import { ActiveProfiles } from "./active-profiles.ts";
 import { chooseCluster, filesOf } from "./choice.ts";
 import { copiedChartOf, hasOwnChart, overlaysOn } from "./copied-chart.ts";
 import { confirmClient } from "./evidence.ts";
+import { withInstalledSources } from "./installed.ts";
 import { isKustomization, patchesOf } from "./kustomize.ts";
 import { watched } from "./leftovers.ts";
 import {
@@ -98,7 +99,7 @@ export function readFolder(
     .flatMap((path) => attempt(path, () => ifRelevant(namedText(path, disk))));
   const referenced = new Set<string>();
   const profiles = new ActiveProfiles(paths, disk);
-  const sources = sourcesIn(found, profiles, disk);
+  const sources = withInstalledSources(sourcesIn(found, profiles, disk), paths, disk);
   const all = sources.flatMap((source) =>
     attempt(source.files[0].file, () => [
       { ...readSource(source, watched(disk, source, referenced), true), source },

@@ -4,7 +4,7 @@ import type { SettingNote } from "../../../src/scenario/settings/read-settings.t
 import { pathFrom } from "../contents.ts";
 import { type Installation, installationsIn } from "../kubernetes/installations.ts";
 import { mentionsIn, unknownsOf } from "../mentions.ts";
-import type { Disk } from "../sources.ts";
+import { type Disk, namedText, type Source } from "../sources.ts";
 import { ANYTHING, unknownNote } from "../unknown.ts";
 import { textOf } from "./leftovers.ts";
 
@@ -32,12 +32,39 @@ export function findInstallations(
     const [only, second] = paths.filter(
       (one) => `/${one}`.endsWith(`/${tail}`) || tail.endsWith(`/${one}`),
     );
-    return exact ?? (second === undefined ? only : undefined) ?? path;
+    const found = exact ?? (second === undefined ? only : undefined);
+    if (found !== undefined || !named.includes(from)) return found ?? path;
+    const places = [pathFrom(from, path.replace(/^\//, "")), pathFrom(from, tail), tail];
+    return places.find((place) => textOf(place, disk) !== "") ?? path;
   };
   return [...new Set([...paths, ...beside])]
     .filter((file) => MAY_INSTALL.test(file))
     .flatMap((file) => installationsIn(file, textOf(file, disk)))
     .map((one) => ({ ...one, valueFiles: one.valueFiles.map((path) => resolved(path, one.file)) }));
+}
+
+/** Joins the files of a folder that one installation gives to Kafka's chart, in its order. */
+export function withInstalledSources(
+  sources: readonly Source[],
+  paths: readonly string[],
+  disk: Disk,
+): Source[] {
+  let all = [...sources];
+  for (const { product, valueFiles } of disk.context?.installations ?? []) {
+    if (product !== "kafka" || !valueFiles.every((file) => paths.includes(file))) continue;
+    const namesOf = ({ files }: Source): string[] => files.map(({ file }) => file);
+    const isJoined = all.some((source) => namesOf(source).join().endsWith(valueFiles.join()));
+    const [first, ...others] = valueFiles.filter((file) => textOf(file, disk) !== "");
+    if (first === undefined || others.length === 0 || isJoined) continue;
+    const isPart = (source: Source): boolean =>
+      namesOf(source).every((file) => valueFiles.includes(file));
+    const texts = others.map((file) => namedText(file, disk));
+    all = [
+      ...all.filter((source) => !isPart(source)),
+      { format: "helm", files: [namedText(first, disk), ...texts] },
+    ];
+  }
+  return all;
 }
 
 /** Names each installation that gives the chart more values than were read. */

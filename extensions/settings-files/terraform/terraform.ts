@@ -214,7 +214,10 @@ function warnUnread(
     const hasTopics =
       type === "module" && fieldsOf(tree).some(([name]) => /^(kafka_)?topics$/.test(name));
     const isRead = clusters.some((one) => one.tree === tree);
-    if (line > 0 && (isChart(instance) || hasTopics || (isModule && !isRead))) {
+    const installed = installedValues(instance, contents);
+    for (const file of installed) contents.accountFor(file);
+    const hasUnreadValues = isChart(instance) && installed.length === 0;
+    if (line > 0 && (hasUnreadValues || hasTopics || (isModule && !isRead))) {
       contents.unknown(
         isRead || hasTopics ? MORE_TOPICS : ANYTHING,
         line,
@@ -226,6 +229,15 @@ function warnUnread(
 
 function isChart({ type, tree }: Instance): boolean {
   return type === "helm_release" && /(^|\/)kafka$/.test(textAt(tree, "chart") ?? "");
+}
+
+/** Returns a release's `values` if all of them are files, which are read as sources of their own. */
+function installedValues(instance: Instance, contents: FileContents): readonly string[] {
+  if (!isChart(instance)) return [];
+  const { file, line } = contents.locate(instance.line);
+  const { valueFiles = [] } =
+    contents.context.installations?.find((one) => one.file === file && one.line === line) ?? {};
+  return at(instance.tree, "values")?.items?.length === valueFiles.length ? valueFiles : [];
 }
 
 /** A release that names a file of values is not one, because that file stands for its cluster. */
@@ -254,6 +266,7 @@ function accountFor(instance: Instance, contents: FileContents): void {
     isDisabled ||
     isPassedOn ||
     isStrimzi ||
+    installedValues(instance, contents).length > 0 ||
     isCluster(instance) ||
     TOPIC.test(type) ||
     CONFIGURATION.test(type);
