@@ -8,9 +8,10 @@ const PREFIXES: { readonly [prefix: string]: readonly [decimal: number, binary: 
   M: [1e6, 1_048_576],
   G: [1e9, 1_073_741_824],
   T: [1e12, 1_099_511_627_776],
+  P: [1e15, 1_125_899_906_842_624],
 };
 
-const AMOUNT = /^(\d+(?:\.\d+)?)\s*([kmgt]?)(i?)(b|bytes?|bits?)?(\/s|ps)?$/i;
+const AMOUNT = /^(\d+(?:\.\d+)?)\s*([kmgtp]?)(i?)(b|bytes?|bits?)?(\/s|ps)?$/i;
 
 /** Returns bytes. */
 export function readSize(text: string): Amount {
@@ -34,7 +35,9 @@ function readAmount(text: string, per: "" | "/s", expected: string): Amount {
     return { message: `expected ${expected}, found "${text}"` };
   // A network's `Mbps` always means bits, but people write `mb` for bytes too.
   const isBits = /^bit/i.test(unit) || (unit === "b" && time === "ps");
-  if (unit === "" || (unit === "b" && !isBits)) {
+  // Kubernetes writes a size as `500Gi`.
+  const isQuantity = binary !== "" && !isRate;
+  if ((unit === "" && !isQuantity) || (unit === "b" && !isBits)) {
     const bytes = prefix === "" ? ["B"] : [`${prefix}B`, `${prefix}iB`];
     const choices = [...bytes, ...(isRate ? [`${prefix}bit`] : [])].map(
       (name) => number + name + per,

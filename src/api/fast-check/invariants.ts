@@ -2,6 +2,7 @@
 
 import { guarded } from "../../campaign/guarded-invariant.ts";
 import { catalogueEntry } from "../../checks/catalogue.ts";
+import { renamedField } from "../../scenario/schema/removed-fields.ts";
 import type { OwnCheck } from "../../trial/own-parts.ts";
 import { checkOptions } from "./options.ts";
 
@@ -16,6 +17,10 @@ export function ownChecksOf(
 ): OwnCheck[] {
   if (!Array.isArray(invariants)) throw new TypeError("invariants: expected a list");
   return invariants.map((invariant: OwnCheck, i) => {
+    for (const field of Object.keys(invariant ?? {})) {
+      const renamed = renamedField(field);
+      if (renamed !== null) throw new RangeError(`invariants[${i}].${field}: ${renamed}`);
+    }
     checkOptions("field of an invariant", invariant, ["name", "description", "attach"]);
     const { name, attach } = invariant;
     if (typeof name !== "string" || name === "" || typeof attach !== "function") {

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { parseFailOn } from "../../trial/failure/conditions.ts";
 import { resolveScenario } from "../scenario.ts";
 import { parseScenarioFile } from "../scenario-file.ts";
 
@@ -53,4 +54,26 @@ test("a size takes units too, which do not apply to Kafka's settings", () => {
   expect(() => resolved("producers: [{ config: { batch.size: 16KiB } }]")).toThrow("batch.size");
   const throttle = "cluster: { config: { leader.replication.throttled.rate: 1MB/s } }";
   expect(() => resolved(throttle)).toThrow("throttled.rate");
+});
+
+test.each([
+  ["500Gi", 536_870_912_000],
+  ["1.5Ti", 1_649_267_441_664],
+  ["5PB", 5e15],
+  ["2 PiB", 2 ** 51],
+])("a disk of %s has %i bytes", (size, bytes) => {
+  const { capacity } = resolved(`capacity: { brokers: { disk: { size: ${size} } } }`);
+  expect(capacity.brokers.disk.size).toBe(bytes);
+});
+
+test.each(["disk>85 %", "p99 > 500 ms", "orders:unavailable>30 s"])(
+  "%s may have a space before its unit",
+  (condition) => {
+    expect(parseFailOn(condition)).not.toBeNull();
+    expect(parseFailOn(condition)).toEqual(parseFailOn(condition.replaceAll(" ", "")));
+  },
+);
+
+test("says is answered with its new name", () => {
+  expect(() => resolved("says: Hello")).toThrow(/says: this field is now named "description"/);
 });

@@ -8,7 +8,7 @@ import type { Problem } from "../scenario-error.ts";
 import { namesAt } from "../settings/names/spelling.ts";
 import { placeOf } from "../settings/places.ts";
 import { knownKeys } from "./known-keys.ts";
-import { DELETE_THE_LINE, REMOVED_FIELDS } from "./removed-fields.ts";
+import { DELETE_THE_LINE, REMOVED_FIELDS, renamedField } from "./removed-fields.ts";
 
 /** The fields of a zod issue that are used here. */
 interface Issue {
@@ -121,6 +121,8 @@ const CONFIGURATIONS: readonly (readonly PropertyKey[])[] = [
 
 function unknownKey(key: string, path: readonly PropertyKey[]): string {
   if (REMOVED_FIELDS.includes([...path, key].join("."))) return DELETE_THE_LINE;
+  const renamed = path.length === 0 ? renamedField(key) : null;
+  if (renamed !== null) return renamed;
   const place = placeOf(path);
   // A setting that the enclosing entry can have belongs in that entry's own section.
   const sections = place === null ? [[...path, "config"], ...CONFIGURATIONS] : CONFIGURATIONS;
