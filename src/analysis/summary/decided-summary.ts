@@ -38,7 +38,7 @@ export function withDecision(summary: Summary, decision: Decision, isOfSeveral =
           ? ofBugs.map(({ reason }) => `${reason}, which only --allow-known-bugs accepts`)
           : [],
     },
-    { label: "Untested", lines: fewOf(reasons) },
+    { label: "Untested", lines: fewOf(reasons.filter((reason) => reason !== summary.headline)) },
     ...(status === "inconclusive" ? [remedies] : []),
     figures,
   ]);

@@ -10,6 +10,9 @@ import type { Status } from "../status.ts";
 /** The requirement that no known bug loses a record. It is a part of every question. */
 export const NO_LOSS_TO_BUGS: string = "no loss to a known bug";
 
+/** The requirement that the cluster boots, which only a trial whose cluster did not lists. */
+export const BOOT: string = "boot";
+
 /** What a trial measured for one condition, or the worst that any trial of a campaign did. */
 export interface ConditionFigure {
   /** As the user wrote it, such as `disk>85%`. */
@@ -32,6 +35,7 @@ export function testedFigures(
   figures: readonly ConditionFigure[],
   requirements: readonly Requirement[],
 ): ConditionFigure[] {
+  if (requirements.some(({ name }) => name === BOOT)) return [];
   const isUntested = ({ condition }: ConditionFigure): boolean =>
     requirements.some(
       ({ state, name }) => state === "untested" && name === conditionName(condition),

@@ -22,7 +22,7 @@ import {
 } from "../failure/requirements.ts";
 import type { TrialResult } from "../result.ts";
 import { aspectsOf, cutPlan, untestedConditions } from "./conditions.ts";
-import { conditionName, type Decision, decide } from "./decide.ts";
+import { BOOT, conditionName, type Decision, decide } from "./decide.ts";
 import { conditionFigures } from "./figures.ts";
 import { lossToBugs, undividedConditions, withoutBugHarm } from "./known-bugs.ts";
 
@@ -97,6 +97,8 @@ export function aspectsOfQuestion({ failOn = [] }: Question): Aspect[] {
  * later, on its summary of the trial, so they are not among these.
  */
 export function requirementsBesideDemands(question: Question, result: Result): Requirement[] {
+  // Nothing else can be tested before the cluster boots, whatever the scenario's clients are.
+  if (result.requirements.some(({ name }) => name === BOOT)) return [...result.requirements];
   return [
     ...forbiddenLossToBugs(question, result),
     ...failedApartFromBugs(question, result),
@@ -132,6 +134,7 @@ export function requirementsOf(question: Question, result: Result): Requirement[
     requirementsBesideDemands(question, result),
   );
   const listed = withUnmet(unmetDemands(demandsOn(question, result), result), others);
+  if (listed.some(({ name }) => name === BOOT)) return listed;
   const held = conditionsOf(question, result)
     .map((condition) => met({ kind: "condition", name: conditionName(condition) }))
     .filter(({ name }) => !listed.some((other) => other.name === name));

@@ -5,6 +5,7 @@ import { type Finding, toPublic } from "../../checks/finding.ts";
 import type { Outside } from "../../checks/waivers/waivers.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { TrialInconclusive } from "../../cluster/errors.ts";
+import type { UntestedRequirement } from "../../scenario/requirement.ts";
 import { AssertionFailed, LimitReached } from "../../sim/index.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
 import { LivelockGuard } from "../livelock.ts";
@@ -22,6 +23,8 @@ export class Reporter {
   readonly livelock: LivelockGuard;
   /** Why the trial is inconclusive, or null. */
   why: string | null = null;
+  /** Set if the reason is that the cluster did not boot. */
+  bootFailure: UntestedRequirement | null = null;
   /** True if the reason is that the clients wrote or read nothing. */
   isIdle = false;
   /** Set when a finding ends the trial early, because of `stopAt` or `verdictOnly`. */

@@ -15,7 +15,8 @@ export function requirementsOfTrial(
   parts: Assembly,
   contributions: readonly Contribution[],
 ): Requirement[] {
-  const { cluster, options } = parts;
+  const { cluster, options, reporter } = parts;
+  if (reporter.bootFailure !== null) return [reporter.bootFailure];
   const notes = (options.scenario.notes ?? []).filter((note) => isReached(note, parts));
   return [
     ...requirementsOfInput(parts),
