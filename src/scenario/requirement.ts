@@ -32,6 +32,9 @@ export const REQUIREMENT_KINDS = [
   "bound",
 ] as const;
 
+/** The name of the requirement that the cluster boots. A trial lists it only if that failed. */
+export const BOOT: string = "boot";
+
 /** One thing that a question needs. */
 export interface Needed {
   /**

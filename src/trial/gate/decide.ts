@@ -1,17 +1,10 @@
 /** The one function that decides a result. Commands, files and pages show its decision, and derive none. */
-import type {
-  FailedRequirement,
-  Requirement,
-  UntestedRequirement,
-} from "../../scenario/requirement.ts";
+import { BOOT, type FailedRequirement, type Requirement, type UntestedRequirement } from "../../scenario/requirement.ts";
 import { PATIENCE } from "../conditions/kind.ts";
 import type { Status } from "../status.ts";
 
 /** The requirement that no known bug loses a record. It is a part of every question. */
 export const NO_LOSS_TO_BUGS: string = "no loss to a known bug";
-
-/** The requirement that the cluster boots, which only a trial whose cluster did not lists. */
-export const BOOT: string = "boot";
 
 /** What a trial measured for one condition, or the worst that any trial of a campaign did. */
 export interface ConditionFigure {

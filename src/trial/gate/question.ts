@@ -3,6 +3,7 @@ import { isUnder } from "../../checks/waivers/table.ts";
 import {
   ASPECTS,
   type Aspect,
+  BOOT,
   bearingOn,
   type FailedRequirement,
   failed,
@@ -22,7 +23,7 @@ import {
 } from "../failure/requirements.ts";
 import type { TrialResult } from "../result.ts";
 import { aspectsOf, cutPlan, untestedConditions } from "./conditions.ts";
-import { BOOT, conditionName, type Decision, decide } from "./decide.ts";
+import { conditionName, type Decision, decide } from "./decide.ts";
 import { conditionFigures } from "./figures.ts";
 import { lossToBugs, undividedConditions, withoutBugHarm } from "./known-bugs.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { resolveScenario } from "../scenario/scenario.ts";
-import { parseScenarioFile } from "../scenario/scenario-file.ts";
-import { decideTrial } from "./gate/question.ts";
-import { runTrial } from "./trial.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { decideTrial } from "../gate/question.ts";
+import { runTrial } from "../trial.ts";
 
 const INNOCENT = "min.insync.replicas: 1, log.retention.ms: 60000";
 

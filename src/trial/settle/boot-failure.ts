@@ -1,10 +1,9 @@
 /** Finds the settings that keep a cluster from booting, by booting it without them. */
-import { brokerDefaultsOf, releaseOfScenario } from "../scenario/cluster/kafka-release.ts";
-import type { Fields } from "../scenario/fields.ts";
-import { type UntestedRequirement, untested } from "../scenario/requirement.ts";
-import type { Scenario } from "../scenario/scenario.ts";
-import { BOOT } from "./gate/decide.ts";
-import { expiringFetches } from "./settle/blocking-settings.ts";
+import { brokerDefaultsOf, releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
+import type { Fields } from "../../scenario/fields.ts";
+import { BOOT, type UntestedRequirement, untested } from "../../scenario/requirement.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { expiringFetches } from "./blocking-settings.ts";
 
 interface Setting {
   /** The map that has it. */
