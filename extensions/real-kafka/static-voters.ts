@@ -16,5 +16,5 @@ export function voterNotes(file: ScenarioFile, overrides: readonly Override[]): 
   if (isDynamic(overrides) || !isDynamic(overrides.filter((one) => !isFitReal(one)))) return [];
   const warning =
     "with real Kafka, the voters are static unless you set kraft.version=1, whereas the model alone has dynamic ones";
-  return [remark("kraft.version", warning)];
+  return [remark("kraft.version", warning, "not-stated")];
 }

@@ -5,8 +5,9 @@ import { ScenarioError } from "../../src/scenario/scenario-error.ts";
 import {
   type Consequence,
   formatPlace,
-  HARMLESS,
+  harmless,
   type SettingNote,
+  type WhyHarmless,
   warningNote,
 } from "../../src/scenario/settings/read-settings.ts";
 import {
@@ -249,8 +250,8 @@ export class FileContents {
   }
 
   /** Records what Kafka does in the same way, or what cannot change the answer of a scenario. */
-  remark(line: number | null, text: string, name = "file"): void {
-    this.warn(line, text, name, HARMLESS);
+  remark(line: number | null, text: string, why?: WhyHarmless, name = "file"): void {
+    this.warn(line, text, name, harmless(why));
   }
 
   /** Throws ScenarioError, or reports the line if the file's mistakes are not rejected. */
@@ -349,6 +350,7 @@ export class FileContents {
     this.remark(
       line,
       `Kafka writes its logs to ${folder}, which is outside the volume at ${volume}`,
+      "applied",
     );
   }
 
@@ -366,18 +368,22 @@ export class FileContents {
       line,
       EPHEMERAL_QUORUM,
       "file",
-      HARMLESS,
+      harmless("required-elsewhere"),
     );
   }
 
   /** Records that the platform assigns the racks. */
   setRackAware(line: number, nodeLabel?: string): void {
     if (nodeLabel === "kubernetes.io/hostname") {
-      this.remark(line, "each machine is a rack of its own, so Kafka does not know the zones");
+      this.remark(
+        line,
+        "each machine is a rack of its own, so Kafka does not know the zones",
+        "applied",
+      );
       return;
     }
     this.deployment = { ...this.deployment, zones: USUAL_ZONES };
-    this.remark(line, RACKS_WARNING, RACKS_NOTE);
+    this.remark(line, RACKS_WARNING, "not-stated", RACKS_NOTE);
   }
 
   setGrace(seconds: string | undefined): void {

@@ -1,10 +1,17 @@
 /** Finds the machines that the addresses in a node's own file name. */
 
+import type { Consequence } from "../../src/scenario/settings/read-settings.ts";
+
 export const LOCALHOST = "localhost";
 /** The name of the note that only an audit applies shared machines. */
 export const MACHINES_NOTE = "machines";
 export const SHARED_MACHINES_WARNING =
   "some servers share a machine, but only an audit fails them together";
+/** A machine's loss of power would take down more servers than the fault names. */
+export const SHARED_MACHINES: Consequence = {
+  onlyAfter: "power-loss",
+  remedy: "Use trial audit, which fails whole machines, or use kill in place of the power loss",
+};
 
 export interface Address {
   readonly host: string;

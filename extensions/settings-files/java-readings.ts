@@ -88,6 +88,7 @@ export function asJavaReads<Read extends Entry>(
       contents.remark(
         entry.line,
         `${owner} ignores ${exported} after export, and so does this trial`,
+        "as-in-kafka",
       );
     if (!encodings.has(file)) {
       const bytes = JAVA_FILE.test(file) ? contents.neighbors.bytesOf?.(file) : null;
@@ -111,7 +112,7 @@ export function asJavaReads<Read extends Entry>(
       contents.reject(entry.line, text);
       return [];
     }
-    contents.remark(entry.line, text);
+    contents.remark(entry.line, text, "as-in-kafka");
     return isIgnored ? [] : { ...entry, value: trimmedByKafka(inJava.value) };
   });
 }

@@ -189,7 +189,7 @@ export function addUnreadMentions(contents: FileContents, hasVariables: boolean)
   ).values()) {
     const [first] = own;
     const text = `${reasonFor(first)}: ${[...new Set(own.map(({ name }) => name))].join(", ")}`;
-    if (staysInOtherServer(first)) contents.remark(first.line, text);
+    if (staysInOtherServer(first)) contents.remark(first.line, text, "outside");
     else for (const unknown of narrowUnknownsOf(own)) contents.unknown(unknown, first.line, text);
   }
   const others = addUnreadSettings(lines, contents);

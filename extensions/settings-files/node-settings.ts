@@ -1,11 +1,15 @@
 /** Records the settings and racks of a cluster whose nodes are configured one by one. */
 
+import { TIMING } from "../../src/scenario/settings/names/bearing.ts";
 import { isSimulated } from "../../src/scenario/settings/names/spelling.ts";
 import type { FileContents } from "./contents.ts";
 import { SOME_RACKS_WARNING } from "./deployment.ts";
 import type { Pool } from "./pools.ts";
 import type { Entry } from "./text/properties.ts";
 import { ANYTHING, RACKS, unknownSetting } from "./unknown.ts";
+
+/** The name of the note on brokers whose `min.insync.replicas` differs. */
+export const MIN_ISR_NOTE = "minimums";
 
 export interface ConfiguredNode extends Pool {
   /** The settings in force, by Kafka's names. */
@@ -94,7 +98,11 @@ export function addNodeSettings(nodes: readonly ConfiguredNode[], contents: File
       : `is not set that way on ${names}`;
     if (setting === "min.insync.replicas" && odd.every(({ minIsr }) => minIsr !== undefined)) {
       const rule = "An audit applies each broker's own value, and other commands apply the lowest";
-      contents.remark(entry.line, `${entry.name}=${entry.value} ${text}. ${rule}`);
+      // A higher minimum stops writes sooner.
+      contents.warn(entry.line, `${entry.name}=${entry.value} ${text}. ${rule}`, MIN_ISR_NOTE, {
+        bearsOn: TIMING,
+        remedy: `Give every broker the same ${setting}`,
+      });
       continue;
     }
     const isOpen = setting in SAFETY && odd.some(({ settings }) => !settings.has(setting));

@@ -45,7 +45,7 @@ export function withoutOtherPlane<File extends Read>(
       : file;
   const used = planes.has("kraft") ? "KRaft" : "ZooKeeper";
   const noteOn = ({ source }: File): SettingNote =>
-    remark("file", `${source.files[0].file} is not applied: the cluster uses ${used}`);
+    remark("file", `${source.files[0].file} is not applied: the cluster uses ${used}`, "outside");
   return {
     kept: files.filter((file) => !isLeftOut(file)).map(withoutOwnRelease),
     notes: files.filter(isLeftOut).map(noteOn),

@@ -2,7 +2,7 @@
 import type { Override } from "../../src/scenario/overrides.ts";
 import {
   type Consequence,
-  HARMLESS,
+  harmless,
   type SettingNote,
   warningNote,
 } from "../../src/scenario/settings/read-settings.ts";
@@ -55,7 +55,7 @@ export function nodesOf(all: readonly Pool[], voters?: number) {
     warn(`${name} is defined twice, and the definition with ${replicas} replicas is not applied`);
   }
   if (count > totalOf(brokers))
-    warn(`the quorum has ${quorum} voters, so as many brokers run`, HARMLESS);
+    warn(`the quorum has ${quorum} voters, so as many brokers run`, harmless("applied"));
   if (combined.length > 0 && !isCombined)
     warn("all controllers run apart from the brokers", { remedy: "Give all nodes the same roles" });
   const set = (field: string, [first]: readonly Pool[], value: unknown): Override[] => {

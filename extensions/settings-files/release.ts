@@ -28,7 +28,7 @@ export function releaseOf(
     notes.push(
       isBeyondReleases(minor)
         ? warningNote("version", warning, { kind: "release", settledBy: "kafka", remedy })
-        : remark("version", warning),
+        : remark("version", warning, "closest-release"),
     );
   }
   const mode = isKRaft && has("mode") === undefined ? [{ key: "mode", value: "kraft", from }] : [];

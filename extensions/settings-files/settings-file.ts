@@ -307,6 +307,7 @@ function recognized(entries: readonly Placed[], contents: FileContents): Placed[
       contents.remark(
         line,
         `Kafka ignores ${name}, and so does this trial. Did you mean ${near}?`,
+        "as-in-kafka",
         name,
       );
     } else if (/repl.*factor|insync|min.isr|diskless/i.test(name) && !isOfOtherServer(name)) {
@@ -373,7 +374,11 @@ function nodeIn(
 function optionNote(name: string, contents: FileContents): SettingNote {
   const path = misplacedInSpring(name);
   if (path !== null)
-    return remark(name, `Spring Boot ignores ${name}, and so does this trial. Use ${path}`);
+    return remark(
+      name,
+      `Spring Boot ignores ${name}, and so does this trial. Use ${path}`,
+      "as-in-kafka",
+    );
   const note = unsimulatedSetting(name, contents.values[name]);
   if (!isWarning(note)) return note;
   const { file, line } = contents.locate(contents.lines.get(name) ?? 0);

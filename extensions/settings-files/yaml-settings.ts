@@ -206,8 +206,12 @@ function skipsClientVariables(variables: readonly Entry[], contents: FileContent
   if (!areOfClient(variables)) return false;
   const relevant = variables.filter((one) => isSettingVariable(one) && isRelevantName(one.name));
   const names = [...new Set(relevant.map(({ name }) => name))].join(", ");
-  if (relevant[0] !== undefined)
-    contents.remark(relevant[0].line, `the settings of this application are not applied: ${names}`);
+  const [first] = relevant;
+  if (first === undefined) return true;
+  const text = `the settings of this application are not applied: ${names}`;
+  contents.remark(first.line, text, "required-elsewhere");
+  // The variable on this line has yet to become unknown.
+  contents.accounted.delete(first.line);
   return true;
 }
 

@@ -8,7 +8,13 @@ import { anyOf } from "../../src/scenario/settings/names/patterns.ts";
 import { ZOOKEEPER_RANGES } from "../../src/scenario/settings/setting-ranges.ts";
 import { distinctBy } from "../../src/util/group-by.ts";
 import { baseName, type FileContents } from "./contents.ts";
-import { hostOf, MACHINES_NOTE, type Server, SHARED_MACHINES_WARNING } from "./hosts.ts";
+import {
+  hostOf,
+  MACHINES_NOTE,
+  type Server,
+  SHARED_MACHINES,
+  SHARED_MACHINES_WARNING,
+} from "./hosts.ts";
 import { asJavaReads } from "./java-readings.ts";
 import { type Entry, readProperties } from "./text/properties.ts";
 import { ANYTHING, MORE_PARTS, type Unknown, unknownSetting, VOTERS } from "./unknown.ts";
@@ -181,10 +187,11 @@ export function addServers(
     contents.remark(
       line ?? null,
       `observers do not vote, and are not simulated: ${observers.join(", ")}`,
+      "outside",
     );
   const hosts = voters.flatMap(({ host }) => host ?? []);
   if (new Set(hosts).size < hosts.length)
-    contents.remark(line ?? null, SHARED_MACHINES_WARNING, MACHINES_NOTE);
+    contents.warn(line ?? null, SHARED_MACHINES_WARNING, MACHINES_NOTE, SHARED_MACHINES);
 }
 
 function dynamicEntries(entries: readonly Entry[], contents: FileContents): Entry[] {

@@ -5,7 +5,7 @@ import { withPlannedLoad } from "../scenario/planned-load.ts";
 import { type ResolvedScenario, resolveScenario, type Scenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { parseScenarioFile, type ScenarioFile } from "../scenario/scenario-file.ts";
-import { type SettingNote, warningNote } from "../scenario/settings/read-settings.ts";
+import { harmless, type SettingNote, warningNote } from "../scenario/settings/read-settings.ts";
 import { whyInvalid } from "../trial/failure/conditions.ts";
 import { conditionsIn } from "../trial/failure/requirements.ts";
 import type { Extension } from "./extension.ts";
@@ -70,7 +70,7 @@ export function prepare(
     if (request.isServed !== true || memoryError(idle, source.file) !== null) throw tooLarge;
     const warned = [
       ...(scenario.notes ?? []),
-      warningNote("duration", tooLarge.message, { bearsOn: [], isOfCost: true }),
+      warningNote("duration", tooLarge.message, { ...harmless("outside"), isOfCost: true }),
     ];
     return { scenario: { ...scenario, notes: warned }, seed, variant, extensions };
   };

@@ -226,9 +226,10 @@ export class Exploration {
 
   /** Worst first. Call it after `run` has ended. Throws VariantError. */
   answers(): AnyAnswer[] {
-    const { resolved, allowKnownBugs } = this.#plan;
+    const { resolved, allowKnownBugs, also } = this.#plan;
+    const cutsPower = also.some((damage) => damage !== "none");
     const notes = [
-      ...(resolved.notes ?? []),
+      ...(resolved.notes ?? []).filter(({ onlyAfter }) => cutsPower || onlyAfter !== "power-loss"),
       ...notesOfTrial(resolved, undefined),
       ...unsearchedStorage(this.#plan),
     ];

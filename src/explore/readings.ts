@@ -1,7 +1,7 @@
 /** Searches each reading of settings files that leave the release or a value ambiguous. The worst decides. */
 import type { Ambiguity } from "../campaign/given-settings.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
-import { HARMLESS, type SettingNote } from "../scenario/settings/read-settings.ts";
+import { harmless, type SettingNote } from "../scenario/settings/read-settings.ts";
 import { distinctBy } from "../util/group-by.ts";
 import { decideSearch } from "./decision.ts";
 import { UNAVAILABLE } from "./engine/inquiry.ts";
@@ -98,5 +98,7 @@ function withoutKeys(note: SettingNote, searched: readonly string[]): SettingNot
   const { unknown, ...rest } = note;
   if (unknown === undefined || unknown.keys.length === 0) return note;
   const keys = unknown.keys.filter((key) => !searched.includes(key));
-  return keys.length > 0 ? { ...rest, unknown: { ...unknown, keys } } : { ...rest, ...HARMLESS };
+  return keys.length > 0
+    ? { ...rest, unknown: { ...unknown, keys } }
+    : { ...rest, ...harmless("applied") };
 }

@@ -11,12 +11,12 @@ import { resolveScenario, type Scenario } from "../../../src/scenario/scenario.t
 import { type Problem, ScenarioError } from "../../../src/scenario/scenario-error.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { settingOf } from "../../../src/scenario/settings/names/spelling.ts";
-import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
+import { harmless, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { distinctBy, groupBy } from "../../../src/util/group-by.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { EPHEMERAL_QUORUM, RACKS_NOTE } from "../../settings-files/deployment.ts";
 import { MACHINES_NOTE } from "../../settings-files/hosts.ts";
-import { brokersOf } from "../../settings-files/node-settings.ts";
+import { brokersOf, MIN_ISR_NOTE } from "../../settings-files/node-settings.ts";
 import {
   type DescribedClient,
   groupOf,
@@ -73,10 +73,6 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
     );
   }
   warnOfDoubts(parts, readings, remarks);
-  if (topics.described.some(({ origins }) => origins.some(({ key }) => key.endsWith("].size"))))
-    remarks.warn(
-      "the incidents start with empty topics. To use their sizes, pass the same files to a scenario with --config",
-    );
   const origins = [
     ...ofCluster,
     ...topics.overrides.filter(({ key }) => key.startsWith("cluster.")),
@@ -85,6 +81,7 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
   if (transactionLogOf(cluster) !== null && !hasTransactions(cluster))
     remarks.warn(
       "__transaction_state needs more brokers or replicas than it has, so no transaction can start",
+      "as-in-kafka",
     );
   // A running cluster reports every default, whether or not a topic overrides it.
   const told = left.filter(({ overriddenBy }) => !(deployment.isLive && overriddenBy === "topic"));
@@ -114,7 +111,9 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
     guesses: distinctGuesses(remarks.guesses),
     notes: [
       ...remarks.defaultNotes(),
-      ...own.filter((note) => !isAccountedFor(note, placed.isRackAware)),
+      ...own
+        .filter((note) => !isAccountedFor(note, placed.isRackAware))
+        .map((note) => (note.name === MIN_ISR_NOTE ? { ...note, ...harmless("applied") } : note)),
       ...remarks.notes,
     ],
   };
@@ -143,7 +142,12 @@ function isPerBroker(pools: Reading["pools"], readings: readonly Reading[]): boo
 }
 
 function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remarks): void {
-  const { producers, consumers, deployment } = parts;
+  const { topics, producers, consumers, deployment } = parts;
+  if (topics.described.some(({ origins }) => origins.some(({ key }) => key.endsWith("].size"))))
+    remarks.warn(
+      "the incidents start with empty topics. To use their sizes, pass the same files to a scenario with --config",
+      "outside",
+    );
   const isGuessed = [...producers, ...consumers].some(({ isGuess }) => isGuess);
   for (const { source, library } of isGuessed ? readings : []) {
     if (library?.isGuess !== true) continue;
@@ -152,7 +156,7 @@ function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remar
     remarks.doubt(reason, `--client ${library.name}`, file, false);
   }
   if (deployment.storageDoubt !== undefined && !deployment.isEphemeral)
-    remarks.warn(deployment.storageDoubt);
+    remarks.warn(deployment.storageDoubt, "not-stated");
   if (
     deployment.isStorageGuessed &&
     !parts.overrides.some(({ key, from }) => !from && key.endsWith("log.dirs"))

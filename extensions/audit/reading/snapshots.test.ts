@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
+import { untestedSettings } from "../../../src/scenario/settings/setting-requirements.ts";
 import { readSettingsFile } from "../../settings-files/settings-file.ts";
 import { type Snapshot, snapshotText } from "../../settings-files/snapshot/snapshot.ts";
 import { applyChanges, CHANGES } from "../changes.ts";
@@ -154,4 +155,13 @@ test("with good racks, the advice moves exactly the crowded topics and voters, a
     },
   );
   fc.assert(property, { numRuns: 20 });
+});
+
+test("a higher minimum on one broker leaves a scenario's outages untested, but not an audit's", () => {
+  const brokers = BROKERS.map((one, i) => ({ ...one, config: { ...config, [MIN_ISR]: `${i || 1}` } }));
+  const text = textOf({ brokers });
+  const about = (notes) => untestedSettings(notes).filter(({ reason }) => reason.includes("lowest"));
+  const [{ bearsOn }] = about(readSettingsFile(text, "cluster.json").notes);
+  expect([bearsOn.includes("outage"), bearsOn.includes("loss")]).toEqual([true, false]);
+  expect(about(systemIn({ "cluster.json": text }).notes)).toEqual([]);
 });

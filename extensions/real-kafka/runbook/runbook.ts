@@ -72,7 +72,7 @@ export function planRunbook(
     },
     notes: [
       ...withRemedy(conflicts.warnings, "Give the listener and the voter the same port"),
-      ...Array.from(stageRemarks(stages), (text) => remark("file", text)),
+      ...Array.from(stageRemarks(stages), (text) => remark("file", text, "applied")),
       ...withRemedy(missingOnControllers(plan), "Copy these settings to the controller's file"),
       ...withRemedy(replacedValues(plan), "Give these settings the same value in each file"),
     ],

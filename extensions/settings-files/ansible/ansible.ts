@@ -3,7 +3,7 @@
 import { releaseOfImage } from "../containers/images.ts";
 import type { FileContents } from "../contents.ts";
 import { staticQuorum } from "../deployment.ts";
-import { hostOf, MACHINES_NOTE, SHARED_MACHINES_WARNING } from "../hosts.ts";
+import { hostOf, MACHINES_NOTE, SHARED_MACHINES, SHARED_MACHINES_WARNING } from "../hosts.ts";
 import { addNodeSettings, addRacks, type ConfiguredNode, identityOf } from "../node-settings.ts";
 import { nodesOf } from "../pools.ts";
 import type { Entry } from "../text/properties.ts";
@@ -68,9 +68,10 @@ export function addInventory(source: Tree | string, contents: FileContents): voi
     contents.remark(
       null,
       "each controller shares a host with a broker, so they run as one process",
+      "only-adds-harm",
     );
   } else if ([...controllers, ...servers].some((host) => brokers.includes(host))) {
-    contents.remark(null, SHARED_MACHINES_WARNING, MACHINES_NOTE);
+    contents.warn(null, SHARED_MACHINES_WARNING, MACHINES_NOTE, SHARED_MACHINES);
   }
   addPlaybookDefaults(inventory.variablesOf(brokers[0]), brokers.length, contents);
 }
@@ -144,6 +145,7 @@ function addPlaybookDefaults(variables: Tree, brokers: number, contents: FileCon
     contents.remark(
       line,
       `Confluent's playbooks have no variable ${name}, so it applies only where a custom property refers to it`,
+      "as-in-kafka",
     );
   }
   const version = textAt(variables, "confluent_package_version");

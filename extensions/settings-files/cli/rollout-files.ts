@@ -72,10 +72,12 @@ export function readRolloutFile(
     ),
     notes:
       whole === null
-        ? [...read.notes, remark("file", partly)]
+        ? [...read.notes, remark("file", partly, "not-stated")]
         : [
             ...read.notes.filter(({ warning }) => warning !== undefined),
-            ...strays.map((line) => remark("file", `${file}:${line}: Kafka ignores this line`)),
+            ...strays.map((line) =>
+              remark("file", `${file}:${line}: Kafka ignores this line`, "as-in-kafka"),
+            ),
           ],
   };
 }

@@ -106,3 +106,24 @@ describe("a file of which nothing applies", () => {
     expect(await gate("", "--config all", files)).toMatchObject({ code: 0 });
   });
 });
+
+test.each([
+  ["power-off", 2],
+  ["kill", 0],
+])("with ZooKeeper servers on one machine, %s exits with %i", async (kind, code) => {
+  const servers = [1, 2, 3].map((id) => `server.${id}=one:288${id}:388${id}`);
+  const files = {
+    "zoo.cfg": ["tickTime=200", "initLimit=10", "syncLimit=5", ...servers].join("\n"),
+  };
+  const fields = `faults: [{ ${kind}: zk1, at: 1s, for: 500ms }]`;
+  expect(await gate(fields, "--config zoo.cfg", files)).toMatchObject({ code });
+});
+
+test.each(["KAFKA_PRODUCER_ACKS", "KAFKA_DELIVERY_TIMEOUT_MS"])(
+  "an application's %s in a ConfigMap is untested",
+  async (name) => {
+    const data = `data:\n  KAFKA_BOOTSTRAP_SERVERS: k:9092\n  ${name}: "1"`;
+    const files = { "map.yaml": `apiVersion: v1\nkind: ConfigMap\n${data}` };
+    expect(await gate("", "--config map.yaml", files)).toMatchObject({ code: 2 });
+  },
+);

@@ -51,7 +51,7 @@ function started(services: readonly Service[], contents: FileContents): readonly
   for (const one of services.filter((service) => !isStarted(service))) {
     if (rolesOf(one).length === 0 && !one.command.value.includes("--create")) continue;
     const text = `${one.name} is left out, because its profile is not active. Set COMPOSE_PROFILES=${one.profiles[0]} to include it`;
-    contents.remark(one.line, text);
+    contents.remark(one.line, text, "as-in-kafka");
   }
   return services
     .filter((service) => isStarted(service) || rolesOf(service).length > 0)

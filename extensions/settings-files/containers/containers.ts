@@ -361,6 +361,7 @@ function addImageSettings(nodes: readonly KafkaNode[], contents: FileContents): 
     contents.remark(
       line,
       `the container does not pass ${name} to Kafka, so it is not applied`,
+      "as-in-kafka",
       name,
     );
   }
@@ -489,6 +490,7 @@ function addTopicList({ image, environment }: Container, contents: FileContents)
       contents.remark(
         entry.line,
         `this image ignores ${entry.name}, and so does this trial`,
+        "as-in-kafka",
         entry.name,
       );
   }
@@ -501,7 +503,11 @@ function warnClientSettings({ name, line, environment }: Container, contents: Fi
     .filter((variable) => /KAFKA|^(CONNECT|KSQL)_(PRODUCER|CONSUMER)_/.test(variable))
     .filter(isRelevantName);
   if (names.length === 0) return;
-  contents.remark(line, `the client settings of ${name} are not applied: ${names.join(", ")}`);
+  contents.remark(
+    line,
+    `the client settings of ${name} are not applied: ${names.join(", ")}`,
+    "required-elsewhere",
+  );
   // The variables may be on this line, and have yet to become unknown.
   contents.accounted.delete(line);
 }

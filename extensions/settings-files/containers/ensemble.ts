@@ -71,6 +71,6 @@ export function addEnsemble(
   }
   if (ensemble !== undefined) return;
   if (list !== undefined && observers > 0)
-    contents.remark(list.line, "observers do not vote, and are not simulated");
+    contents.remark(list.line, "observers do not vote, and are not simulated", "outside");
   contents.set("cluster.zookeeper", voters, "zookeeper", line);
 }

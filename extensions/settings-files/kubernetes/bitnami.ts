@@ -84,6 +84,7 @@ export function knownTo(version: number, values: Tree, contents: FileContents): 
     contents.remark(
       tree.line,
       `version ${majorOf(version)} of Bitnami's chart ignores ${key}, and so does this trial${hint}`,
+      "as-in-kafka",
       key,
     );
     for (const { line, value } of [{ line: tree.line, value: tree.text ?? "" }, ...leavesOf(tree)])

@@ -332,6 +332,7 @@ function addNodes(chart: Chart) {
     contents.remark(
       sizeIn(values)?.line ?? null,
       "since version 24, Bitnami's chart ignores a top-level replicaCount",
+      "as-in-kafka",
     );
   if (layout === "old bitnami") assume({ "cluster.brokers": 1 });
   if (kraft === "false" || (kraft !== "true" && (enabled === "true" || isImplied))) {
@@ -425,7 +426,7 @@ function addSettings(
   };
   const ignore = ({ name, line }: Entry, text: string) => {
     if (isSimulated(name, "broker"))
-      contents.remark(line, `${text} ${name}, and so does this trial`, name);
+      contents.remark(line, `${text} ${name}, and so does this trial`, "as-in-kafka", name);
     seen.add(line);
   };
   addUnreadConfigs(sections, contents);
@@ -481,6 +482,7 @@ function addDeployment(
     contents.remark(
       volatile.line,
       "only some brokers have ephemeral storage, but an audit treats all of them that way",
+      "only-adds-harm",
     );
   }
   if (lost !== undefined) contents.setEphemeralQuorum(lost.line);
@@ -489,6 +491,7 @@ function addDeployment(
     contents.remark(
       ignored.line,
       "since version 24, Bitnami's chart ignores a top-level persistence",
+      "as-in-kafka",
     );
   const logs = contents.entries.findLast(({ name }) => /^log\.dirs?$/.test(settingOf(name)));
   if (layout.endsWith("bitnami") && volatile === undefined && logs !== undefined) {
@@ -526,6 +529,7 @@ function addTopics({ values, contents, seen }: Chart, plain: Tree | undefined): 
     contents.remark(
       off.line,
       "these topics are not created, because provisioning.enabled is not true",
+      "as-in-kafka",
     );
   for (const topic of topicsIn(listed)) {
     const fallback = (key: string) =>

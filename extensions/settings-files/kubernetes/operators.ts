@@ -91,6 +91,7 @@ export function addOperatorResources(all: readonly Tree[], contents: FileContent
     contents.remark(
       foreign.line,
       `${nameOf(foreign)} ${subject} left out, because the label strimzi.io/cluster is not ${name}`,
+      "as-in-kafka",
     );
   }
   const isOwn = (one: Tree): boolean =>
@@ -275,6 +276,7 @@ export function addStorage(
     contents.remark(
       volatile.line,
       "only some volumes are ephemeral, but an audit treats all of them that way",
+      "only-adds-harm",
     );
   }
   if (lost !== undefined) contents.setEphemeralQuorum(at(lost, "type")?.line ?? lost.line);

@@ -63,7 +63,12 @@ export function allowedByStrimzi(resource: Tree, contents: FileContents): Tree {
         name,
       );
     } else if (name === "broker.rack" || isSimulated(name, "broker")) {
-      contents.remark(line, `Strimzi ignores ${name} in config, and so does this trial`, name);
+      contents.remark(
+        line,
+        `Strimzi ignores ${name} in config, and so does this trial`,
+        "as-in-kafka",
+        name,
+      );
     }
     return false;
   });

@@ -55,6 +55,7 @@ export function addUnknowns(
     contents.remark(
       null,
       `the replicas that are being added to ${plural(reassigning, "partition")} are left out until they are in sync`,
+      "only-adds-harm",
     );
 }
 

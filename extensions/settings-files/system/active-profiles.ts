@@ -63,7 +63,7 @@ export class ActiveProfiles {
         : `${files[0]} is not applied. To apply it, name it`;
     return [
       ...doubtful.map(({ file }) => unreadNote(file, warning([file]))),
-      ...(others.length > 0 ? [remark("file", warning(others))] : []),
+      ...(others.length > 0 ? [remark("file", warning(others), "outside")] : []),
     ];
   }
 

@@ -46,7 +46,7 @@ export function withEnsemble(
       ...notes,
       ...left
         .filter(isNamed)
-        .map((file) => remark("file", `${filesOf(file)} is not applied: ${reason}`)),
+        .map((file) => remark("file", `${filesOf(file)} is not applied: ${reason}`, "outside")),
     ],
   };
 }

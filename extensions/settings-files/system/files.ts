@@ -5,6 +5,7 @@ import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
 import { remark, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { distinctBy } from "../../../src/util/group-by.ts";
 import { DEPLOYMENT_FORMATS } from "../formats.ts";
+import type { Installation } from "../kubernetes/installations.ts";
 import { isOfQuorum } from "../other-plane.ts";
 import { UnrelatedFileError } from "../settings-file.ts";
 import { type Disk, readSource, sourcesOf } from "../sources.ts";
@@ -47,20 +48,7 @@ export function readFiles(
   written: SystemDisk,
   { strict = [], flags = [] }: ReadingOptions = {},
 ): Readings {
-  const listings = paths.map((path) => ({ path, files: written.filesIn(path) }));
-  const single = listings.flatMap(({ path, files }) => (files === null ? path : []));
-  // The named values of a module rule out those of its other environments.
-  const hasValues = single.some((file) => file.endsWith(".tfvars"));
-  const inFolders = listings
-    .flatMap(({ files }) => files ?? [])
-    .filter((file) => !(hasValues && file.endsWith(".tfvars")));
-  const own = [...new Set(withFilesOfFolders(single, inFolders))];
-  const templates = new TerraformTemplates(own, inFolders, written);
-  const listedFiles = [...new Set([...own, ...templates.ofNamedModules])];
-  const given = templates.disk;
-  const installations = findInstallations(listedFiles, inFolders, given);
-  const named = withInstalledValues(listedFiles, installations, given);
-  const disk = { ...given, context: { ...given.context, installations } };
+  const { named, inFolders, templates, installations, disk } = locateFiles(paths, written);
   const found = readFolder(
     inFolders.filter((file) => !named.includes(file)),
     disk,
@@ -77,9 +65,7 @@ export function readFiles(
   if (template !== null) readings.push(template);
   const used = readings.flatMap(filesOf);
   const modules = templates.modulesOf(used);
-  const installers = installations.flatMap(({ file, valueFiles }) =>
-    valueFiles.some((one) => used.includes(one)) ? file : [],
-  );
+  const installers = installersOf(used, installations);
   const { skipped, notes: ofConnectors } = withConnectors(
     [
       ...found.skipped.filter(({ file }) => file !== template?.source.files[0].file),
@@ -112,23 +98,59 @@ export function readFiles(
     ...leftoverNotes(inFolders, read, skipped, disk),
   ];
   if (readings.length > 0 && inFolders.length > 0 && !readings.some(isCluster))
-    notes.push(remark("file", NO_BROKERS));
+    notes.push(remark("file", NO_BROKERS, "not-stated"));
   if (readings.length > 0)
     return withSummedReferences({
-      readings: preferSnapshot(readings).map((reading) => ({
-        ...reading,
-        notes: reading.notes.filter(({ settledBy }) => !flags.some(({ key }) => key === settledBy)),
-      })),
+      readings: preferSnapshot(readings).map((reading) => withoutReplacedNotes(reading, flags)),
       skipped: withReason(skipped, ofReleases, "a Helm release that is not read"),
       notes: unlessDescribed(notes, readings),
-      consulted: [
-        ...[...read].filter((file) => !used.includes(file)),
-        ...named.filter((file) => file.endsWith(".tfvars")),
-        ...installers,
-        ...installations.flatMap(({ file, product }) => (product === "strimzi" ? file : [])),
-      ],
+      consulted: consultedFiles(read, used, named, installations),
     });
   throw noSettingsError(paths, notes, [...found.failures.values()][0], [...unrelated.values()][0]);
+}
+
+/** Expands the folders, and adds the files that the named ones need. */
+function locateFiles(paths: readonly string[], written: SystemDisk) {
+  const listings = paths.map((path) => ({ path, files: written.filesIn(path) }));
+  const single = listings.flatMap(({ path, files }) => (files === null ? path : []));
+  // The named values of a module rule out those of its other environments.
+  const hasValues = single.some((file) => file.endsWith(".tfvars"));
+  const inFolders = listings
+    .flatMap(({ files }) => files ?? [])
+    .filter((file) => !(hasValues && file.endsWith(".tfvars")));
+  const own = [...new Set(withFilesOfFolders(single, inFolders))];
+  const templates = new TerraformTemplates(own, inFolders, written);
+  const listedFiles = [...new Set([...own, ...templates.ofNamedModules])];
+  const given = templates.disk;
+  const installations = findInstallations(listedFiles, inFolders, given);
+  const named = withInstalledValues(listedFiles, installations, given);
+  const disk = { ...given, context: { ...given.context, installations } };
+  return { named, inFolders, templates, installations, disk };
+}
+
+function installersOf(used: readonly string[], installations: readonly Installation[]): string[] {
+  return installations.flatMap(({ file, valueFiles }) =>
+    valueFiles.some((one) => used.includes(one)) ? file : [],
+  );
+}
+
+function consultedFiles(
+  read: ReadonlySet<string>,
+  used: readonly string[],
+  named: readonly string[],
+  installations: readonly Installation[],
+): string[] {
+  return [
+    ...[...read].filter((file) => !used.includes(file)),
+    ...named.filter((file) => file.endsWith(".tfvars")),
+    ...installersOf(used, installations),
+    ...installations.flatMap(({ file, product }) => (product === "strimzi" ? file : [])),
+  ];
+}
+
+function withoutReplacedNotes(reading: Reading, flags: readonly Override[]): Reading {
+  const notes = reading.notes.filter(({ settledBy }) => !flags.some(({ key }) => key === settledBy));
+  return { ...reading, notes };
 }
 
 /** `referenced` are the files that were read on behalf of others. */

@@ -139,7 +139,7 @@ function otherQuorumNotes(files: readonly string[]): SettingNote[] {
     files.length > 1
       ? `${listed(files)} seem to belong to other environments, and are not applied. To apply one, name it`
       : `${files[0]} seems to belong to another environment, and is not applied. To apply it, name it`;
-  return files.length > 0 ? [remark("file", warning)] : [];
+  return files.length > 0 ? [remark("file", warning, "outside")] : [];
 }
 
 /** The name of a logger, such as `org.apache.kafka`, configures none. */

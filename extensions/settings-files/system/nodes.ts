@@ -62,7 +62,10 @@ function distinctNodes(readings: readonly Reading[], remarks: Remarks): Pool[] {
   const pools = [...groupBy(all, keyOf)].map(([key, same]) => {
     const files = new Set(same.map(({ from }) => from));
     if (readings.length > 1 && files.size > 1) {
-      remarks.warn(`${[...files].join(" and ")} describe the same node ${key}, which counts once`);
+      remarks.warn(
+        `${[...files].join(" and ")} describe the same node ${key}, which counts once`,
+        "applied",
+      );
     }
     return same.at(-1) as Pool;
   });

@@ -3,6 +3,7 @@
 import {
   remark,
   type SettingNote,
+  type WhyHarmless,
   warningNote,
 } from "../../../src/scenario/settings/read-settings.ts";
 import type { Guess } from "./guess.ts";
@@ -37,11 +38,11 @@ export class Remarks {
 
   defaultNotes(): SettingNote[] {
     const warning = `the files leave out values, which get their defaults. To state them, adjust and pass ${this.defaults.join(" ")}`;
-    return this.defaults.length > 0 ? [remark("file", warning)] : [];
+    return this.defaults.length > 0 ? [remark("file", warning, "not-stated")] : [];
   }
 
   /** Records something that cannot change an answer, or whose effect a guess stands for. */
-  warn(text: string): void {
-    this.notes.push(remark("file", text));
+  warn(text: string, why?: WhyHarmless): void {
+    this.notes.push(remark("file", text, why));
   }
 }

@@ -71,7 +71,11 @@ export function addTerraform(
   const ordered = isAudited ? ranked(candidates, all, contents) : candidates;
   const [cluster, ...others] = ordered;
   if (cluster?.line === 0)
-    contents.remark(null, `the cluster ${cluster.label} is taken from another file in the folder`);
+    contents.remark(
+      null,
+      `the cluster ${cluster.label} is taken from another file in the folder`,
+      "applied",
+    );
   for (const { tree, line } of all.filter(
     (one) => one.line > 0 && one.type === "confluent_kafka_cluster_config",
   )) {
@@ -106,16 +110,19 @@ export function addTerraform(
   warnUnread(all, clusters, contents);
   if (cluster !== undefined || all.some((one) => isUnreadCluster(one, contents)))
     contents.deployment = { ...contents.deployment, hasCluster: true };
+  if (valueFiles.length === 0 && (cluster !== undefined || isPart)) warnUnloadedValues(contents);
+}
+
+function warnUnloadedValues(contents: FileContents): void {
   const unused = contents.neighbors
     .list(".")
     .filter((name) => name.endsWith(".tfvars") && !AUTOMATIC_VALUES.test(name));
-  if (unused.length > 0 && valueFiles.length === 0 && (cluster !== undefined || isPart)) {
-    contents.unknown(
-      ANYTHING,
-      null,
-      `Terraform does not load ${unused.join(" or ")} by itself. To apply one, list it with this file`,
-    );
-  }
+  if (unused.length === 0) return;
+  contents.unknown(
+    ANYTHING,
+    null,
+    `Terraform does not load ${unused.join(" or ")} by itself. To apply one, list it with this file`,
+  );
 }
 
 /** Prefers production, then size. A cluster whose settings cannot be read is the smallest. */
@@ -375,6 +382,7 @@ function accountForUnattached(
     contents.remark(
       line,
       `the cluster has no configuration_info for it, so ${label} is not applied`,
+      "as-in-kafka",
     );
   if (line === 0) return;
   contents.parts.push({ name: `${type}.${label}`, line, status: "irrelevant" });

@@ -126,7 +126,9 @@ function withoutClassicSettings(
   const kept = Object.entries(config).filter(([key]) => !dropped.includes(key));
   if (assignor !== undefined && assignor !== "range") dropped.push("assignor");
   for (const name of member["group"] === undefined ? [] : dropped) {
-    notes.push(remark(name, `the scenario's ${name} does not apply to group.protocol=consumer`));
+    notes.push(
+      remark(name, `the scenario's ${name} does not apply to group.protocol=consumer`, "chosen"),
+    );
   }
   const remote = assignor === "range" ? { "group.remote.assignor": "range" } : {};
   return { ...member, config: { ...remote, ...Object.fromEntries(kept) } };

@@ -51,7 +51,7 @@ export function withRounds(
     stage.endRound();
   }
   const opening = fitsOpening(shape, trial) ? scenario : { faults: [], admin: [] };
-  if (opening !== scenario) notes.push(remark("focus", OPENING_LEFT_OUT));
+  if (opening !== scenario) notes.push(remark("focus", OPENING_LEFT_OUT, "outside"));
   const { faults, admin } = stage.played(trial.start);
   const [fields, once] = [scenarioSchema.shape, { jitless: true }];
   const isGiven = (field: string): boolean => overrides.some(({ key }) => key === field);
@@ -88,7 +88,8 @@ function applicable(shape: Shape, { name, drawn }: Rounds, notes: SettingNote[])
   for (const [reason, some] of groupBy(left, (one) => one.reason)) {
     const value = `${some.map(({ situation }) => situation.name).join("; ")}. ${reason}`;
     drawn.push({ path: "inapplicable", value });
-    if (some[0]?.isTooSmall) notes.push(remark("focus", `situations that do not apply: ${value}`));
+    if (some[0]?.isTooSmall)
+      notes.push(remark("focus", `situations that do not apply: ${value}`, "outside"));
   }
   return all.filter((one) => !left.some(({ situation }) => situation === one));
 }

@@ -44,12 +44,34 @@ export interface SettingNote extends Consequence {
   readonly isOfDiskUse?: true;
 }
 
+/** Why a note cannot turn a failing condition into a pass. A note to which none applies is a requirement. */
+export type WhyHarmless =
+  /** Kafka, or the tool that deploys it, treats the input in the same way. */
+  | "as-in-kafka"
+  /** The trial applies the input, and the note only points out its effect. */
+  | "applied"
+  /** The trial is worse off than the user's system. */
+  | "only-adds-harm"
+  /** Another part of the user's input takes precedence, as the manual says. */
+  | "chosen"
+  /** It is about something that is no part of the question, or that no check can observe. */
+  | "outside"
+  /** The input has no value to simplify, and the note names the default that was taken. */
+  | "not-stated"
+  /** The model imitates this release with the closest one that it has, and the result names that. */
+  | "closest-release"
+  /** Another requirement is untested whenever this can matter. */
+  | "required-elsewhere"
+  /** An earlier release of kafka-trial stored only its text. */
+  | "recorded";
+
 /** What a note means for a result. Without `bearsOn`, its `warning` can change any answer. */
 export interface Consequence {
   /** Set if it is another kind of requirement than a setting. */
   readonly kind?: Needed["kind"];
   /** The questions whose answer it can change. If there are none, the setting is met. */
   readonly bearsOn?: readonly Aspect[];
+  readonly whyHarmless?: WhyHarmless;
   /** The one change that would let a trial test it. */
   readonly remedy?: string;
   /** The file that has it, with the line if that is known, as in `server.properties:12`. */
@@ -58,8 +80,8 @@ export interface Consequence {
   readonly isMistake?: true;
   /** True if it is enough that one trial of a campaign applies it. */
   readonly isOnceEnough?: true;
-  /** Set if it can change the answer only of a trial in which this happens to a broker. */
-  readonly onlyAfter?: "replacement" | "crash";
+  /** Set if it matters only after a broker is replaced or crashes, or a server loses power. */
+  readonly onlyAfter?: "replacement" | "crash" | "power-loss";
   /** The path of a value whose flag, such as `--kafka`, replaces what the note is about. */
   readonly settledBy?: string;
   /** True if it is about the cost of a trial, and so remains a warning. */
@@ -68,6 +90,10 @@ export interface Consequence {
 
 /** The consequence of what Kafka does in the same way, or what cannot change any answer. */
 export const HARMLESS: Consequence = { bearsOn: [] };
+
+export function harmless(whyHarmless: WhyHarmless | undefined): Consequence {
+  return { bearsOn: [], ...(whyHarmless && { whyHarmless }) };
+}
 
 export function mistake(remedy: string): Consequence {
   return { isMistake: true, isOnceEnough: true, remedy };
@@ -108,8 +134,8 @@ export function warningNote(name: string, warning: string, consequence?: Consequ
 }
 
 /** A note that only `--verbose` and an audit show. */
-export function remark(name: string, text: string): SettingNote {
-  return warningNote(name, text, HARMLESS);
+export function remark(name: string, text: string, why?: WhyHarmless): SettingNote {
+  return warningNote(name, text, harmless(why));
 }
 
 const REMOVED_CLASSES =
@@ -123,7 +149,7 @@ export function unsimulatedSetting(name: string, value: unknown): SettingNote {
   return {
     name,
     key: null,
-    ...(isHarmless && HARMLESS),
+    ...(isHarmless && harmless("outside")),
     ...(removedClass && { removedClass }),
     ...(isOfDiskUse && { isOfDiskUse }),
   };
@@ -228,7 +254,7 @@ function unsimulatedNote(
   const text = `${name} has no effect as a ${place} setting: ${reason}`;
   // Brokers have a limit of their own with this name. Kafka ignores the others too.
   const isOwn = place === "broker" && setting === "fetch.max.bytes";
-  if (!isOwn) return remark(name, text);
+  if (!isOwn) return remark(name, text, "as-in-kafka");
   return warningNote(name, text, { bearsOn: bearingOf(setting, value) });
 }
 

@@ -52,7 +52,7 @@ export function notesOfRequirements(requirements: readonly UntestedRequirement[]
 /** Reads the `warnings` of an older failure file or journal. Only one kind of them names its settings. */
 export function notesOfWarnings(warnings: readonly string[], name: string): SettingNote[] {
   return warnings.flatMap((text): SettingNote[] => {
-    if (!text.startsWith(UNSIMULATED)) return [remark(name, text)];
+    if (!text.startsWith(UNSIMULATED)) return [remark(name, text, "recorded")];
     const names = text.slice(UNSIMULATED.length).replace(/ \(.*/, "").split(", ");
     return names.map((setting) => ({ name: setting, key: null }));
   });

@@ -6,9 +6,9 @@ import { TIMEOUTS } from "../cluster/timeouts.ts";
 import type { Fields } from "../fields.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { TIMING } from "../settings/names/bearing.ts";
-import { mistake } from "../settings/read-settings.ts";
+import { harmless, mistake } from "../settings/read-settings.ts";
 import { missingInRelease } from "./releases.ts";
-import type { Path, Unapplied } from "./unapplied.ts";
+import { AS_IN_KAFKA, type Path, type UnappliedSetting } from "./unapplied.ts";
 
 const DEFAULTS: { readonly [owner in "producer" | "consumer"]: Fields } = {
   producer: PRODUCER_DEFAULTS,
@@ -35,7 +35,7 @@ const OF_COMMITS: readonly string[] = ["enable.auto.commit", "auto.commit.interv
 
 export const WITHOUT_GROUP = 'the consumers are not members of a group. Add "group"';
 
-export function* unappliedClientSettings(scenario: ParsedScenario): Iterable<Unapplied> {
+export function* unappliedClientSettings(scenario: ParsedScenario): Iterable<UnappliedSetting> {
   const { producers, consumers, transfers, streams } = scenario;
   for (const [i, { config }] of producers.entries()) {
     yield* ofClient(scenario, "producer", ["producers", i, "config"], config);
@@ -49,13 +49,15 @@ export function* unappliedClientSettings(scenario: ParsedScenario): Iterable<Una
     yield* ofClient(scenario, "producer", section, transfers.config);
     const reason = "transfers choose their own partitions and transactional IDs";
     for (const key of ["transactional.id", "partitioner.ignore.keys"]) {
-      if (transfers.config[key]) yield { path: [...section, key], reason };
+      if (transfers.config[key])
+        yield { path: [...section, key], reason, consequence: harmless("chosen") };
     }
   }
   if (streams?.config["processing.guarantee"] === "at_least_once") {
     yield {
       path: ["streams", "config", "transaction.timeout.ms"],
       reason: "at_least_once uses no transactions",
+      consequence: AS_IN_KAFKA,
       overriddenBy: ["streams", "config", "processing.guarantee"],
     };
   }
@@ -64,7 +66,7 @@ export function* unappliedClientSettings(scenario: ParsedScenario): Iterable<Una
 }
 
 /** Finds a commit interval with which no transaction of a stream application can ever commit. */
-function* expiringTransactions(config: Fields): Iterable<Unapplied> {
+function* expiringTransactions(config: Fields): Iterable<UnappliedSetting> {
   const [interval, timeout] = ["commit.interval.ms", "transaction.timeout.ms"];
   const limit = Number(config[timeout] ?? DEFAULTS.producer[timeout]);
   if (Number(config[interval] ?? 0) <= limit) return;
@@ -81,7 +83,7 @@ function* ofClient(
   owner: keyof typeof DEFAULTS,
   section: Path,
   own: Fields,
-): Iterable<Unapplied> {
+): Iterable<UnappliedSetting> {
   // A real library has its own version and defaults, and its driver reports what it ignores.
   if (scenario.clients !== undefined) return;
   const release = releaseOfScenario(scenario);
@@ -100,7 +102,7 @@ function* ofClient(
       path,
       outcome: `is lowered to ${config[limit]}`,
       reason: `that is ${limit}${origin}`,
-      consequence: { bearsOn: isAsOnKafka ? [] : TIMING, remedy: "Set timeouts: default" },
+      consequence: isAsOnKafka ? AS_IN_KAFKA : { bearsOn: TIMING, remedy: "Set timeouts: default" },
     };
   }
 }
@@ -108,7 +110,7 @@ function* ofClient(
 function* ofGroup(
   { group, commit, config }: ParsedScenario["consumers"][number],
   entry: Path,
-): Iterable<Unapplied> {
+): Iterable<UnappliedSetting> {
   const changed = (keys: readonly string[]): Path[] =>
     keys
       .filter((key) => key in config && config[key] !== DEFAULTS.consumer[key])
@@ -117,7 +119,7 @@ function* ofGroup(
   const path = [...entry, "config", "group.id"];
   if (group === undefined) {
     const unused = changed(id ? OF_MEMBERS : [...OF_MEMBERS, ...OF_COMMITS]);
-    yield* unused.map((path) => ({ path, reason: WITHOUT_GROUP }));
+    yield* unused.map((path) => ({ path, reason: WITHOUT_GROUP, consequence: AS_IN_KAFKA }));
     return;
   }
   if (id !== group) {
@@ -127,6 +129,11 @@ function* ofGroup(
   // With `enable.auto.commit=false` next to it, the interval is unused in Kafka too.
   if (commit === "auto" || config["enable.auto.commit"] === false) return;
   for (const path of changed(["auto.commit.interval.ms"])) {
-    yield { path, reason: `commit is ${commit}`, overriddenBy: [...entry, "commit"] };
+    yield {
+      path,
+      reason: `commit is ${commit}`,
+      overriddenBy: [...entry, "commit"],
+      consequence: AS_IN_KAFKA,
+    };
   }
 }

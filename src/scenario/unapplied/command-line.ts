@@ -7,7 +7,7 @@ import { FOLLOWED, isSimulated } from "../settings/names/spelling.ts";
 import { topicKeyOf } from "../settings/precedence.ts";
 import {
   type Consequence,
-  HARMLESS,
+  harmless,
   mistake,
   remark,
   type SettingNote,
@@ -40,14 +40,19 @@ export function* unappliedFlags(
           ? "topics that the scenario lacks"
           : `${missing}, but the scenario has none`;
       const text = `${source} has ${override.from === undefined ? "a value" : "settings"} for ${part}`;
-      const consequence = missed.length > 0 ? inOwnConfig(missed) : HARMLESS;
+      const consequence = missed.length > 0 ? inOwnConfig(missed) : harmless("outside");
       const isFlag = override.from === undefined;
       yield warningNote("scenario", text, { ...consequence, ...(isFlag && mistake("Remove it")) });
     } else if (missed.length > 0) {
       const reached = section === "cluster" ? "brokers" : section;
       const text = `${source} applies to the ${reached}, but not to the ${missed.join(" or ")}, which have their own config`;
       if (override.from !== undefined) yield warningNote("scenario", text, inOwnConfig(missed));
-      else yield warningNote("scenario", text, section === "cluster" ? ambiguity(key) : HARMLESS);
+      else
+        yield warningNote(
+          "scenario",
+          text,
+          section === "cluster" ? ambiguity(key) : harmless("chosen"),
+        );
     }
     // `hiddenSettings` reports the rest for a settings file.
     if (override.from !== undefined) continue;
@@ -61,7 +66,7 @@ export function* unappliedFlags(
     );
     if (hiding.length > 0) {
       const places = hiding.map(formatPath).join(", ");
-      yield remark("scenario", `--set ${override.key} is overridden by ${places}`);
+      yield remark("scenario", `--set ${override.key} is overridden by ${places}`, "as-in-kafka");
     }
   }
 }
@@ -73,7 +78,8 @@ function inOwnConfig(workloads: readonly unknown[]): Consequence {
 
 /** A bare name that Kafka's brokers and clients both have could mean either. */
 function ambiguity(key: string): Consequence {
-  if (!FOLLOWED.producer.includes(key) && !FOLLOWED.consumer.includes(key)) return HARMLESS;
+  if (!FOLLOWED.producer.includes(key) && !FOLLOWED.consumer.includes(key))
+    return harmless("outside");
   return mistake(`Give its path, as in cluster.config.${key} or producers[*].config.${key}`);
 }
 

@@ -6,7 +6,7 @@ import { type Fields, isFields } from "../fields.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { kraftSettings } from "../settings/control-plane.ts";
 import { settingOf } from "../settings/names/spelling.ts";
-import { HARMLESS } from "../settings/read-settings.ts";
+import { harmless } from "../settings/read-settings.ts";
 import { type Path, type Unapplied, valueAt } from "./unapplied.ts";
 
 /** Explains why the other control plane is not in use. */
@@ -47,7 +47,7 @@ function* ofControlPlane(scenario: ParsedScenario, file: Fields): Iterable<Unapp
     for (const [field, value] of Object.entries(retargetFault(fault) as Fields)) {
       if (value === fault[field]) continue;
       const outcome = `is changed from ${fault[field]} to ${value}`;
-      yield { path: ["faults", i, field], outcome, reason, consequence: HARMLESS };
+      yield { path: ["faults", i, field], outcome, reason, consequence: harmless("chosen") };
     }
   }
 }

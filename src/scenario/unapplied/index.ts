@@ -12,7 +12,7 @@ import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import {
   type Consequence,
   formatPlace,
-  HARMLESS,
+  harmless,
   mistake,
   type SettingNote,
   warningNote,
@@ -24,7 +24,7 @@ import { unpairedSettings } from "./paired-settings.ts";
 import { ignoredByRealKafka } from "./real-releases.ts";
 import { unappliedFields } from "./scenario-fields.ts";
 import { unappliedServerSettings } from "./server-settings.ts";
-import { type Path, type Unapplied, valueAt } from "./unapplied.ts";
+import { type Path, type Unapplied, type UnappliedSetting, valueAt } from "./unapplied.ts";
 import { unusedFiles } from "./unused-files.ts";
 
 export interface Sources {
@@ -85,15 +85,15 @@ export function unappliedNotes(scenario: ParsedScenario, sources: Sources): Sett
     if (from !== undefined && path.at(-1) === "group.id") return null;
     return from === undefined ? `--set ${key}` : `${name} in ${from}`;
   };
-  const consequenceOf = (value: Unapplied): Consequence => {
-    const { path, isConversion, overriddenBy, consequence = HARMLESS } = value;
+  const consequenceOf = (value: UnappliedSetting): Consequence => {
+    const { path, isConversion, overriddenBy, consequence } = value;
     const override = overrideOf(path);
     // A settings file takes precedence over the scenario, and describes more than one scenario uses.
     const isOfFile =
       override?.from !== undefined ||
       (isConversion && hasClusterFile && override === null) ||
       (overriddenBy && overrideOf(overriddenBy)?.from !== undefined);
-    if (consequence.isMistake && isOfFile) return HARMLESS;
+    if (consequence.isMistake && isOfFile) return harmless("chosen");
     if (override === null) return { ...consequence, place: locate(path) };
     const { from, line } = override;
     return from === undefined ? consequence : { ...consequence, place: formatPlace(from, line) };
@@ -110,7 +110,7 @@ export function unappliedNotes(scenario: ParsedScenario, sources: Sources): Sett
   return distinctBy(notes, ({ warning }) => warning);
 }
 
-function asField(value: Unapplied): Unapplied {
+function asField(value: Unapplied): UnappliedSetting {
   return { consequence: mistake("Change or remove it"), ...value };
 }
 

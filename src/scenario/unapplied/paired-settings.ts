@@ -2,9 +2,9 @@
 import { REPLICA_SELECTOR, THROTTLED_RATES, THROTTLED_REPLICAS } from "../../model/kafka/config.ts";
 import type { Fields } from "../fields.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
-import type { Path, Unapplied } from "./unapplied.ts";
+import { AS_IN_KAFKA, type Path, type UnappliedSetting } from "./unapplied.ts";
 
-export function* unpairedSettings(scenario: ParsedScenario): Iterable<Unapplied> {
+export function* unpairedSettings(scenario: ParsedScenario): Iterable<UnappliedSetting> {
   yield* ofFollowerReads(scenario);
   if (scenario.admin.some(({ throttle }) => throttle !== undefined)) return;
   for (const side of ["leader", "follower"] as const) {
@@ -12,21 +12,29 @@ export function* unpairedSettings(scenario: ParsedScenario): Iterable<Unapplied>
     for (const [key, other] of [pair, [pair[1], pair[0]]]) {
       if (pathsOf(scenario, other).length > 0) continue;
       for (const path of pathsOf(scenario, key))
-        yield { path, reason: `a throttle also needs ${other}` };
+        yield { path, reason: `a throttle also needs ${other}`, consequence: AS_IN_KAFKA };
     }
   }
 }
 
-function* ofFollowerReads(scenario: ParsedScenario): Iterable<Unapplied> {
+function* ofFollowerReads(scenario: ParsedScenario): Iterable<UnappliedSetting> {
   const { racks = [], brokers } = scenario.cluster;
   for (const [i, { config }] of scenario.consumers.entries()) {
     const rack = config["client.rack"];
     if (!rack) continue;
     const path = ["consumers", i, "config", "client.rack"];
     if (pathsOf(scenario, REPLICA_SELECTOR).length === 0)
-      yield { path, reason: `it needs RackAwareReplicaSelector as ${REPLICA_SELECTOR}` };
+      yield {
+        path,
+        reason: `it needs RackAwareReplicaSelector as ${REPLICA_SELECTOR}`,
+        consequence: AS_IN_KAFKA,
+      };
     else if (!racks.slice(0, brokers).includes(String(rack)))
-      yield { path, reason: "cluster.racks puts no broker into that rack" };
+      yield {
+        path,
+        reason: "cluster.racks puts no broker into that rack",
+        consequence: AS_IN_KAFKA,
+      };
   }
 }
 

@@ -4,7 +4,7 @@ import { LEVEL_SETTINGS } from "../cluster/feature-levels.ts";
 import { isBefore, releaseOfScenario } from "../cluster/kafka-release.ts";
 import { releaseOfStep } from "../rollout/steps.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
-import type { Path, Unapplied } from "./unapplied.ts";
+import { AS_IN_KAFKA, type Path, type Unapplied, type UnappliedSetting } from "./unapplied.ts";
 
 /** The names that `KafkaConfig` and `JmxReporter` have in 3.9.2 but not in 4.4.0, apart from ZooKeeper's. */
 const REMOVED_FROM_BROKERS =
@@ -29,10 +29,10 @@ function* settingsOf({ cluster, topics }: ParsedScenario): Iterable<Path> {
     for (const key of Object.keys(settings)) yield [...path, key];
 }
 
-export function* ignoredByRealKafka(scenario: ParsedScenario): Iterable<Unapplied> {
+export function* ignoredByRealKafka(scenario: ParsedScenario): Iterable<UnappliedSetting> {
   for (const path of settingsOf(scenario)) {
     const ignored = whyIgnored(scenario, String(path.at(-1)), path[0] === "topics");
-    if (ignored !== null) yield { path, ...ignored };
+    if (ignored !== null) yield { path, consequence: AS_IN_KAFKA, ...ignored };
   }
 }
 

@@ -3,7 +3,7 @@
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { isOlder } from "../../util/versions.ts";
 import { isBefore, type KafkaRelease } from "../cluster/kafka-release.ts";
-import type { Path, Unapplied } from "./unapplied.ts";
+import { AS_IN_KAFKA, type Path, type UnappliedSetting } from "./unapplied.ts";
 
 /** The oldest release that has each setting. KRaft's own settings need no entry. */
 const SINCE: { readonly [key: string]: string } = {
@@ -41,7 +41,7 @@ export function missingInRelease(
   path: Path,
   value: unknown,
   isReal = false,
-): Unapplied[] {
+): UnappliedSetting[] {
   const key = String(path.at(-1));
   const isByDuration = key === "auto.offset.reset" && String(value).startsWith("by_duration");
   const since = isByDuration ? "4.0" : SINCE[key];
@@ -50,5 +50,5 @@ export function missingInRelease(
   const reason = isReal ? `it needs ${since} or later` : `the model applies it as ${since} does`;
   const remedy = `Remove ${key}, or select Kafka ${since} or later`;
   // Only a real broker ignores it, as the user's would.
-  return [{ path, outcome, reason, ...(!isReal && { consequence: { remedy } }) }];
+  return [{ path, outcome, reason, consequence: isReal ? AS_IN_KAFKA : { remedy } }];
 }

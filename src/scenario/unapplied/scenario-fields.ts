@@ -6,7 +6,7 @@ import { plannedEnd } from "../planned-load.ts";
 import { coordinatorsOf } from "../random/dense.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { ASSIGNORS } from "../settings/clients/assignors.ts";
-import { HARMLESS } from "../settings/read-settings.ts";
+import { harmless } from "../settings/read-settings.ts";
 import { shortInternalTopics } from "../validation/internal-topics.ts";
 import { isPacedBySteps } from "../written-input.ts";
 import { WITHOUT_GROUP } from "./client-settings.ts";
@@ -29,7 +29,7 @@ export function* unappliedFields(scenario: ParsedScenario, given: unknown): Iter
       path: ["topics", index, "partitions"],
       outcome: "is too low",
       reason,
-      consequence: HARMLESS,
+      consequence: harmless("applied"),
     };
   }
   const { racks = [], brokers } = cluster;
@@ -40,7 +40,7 @@ export function* unappliedFields(scenario: ParsedScenario, given: unknown): Iter
       path: ["cluster", "racks"],
       outcome: "is used only in part",
       reason,
-      consequence: HARMLESS,
+      consequence: harmless("applied"),
     };
   }
   if (zones?.names.length === 1)
@@ -74,7 +74,11 @@ function* ofProducers({
       if (sends.some(({ to }) => !topics?.includes(to.replace(/-\d+$/, ""))))
         replaced.push("topics");
       // A shrunk scenario keeps these beside its `sends`.
-      yield* replaced.map((field) => ({ path: at(field), reason, consequence: HARMLESS }));
+      yield* replaced.map((field) => ({
+        path: at(field),
+        reason,
+        consequence: harmless("chosen"),
+      }));
     } else if (key !== undefined) {
       yield { path: at("keys"), reason: "key gives each record's key", overriddenBy: at("key") };
     } else if (throughput !== undefined && rate !== throughput / padding) {
@@ -157,7 +161,7 @@ function* afterLoad(scenario: ParsedScenario, given: unknown): Iterable<Unapplie
     for (const field of ["reassignEvery", "resubscribeEvery"] as const) {
       // An interval that is longer than the load applies as it is written.
       for (const value of late(["consumers", i, field], consumer[field]))
-        yield { ...value, consequence: HARMLESS };
+        yield { ...value, consequence: harmless("applied") };
     }
   }
   // A nemesis keeps to the default duration, however long the plan makes the load.
@@ -173,7 +177,7 @@ function* afterLoad(scenario: ParsedScenario, given: unknown): Iterable<Unapplie
       path: ["faults", i, "for"],
       outcome,
       reason: `all faults end with the load, after ${duration}`,
-      consequence: HARMLESS,
+      consequence: harmless("required-elsewhere"),
     };
   }
 }

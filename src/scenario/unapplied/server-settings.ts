@@ -14,7 +14,7 @@ import { FOLLOWED } from "../settings/names/spelling.ts";
 import { mistake } from "../settings/read-settings.ts";
 import { controlPlaneReason } from "./conversions.ts";
 import { missingInRelease } from "./releases.ts";
-import type { Path, Unapplied } from "./unapplied.ts";
+import { AS_IN_KAFKA, type Path, type UnappliedSetting } from "./unapplied.ts";
 
 const MIN_ISR = "min.insync.replicas";
 const ELR = "eligible.leader.replicas.enable";
@@ -66,7 +66,7 @@ function* sectionsOf({ cluster, topics, admin }: ParsedScenario): Iterable<Secti
 export function* unappliedServerSettings(
   scenario: ParsedScenario,
   fitsReal: boolean,
-): Iterable<Unapplied> {
+): Iterable<UnappliedSetting> {
   const { cluster, timeouts } = scenario;
   const common = brokerConfig({ ...TIMEOUTS[timeouts].broker, ...cluster.config });
   const release = releaseOfScenario(scenario);
@@ -114,16 +114,16 @@ function unusedByBroker(
   common: BrokerConfig,
   { broker, path }: Section,
   key: string,
-): Omit<Unapplied, "path"> | null {
+): Omit<UnappliedSetting, "path"> | null {
   const { controllers, combined } = scenario.cluster;
   const isAmong = (names: readonly string[]): boolean => names.some((name) => key.startsWith(name));
   const hasBothPlanes = scenario.rollout?.controllers !== undefined;
   if (!hasBothPlanes && isAmong(controllers === undefined ? KRAFT_ONLY : ZOOKEEPER_ONLY)) {
-    return { reason: controlPlaneReason(scenario), isConversion: true };
+    return { reason: controlPlaneReason(scenario), isConversion: true, consequence: AS_IN_KAFKA };
   }
   if (key.startsWith("group.consumer.") && common["group.version"] < 1) {
     const reason = "the consumer protocol needs Kafka 4.0 or later, with group.version=1";
-    return { reason, isConversion: true };
+    return { reason, isConversion: true, consequence: AS_IN_KAFKA };
   }
   if (broker === undefined) return null;
   const position = brokerIds(scenario.cluster).map(String).indexOf(broker);
@@ -143,13 +143,16 @@ function unusedByBroker(
   if (controllers === undefined || (combined && position < controllers && key !== MIN_ISR))
     return null;
   if (isControllerOnly(key)) {
-    return { reason: `b${broker} is not a KRaft controller. Use cluster.config` };
+    return {
+      reason: `b${broker} is not a KRaft controller. Use cluster.config`,
+      consequence: AS_IN_KAFKA,
+    };
   }
   // `ignoredReconfigurations` reports the same of an operator's action.
   if (key !== MIN_ISR || !common[ELR] || path[0] === "admin") return null;
   const reason =
     "with eligible leader replicas, all brokers use the first active controller's value";
-  return { outcome: "is overridden", reason };
+  return { outcome: "is overridden", reason, consequence: AS_IN_KAFKA };
 }
 
 /** ZooKeeper keeps a session's timeout within limits that it counts in ticks. */
@@ -157,7 +160,7 @@ function negotiated(
   { cluster, timeouts }: ParsedScenario,
   path: Path,
   wanted: number,
-): Unapplied[] {
+): UnappliedSetting[] {
   const config = zooKeeperConfig({ ...TIMEOUTS[timeouts].zookeeper, ...cluster.zookeeperConfig });
   const { tickTime, minSessionTimeoutTicks: least, maxSessionTimeoutTicks: most } = config;
   const granted = Math.min(Math.max(wanted, least * tickTime), most * tickTime);
@@ -169,11 +172,13 @@ function negotiated(
     timeouts === "default" ||
     "tickTime" in cluster.zookeeperConfig ||
     wanted === BROKER_DEFAULTS["zookeeper.session.timeout.ms"];
-  const consequence = { bearsOn: isAsOnKafka ? [] : TIMING, remedy: "Set timeouts: default" };
+  const consequence = isAsOnKafka
+    ? AS_IN_KAFKA
+    : { bearsOn: TIMING, remedy: "Set timeouts: default" };
   return [{ path, outcome, reason, consequence }];
 }
 
-function* overflowingTicks({ cluster, timeouts }: ParsedScenario): Iterable<Unapplied> {
+function* overflowingTicks({ cluster, timeouts }: ParsedScenario): Iterable<UnappliedSetting> {
   const config = zooKeeperConfig({ ...TIMEOUTS[timeouts].zookeeper, ...cluster.zookeeperConfig });
   for (const key of ["initLimit", "syncLimit", "maxSessionTimeoutTicks"] as const) {
     if (config[key] * config.tickTime < 2 ** 31) continue;
@@ -186,13 +191,14 @@ function* overflowingTicks({ cluster, timeouts }: ParsedScenario): Iterable<Unap
   }
 }
 
-function* cappedMinIsr({ topics, cluster }: ParsedScenario): Iterable<Unapplied> {
+function* cappedMinIsr({ topics, cluster }: ParsedScenario): Iterable<UnappliedSetting> {
   for (const [i, { config, replicationFactor }] of topics.entries()) {
     if (Number(config[MIN_ISR] ?? cluster.config[MIN_ISR] ?? 1) <= replicationFactor) continue;
     yield {
       path: [...(MIN_ISR in config ? ["topics", i] : ["cluster"]), "config", MIN_ISR],
       outcome: `counts as ${replicationFactor} for a topic with that replication factor`,
       reason: "since 3.7, Kafka caps it at the number of replicas",
+      consequence: AS_IN_KAFKA,
     };
   }
 }

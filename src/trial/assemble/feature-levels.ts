@@ -5,7 +5,7 @@ import { FEATURES, LEVEL_SETTINGS } from "../../scenario/cluster/feature-levels.
 import { findRelease } from "../../scenario/cluster/kafka-release.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import { bearingOf } from "../../scenario/settings/names/bearing.ts";
-import { HARMLESS, type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
+import { harmless, type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
 
 /** `real` is a release or a folder of jars, and undefined for the model. */
 export function unusedFeatureLevels(
@@ -46,6 +46,6 @@ export function unusedFeatureLevels(
         ? "only selects the protocol of the built-in producers"
         : "is not used";
     const text = `${key}=${wanted} ${effect}: real Kafka keeps its release's default, ${actual[key]}`;
-    return warningNote(key, text, isShipped ? HARMLESS : { remedy: `Remove ${key}` });
+    return warningNote(key, text, isShipped ? harmless("outside") : { remedy: `Remove ${key}` });
   });
 }

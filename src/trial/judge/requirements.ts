@@ -6,7 +6,7 @@ import { type Requirement, untested } from "../../scenario/requirement.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { untestedSettings } from "../../scenario/settings/setting-requirements.ts";
 import type { Assembly } from "../assembly.ts";
-import { brokersOf } from "../down/layout.ts";
+import { brokersOf, quorumServersOf } from "../down/layout.ts";
 import type { Contribution } from "../participant.ts";
 import { notesOfTrial } from "./settings.ts";
 import { faultsAndActions } from "./written-faults.ts";
@@ -28,13 +28,20 @@ export function requirementsOfTrial(
 
 function isReached({ onlyAfter }: SettingNote, { injector, scenario }: Assembly): boolean {
   if (onlyAfter === undefined) return true;
-  const brokers = brokersOf(scenario);
+  const servers = [
+    ...brokersOf(scenario),
+    ...(onlyAfter === "power-loss" ? quorumServersOf(scenario) : []),
+  ];
   return injector.applied.some(({ fault, targets }) => {
     const effects = effectsOf(fault);
     const isReplaced = replacesPod(effects, fault);
-    const isCrash = !isReplaced && effects.node?.shutdown === "crash";
-    const isMet = onlyAfter === "replacement" ? isReplaced : isCrash;
-    return isMet && targets.some((name) => brokers.includes(name));
+    const isCrash = effects.node?.shutdown === "crash";
+    const happens = {
+      replacement: isReplaced,
+      crash: isCrash && !isReplaced,
+      "power-loss": isCrash && (isReplaced || effects.disk?.loses !== undefined),
+    };
+    return happens[onlyAfter] && targets.some((name) => servers.includes(name));
   });
 }
 
