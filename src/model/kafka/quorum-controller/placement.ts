@@ -1,54 +1,102 @@
-/** KRaft's striped replica placement [QCT-36]: round robin, with unfenced brokers first. */
+/**
+ * KRaft's striped replica placement [QCT-36]. A partition takes one broker from each rack in turn, and the next
+ * partition starts at the next rack. Within a rack, the brokers take turns, and unfenced ones come first.
+ */
 import type { RandomStream } from "../../../sim/index.ts";
-import { alternateRacks } from "../controller/assignment.ts";
+import { groupBy } from "../../../util/group-by.ts";
 import type { BrokerImage } from "../metadata/image.ts";
+
+export type UsableBroker = Pick<BrokerImage, "id" | "rack" | "fenced">;
+
+/** The fenced or the unfenced brokers of one rack. */
+class Rotation {
+  #ids: number[];
+  #start: number;
+  #turn = 0;
+  #taken = 0;
+
+  constructor(brokers: readonly UsableBroker[], random: RandomStream) {
+    this.#ids = brokers.map(({ id }) => id).sort((a, b) => a - b);
+    this.#start = random.below(brokers.length);
+  }
+
+  /**
+   * Returns the next broker for the partition that has this turn, if one is left. The start advances only in turns
+   * that use the rotation. As in Kafka, a turn with the same number in a later round goes on where that one stopped.
+   */
+  take(turn: number): number | undefined {
+    if (turn !== this.#turn) {
+      this.#turn = turn;
+      this.#taken = 0;
+      this.#start++;
+    }
+    const { length } = this.#ids;
+    return this.#taken < length ? this.#ids[(this.#start + this.#taken++) % length] : undefined;
+  }
+
+  shuffle(random: RandomStream): void {
+    this.#ids = random.shuffle(this.#ids);
+  }
+}
+
+interface Rack {
+  readonly unfenced: Rotation;
+  readonly fenced: Rotation;
+}
 
 /** Returns the replica lists, or null if there are too few brokers or all are fenced. */
 export function placeStriped(
-  brokers: readonly BrokerImage[],
+  brokers: readonly UsableBroker[],
   partitions: number,
   replicationFactor: number,
   random: RandomStream,
 ): number[][] | null {
-  let unfenced = inTurn(brokers.filter(({ fenced }) => !fenced));
-  let fenced = inTurn(brokers.filter((broker) => broker.fenced));
-  const count = unfenced.length;
-  if (replicationFactor <= 0 || replicationFactor > brokers.length || count === 0) return null;
-  const starts = [random.below(count), random.below(Math.max(1, fenced.length))] as const;
+  const round = brokers.filter(({ fenced }) => !fenced).length;
+  if (replicationFactor <= 0 || replicationFactor > brokers.length || round === 0) return null;
+  let racks = racksOf(brokers, random);
+  const firstRack = random.below(racks.length);
   const lists: number[][] = [];
-  let turn = 0;
-  for (let k = 0; k < partitions; k++) {
-    if (turn === count && count > 1) {
-      unfenced = random.shuffle(unfenced);
-      fenced = random.shuffle(fenced);
+  for (let partition = 0, turn = 0; partition < partitions; partition++, turn++) {
+    if (turn === round && round > 1) {
+      racks = random.shuffle(racks);
+      for (const { unfenced, fenced } of racks) {
+        unfenced.shuffle(random);
+        fenced.shuffle(random);
+      }
       turn = 0;
     }
-    const all = [...from(unfenced, starts[0] + turn), ...from(fenced, starts[1] + turn)];
-    const chosen = acrossRacks(all, brokers).slice(0, replicationFactor);
-    lists.push(all.filter((id) => chosen.includes(id)));
-    turn++;
+    const first = (firstRack + partition) % racks.length;
+    const inTurn = [...racks.slice(first), ...racks.slice(0, first)];
+    lists.push(stripe(inTurn, turn, replicationFactor));
   }
   return lists;
 }
 
-/** No rack gets a further replica while another has fewer, and a broker left. */
-function acrossRacks(ids: readonly number[], brokers: readonly BrokerImage[]): number[] {
-  const racks = ids.map((id) => brokers.find((broker) => broker.id === id)?.rack);
-  const roundOf = (index: number): number =>
-    racks.slice(0, index).filter((rack) => rack === racks[index]).length;
-  return ids
-    .map((id, index) => ({ id, round: roundOf(index) }))
-    .sort((a, b) => a.round - b.round)
-    .map(({ id }) => id);
+/** Sorts the racks by name. The brokers without a rack count as one, which comes first. */
+function racksOf(brokers: readonly UsableBroker[], random: RandomStream): Rack[] {
+  return [...groupBy(brokers, ({ rack }) => rack ?? "")]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, members]) => {
+      const rotationOf = (isFenced: boolean): Rotation =>
+        new Rotation(
+          members.filter(({ fenced }) => fenced === isFenced),
+          random,
+        );
+      return { unfenced: rotationOf(false), fenced: rotationOf(true) };
+    });
 }
 
-function from(ids: readonly number[], start: number): number[] {
-  return ids.map((_, i) => ids[(start + i) % ids.length] as number);
-}
-
-/** Sorts by id, or alternates racks if every broker has one. */
-function inTurn(brokers: readonly BrokerImage[]): number[] {
-  const inRacks = brokers.flatMap(({ id, rack }) => (rack === null ? [] : [{ id, rack }]));
-  if (inRacks.length === brokers.length) return alternateRacks(inRacks);
-  return brokers.map(({ id }) => id).sort((a, b) => a - b);
+/** The leader is from the first rack with an unfenced broker. That rack then sits out the first pass. */
+function stripe(racks: readonly Rack[], turn: number, replicationFactor: number): number[] {
+  let leadersRack = -1;
+  let leader: number | undefined;
+  while (leader === undefined) leader = (racks[++leadersRack] as Rack).unfenced.take(turn);
+  const replicas = [leader];
+  for (let index = 0; replicas.length < replicationFactor; index++) {
+    if (index === leadersRack) continue;
+    const { unfenced, fenced } = racks[index % racks.length] as Rack;
+    const follower = unfenced.take(turn) ?? fenced.take(turn);
+    if (follower !== undefined) replicas.push(follower);
+  }
+  return replicas;
 }
