@@ -1,4 +1,5 @@
 /** The condition `procedure>30m`. */
+import { withoutDuration } from "../../scenario/written-input.ts";
 import { parseDuration } from "../../sim/index.ts";
 import type { ProcedureTime } from "../outcome/actions/action-result.ts";
 import type { Outcome } from "../outcome/outcome.ts";
@@ -58,7 +59,7 @@ function unfinishedOf({ procedures = [] }: Outcome): ProcedureTime | undefined {
   return procedures.find(({ state }) => state !== "ended");
 }
 
-function unmeasuredProcedure({ outcome, scenario }: Trial): Lack | null {
+function unmeasuredProcedure({ outcome, scenario, clientWork }: Trial): Lack | null {
   if (outcome.procedures === undefined)
     return {
       reason: "no rolling restart, plan of moves or chain of waits began",
@@ -69,7 +70,9 @@ function unmeasuredProcedure({ outcome, scenario }: Trial): Lack | null {
   if (unfinished === undefined) return null;
   return {
     reason: formatProcedure(unfinished),
-    remedy: outcome.cutPlan?.remedy ?? 'Give each fault that holds it up a "for"',
+    remedy: clientWork.cutBy
+      ? withoutDuration(clientWork.cutBy)
+      : 'Give each fault that holds it up a "for"',
     ...(scenario.nemesis && { isOnceEnough: true }),
   };
 }

@@ -65,6 +65,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const faults = inForce(written);
   const healedAt = Math.max(load.to, ...faults.map(({ to }) => to));
   const healthAtEnd = parts.health.summary({ from: healedAt - 1, to: healedAt });
+  const cutBy = parts.progress.atEnd.remaining && parts.options.scenario.written?.duration;
   return {
     faults,
     otherFaults: inForce(others),
@@ -74,6 +75,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
     ),
     areActionsWritten: areWritten(parts),
     loadEnd: load.to,
+    ...(cutBy && { cutBy }),
     healthAtEnd,
   };
 }

@@ -1,5 +1,4 @@
 /** The figures about the user's plan, and about waiting for the partitions to be in sync. */
-import { withoutDuration } from "../../scenario/written-input.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Assembly } from "../assembly.ts";
 import type { Outcome } from "../outcome/outcome.ts";
@@ -45,9 +44,8 @@ export function waitingFigures(parts: Assembly, end: Micros): Pick<Outcome, Figu
 /** A trial that ended early has its own reason. */
 function cutPlanOf({ progress, options, phases }: Assembly): Outcome["cutPlan"] {
   const { remaining } = progress.atEnd;
-  const place = options.scenario.written?.duration;
-  if (remaining === null || !place || !phases.some(({ name }) => name === "heal")) return undefined;
+  const hasHealed = phases.some(({ name }) => name === "heal");
+  if (remaining === null || !options.scenario.written?.duration || !hasHealed) return undefined;
   const { description, bearsOn } = remaining;
-  const reason = `the load ended ${description}`;
-  return { reason, remedy: withoutDuration(place), ...(bearsOn && { bearsOn }) };
+  return { reason: `the load ended ${description}`, ...(bearsOn && { bearsOn }) };
 }

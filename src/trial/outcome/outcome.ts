@@ -174,7 +174,7 @@ export interface Outcome {
    */
   readonly unfinishedCopies?: readonly string[];
   /** Present if a written `duration` ended the load before the written faults and actions had ended. */
-  readonly cutPlan?: Pick<UntestedRequirement, "reason" | "remedy" | "bearsOn">;
+  readonly cutPlan?: Pick<UntestedRequirement, "reason" | "bearsOn">;
 }
 
 /** A fault or an action that gave up waiting. */

@@ -20,6 +20,8 @@ export interface ClientWork {
   readonly areActionsWritten: boolean;
   /** When the load ended. */
   readonly loadEnd: Micros;
+  /** Where the input has the `duration` that cut its plan short, as in `shop.yaml:3`. Absent if none did. */
+  readonly cutBy?: string;
   /** The health in the last microsecond of the faults. */
   readonly healthAtEnd: Health;
 }

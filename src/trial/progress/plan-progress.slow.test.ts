@@ -149,6 +149,7 @@ describe("a duration that cuts the plan", () => {
       expect(untested.reason).toContain(reason);
       expect(untested.remedy).toMatch(/^Remove duration \(s.yaml:\d+\)/);
     }
+    expect(JSON.stringify(result.outcome)).not.toContain("s.yaml");
     expect(decideTrial({ expected: { status: "passed" } }, result).exitCode).toBe(2);
     expect(decided(replay(result), "loss").exitCode).toBe(0);
   });
