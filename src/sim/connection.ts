@@ -34,6 +34,17 @@ export interface Transport {
   stalledSince(): Micros | null;
   /** Closes with a reset, and discards the messages that are waiting for a broken path. */
   abort(): void;
+  /** What limits the messages that this side sends. Null if they have no window. */
+  sendLimits(): SendLimits | null;
+}
+
+export interface SendLimits {
+  /** In bytes. */
+  readonly window: number;
+  /** The bytes per second that the window, the link and the receiver's network allow. */
+  readonly ofPath: number;
+  /** The bytes per second that all connections of this node share. Infinity without a limit. */
+  readonly ofNode: number;
 }
 
 /** One process's handle to a connection. */

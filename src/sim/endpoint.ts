@@ -21,6 +21,7 @@ import type {
   EndpointNetwork,
   EndpointOwner,
   Hindrance,
+  SendLimits,
   Service,
   Transport,
 } from "./connection.ts";
@@ -33,6 +34,7 @@ import { EventKind, type Task } from "./kernel.ts";
 import { LimitReached } from "./limits.ts";
 import type { DelayedSender, HeldSender, Link } from "./link.ts";
 import { ruleEffect } from "./message-rule.ts";
+import type { PortDirection } from "./port.ts";
 import { Retransmission } from "./retransmission.ts";
 import type { Micros } from "./time.ts";
 import { type Window, windowsOf } from "./window.ts";
@@ -160,6 +162,19 @@ export class Endpoint
   stalledSince(): Micros | null {
     const isStalled = this.#state === "connecting" || this.#stalled.length > 0;
     return isStalled ? this.#stalled.since : null;
+  }
+
+  sendLimits(): SendLimits | null {
+    const peer = this.#peer;
+    const window = peer === null ? null : peer.#window;
+    if (window === null) return null;
+    const rateOf = (node: number, direction: PortDirection): number =>
+      this.#network.capacity?.port(node, direction).bytesPerSecond ?? Infinity;
+    return {
+      window: window.size,
+      ofPath: Math.min(window.bytesPerSecond, rateOf(this.peerNode, "in")),
+      ofNode: rateOf(this.node, "out"),
+    };
   }
 
   /** The messages that wait for a retransmission, unless their path is gone for good. */

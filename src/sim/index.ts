@@ -9,6 +9,7 @@ export type {
   ConnectionWatcher,
   Hindrance,
   MessageTap,
+  SendLimits,
   Service,
   Transport,
 } from "./connection.ts";

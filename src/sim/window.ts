@@ -55,14 +55,14 @@ function granted(sizes: Partial<BufferSizes>, buffer: keyof BufferSizes): number
 
 /** One direction of a connection. */
 export class Window {
-  readonly #size: number;
+  readonly size: number;
   readonly #link: Link;
   readonly #back: Link;
   #unacknowledged = 0;
   #countedAt: Micros = 0;
 
   constructor(size: number, link: Link, back: Link) {
-    this.#size = size;
+    this.size = size;
     this.#link = link;
     this.#back = back;
   }
@@ -71,9 +71,14 @@ export class Window {
     return Math.max(1, delayOf(this.#link) + delayOf(this.#back));
   }
 
+  /** The most that the window and the link's bandwidth let through. */
+  get bytesPerSecond(): number {
+    return Math.min((this.size * SECOND) / this.roundTrip, this.#link.bytesPerSecond || Infinity);
+  }
+
   /** True if a message can pass now, without waiting for an acknowledgment. */
   fits(bytes: number, now: Micros): boolean {
-    return this.#unacknowledgedAt(now) + bytes <= this.#size;
+    return this.#unacknowledgedAt(now) + bytes <= this.size;
   }
 
   /** Counts a message, and returns the round trips for which its last byte has to wait. */
@@ -81,8 +86,8 @@ export class Window {
     const total = this.#unacknowledgedAt(now) + bytes;
     this.#unacknowledged = total;
     this.#countedAt = now;
-    if (total <= this.#size) return 0;
-    const rounds = Math.ceil(total / this.#size) - 1;
+    if (total <= this.size) return 0;
+    const rounds = Math.ceil(total / this.size) - 1;
     // A link with a bandwidth has already taken some of that time.
     const { bytesPerSecond } = this.#link;
     const spent = bytesPerSecond > 0 ? (bytes * SECOND) / bytesPerSecond / this.roundTrip : 0;
@@ -91,12 +96,12 @@ export class Window {
 
   /** Call it when a message that had to wait has arrived. Only its last window is then unacknowledged. */
   arrived(now: Micros): void {
-    this.#unacknowledged = Math.min(this.#unacknowledgedAt(now), this.#size);
+    this.#unacknowledged = Math.min(this.#unacknowledgedAt(now), this.size);
     this.#countedAt = now;
   }
 
   #unacknowledgedAt(now: Micros): number {
-    const acknowledged = ((now - this.#countedAt) * this.#size) / this.roundTrip;
+    const acknowledged = ((now - this.#countedAt) * this.size) / this.roundTrip;
     return Math.max(0, this.#unacknowledged - acknowledged);
   }
 }

@@ -82,6 +82,13 @@ faults:
   - { stop: controller, at: 1s, for: 3s }
   - { kill: ctl3, at: 8s, for: 59s }
   - { stop: b1, at: 10s, for: 2s }`,
+  archive: `timeouts: fast
+duration: 3s
+cluster: { zookeeper: 1 }
+capacity: { b1: { disk: { rate: 2MB/s } } }
+topics: [{ name: archive, replicas: [[1]], size: 3MB }, { name: orders, replicas: [[1]] }]
+producers: [{ rate: 5, topics: [orders] }]
+admin: [{ at: 500ms, reassign: archive-0, to: [1, 2] }]`,
   retry: `timeouts: fast
 duration: 8s
 cluster: { zookeeper: 1, config: { producer.id.expiration.check.interval.ms: 200 } }

@@ -71,6 +71,8 @@ const BROKERS = {
   "replica.socket.timeout.ms": "the timeout for requests from a follower to its leader",
   "replica.socket.receive.buffer.bytes":
     "the socket buffer in which a follower receives its leader's responses; -1 leaves it to the operating system",
+  "num.network.threads":
+    "the threads among which a broker divides its connections; a read from a disk holds up those of its thread",
   "socket.send.buffer.bytes":
     "the socket buffer from which a broker sends its responses; -1 leaves it to the operating system",
   "socket.receive.buffer.bytes":

@@ -76,6 +76,7 @@ export const BROKER_DEFAULTS = {
   "replica.fetch.backoff.ms": 1_000,
   "replica.socket.timeout.ms": 30_000,
   "replica.socket.receive.buffer.bytes": 65_536,
+  "num.network.threads": 3,
   "socket.send.buffer.bytes": 102_400,
   "socket.receive.buffer.bytes": 102_400,
   "num.replica.fetchers": 1,

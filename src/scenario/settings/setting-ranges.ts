@@ -65,6 +65,7 @@ export const BROKER_RANGES: Ranges<BrokerConfig> = {
   "replica.fetch.backoff.ms": int(0),
   "replica.socket.timeout.ms": int(1), // unchecked
   "replica.socket.receive.buffer.bytes": int(-1), // unchecked
+  "num.network.threads": int(1),
   "socket.send.buffer.bytes": int(-1), // unchecked
   "socket.receive.buffer.bytes": int(-1), // unchecked
   "num.replica.fetchers": int(1), // checked only on a dynamic update

@@ -40,6 +40,7 @@ import { GroupApis } from "./group-apis.ts";
 import { KafkaApis } from "./kafka-apis.ts";
 import { KRaftControlPlane, type Quorum } from "./kraft/kraft-control-plane.ts";
 import { MetadataCache } from "./metadata-cache.ts";
+import { NetworkThread } from "./network-thread.ts";
 import { ProducerIds } from "./producer-ids.ts";
 import { rejectionOf } from "./rejection-steps.ts";
 import { onHandlerThreads } from "./request-handlers.ts";
@@ -254,11 +255,18 @@ class Broker implements Process {
       if (api === "Produce")
         this.#step({ kind: "ProducerDisconnected", producer: clientId ?? "", requests: [body] });
     };
+    const threads: NetworkThread[] = [];
+    let accepted = 0;
+    const nextThread = (): NetworkThread =>
+      (threads[accepted++ % this.#options.config["num.network.threads"]] ??= new NetworkThread(
+        this.#context,
+      ));
     this.#context.listen(
       KAFKA_SERVICE,
       (connection) =>
         new ClientConnection(
           connection,
+          nextThread(),
           handle,
           (frame, response) => {
             report(frame, true);

@@ -11,7 +11,9 @@ it.each([
   (reason, expected) => {
     const socket = {} as Connection<Frame>;
     const handled: number[] = [];
-    const connection = new ClientConnection(socket, (frame) => handled.push(frame.correlationId));
+    const connection = new ClientConnection(socket, { isBusy: false }, (frame) =>
+      handled.push(frame.correlationId),
+    );
     for (const correlationId of [1, 2, 3]) {
       connection.onMessage(socket, { response: false, correlationId } as Frame);
     }

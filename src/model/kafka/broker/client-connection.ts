@@ -4,9 +4,12 @@
  */
 
 import type { ResponseBody } from "../../../protocol/apis.ts";
-import type { FetchResponse, ProduceResponse } from "../../../protocol/messages/data.ts";
+import type { ProduceResponse } from "../../../protocol/messages/data.ts";
 import type { CloseReason, Connection, ConnectionHandler } from "../../../sim/index.ts";
 import { type Frame, type RequestFrame, responseFrame } from "../../protocol/frame.ts";
+import type { FetchRespond } from "../replica/delayed-fetch.ts";
+import type { OldReads } from "../replica/old-reads.ts";
+import type { NetworkThread } from "./network-thread.ts";
 
 /** Processes a request and sends exactly one reply, now or later. */
 export type RequestHandler = (frame: RequestFrame, connection: ClientConnection) => void;
@@ -19,6 +22,7 @@ type RequestListener = (
 
 export class ClientConnection implements ConnectionHandler<Frame> {
   readonly #connection: Connection<Frame>;
+  readonly #thread: NetworkThread;
   readonly #handle: RequestHandler;
   readonly #onDone: RequestListener;
   #waiting: RequestFrame[] = [];
@@ -26,20 +30,22 @@ export class ClientConnection implements ConnectionHandler<Frame> {
   #current: RequestFrame | null = null;
   #draining = false;
   /** Callbacks for the hot requests, allocated once because only one request is processed at a time. */
-  readonly respondFetch: (response: FetchResponse) => void;
+  readonly respondFetch: FetchRespond;
   readonly respondProduce: (response: ProduceResponse | null) => void;
   readonly disconnect: () => void;
 
   constructor(
     connection: Connection<Frame>,
+    thread: NetworkThread,
     handle: RequestHandler,
     onDone: RequestListener = () => {},
     onDisconnect: (frame: RequestFrame) => void = () => {},
   ) {
     this.#onDone = onDone;
     this.#connection = connection;
+    this.#thread = thread;
     this.#handle = handle;
-    this.respondFetch = (response) => this.reply(response);
+    this.respondFetch = (response, reads) => this.#respond(response, reads);
     this.respondProduce = (response) => {
       if (response === null) this.#finish(null);
       else this.reply(response);
@@ -59,6 +65,11 @@ export class ClientConnection implements ConnectionHandler<Frame> {
 
   onMessage(_connection: Connection<Frame>, frame: Frame): void {
     if (frame.response) return;
+    if (this.#thread.isBusy) this.#thread.hold(() => this.#receive(frame));
+    else this.#receive(frame);
+  }
+
+  #receive(frame: RequestFrame): void {
     if (this.#current !== null) {
       this.#waiting.push(frame);
       return;
@@ -73,11 +84,26 @@ export class ClientConnection implements ConnectionHandler<Frame> {
    * write fails.
    */
   onClose(_connection: Connection<Frame>, reason: CloseReason): void {
-    this.#waiting = reason === "closed" ? this.#waiting.slice(0, 1) : [];
+    const drop = (): void => {
+      this.#waiting = reason === "closed" ? this.#waiting.slice(0, 1) : [];
+    };
+    if (this.#thread.isBusy) this.#thread.hold(drop);
+    else drop();
   }
 
   /** Responds to the current request. The body must match its API. */
   reply(body: ResponseBody[keyof ResponseBody]): void {
+    this.#respond(body, undefined);
+  }
+
+  #respond(body: ResponseBody[keyof ResponseBody], reads: OldReads | undefined): void {
+    const thread = this.#thread;
+    if (thread.isBusy) thread.hold(() => this.#respond(body, reads));
+    else if (reads === undefined) this.#send(body);
+    else thread.read(reads, this.#connection.transport, () => this.#send(body));
+  }
+
+  #send(body: ResponseBody[keyof ResponseBody]): void {
     const request = this.#current;
     if (request === null) throw new Error("a reply without a request");
     this.#connection.send(responseFrame(request, body));

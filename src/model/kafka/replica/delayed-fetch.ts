@@ -7,11 +7,12 @@ import type { FetchRequest, FetchResponse } from "../../../protocol/messages/dat
 import type { ProcessContext, Timer } from "../../../sim/index.ts";
 import type { Log } from "../log/log.ts";
 import type { FetchSession, SessionPartition } from "./fetch-session.ts";
+import type { OldReads } from "./old-reads.ts";
 import type { Partition } from "./partition.ts";
 import { findDivergence } from "./truncation.ts";
 import type { DelayedOperation } from "./waiters.ts";
 
-export type FetchRespond = (response: FetchResponse) => void;
+export type FetchRespond = (response: FetchResponse, reads?: OldReads) => void;
 
 /** The handler's side of a parked fetch. */
 export interface FetchCompletion {

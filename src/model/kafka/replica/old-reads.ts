@@ -1,5 +1,5 @@
 /**
- * Holds a fetch response back until the disks have read its records that are not in the page cache.
+ * Finds the records of a fetch response that are not in the page cache, which the disks must read first.
  *
  * Kafka's response only refers to a range of a file, which is read while it is sent. The follower's progress
  * is therefore recorded at once, and only the response waits.
@@ -8,6 +8,9 @@ import type { DiskQueue, ProcessContext } from "../../../sim/index.ts";
 import type { FetchRespond } from "./delayed-fetch.ts";
 import type { FetchSession, SessionPartition } from "./fetch-session.ts";
 
+/** The bytes that each disk must read. */
+export type OldReads = ReadonlyMap<DiskQueue, number>;
+
 /** Call it after the session's due partitions were read. Returns `respond` itself if nothing is old. */
 export function afterOldReads(
   context: ProcessContext,
@@ -15,11 +18,11 @@ export function afterOldReads(
   respond: FetchRespond,
 ): FetchRespond {
   const reads = context.disk.volumes === null ? null : oldBytesOf(session);
-  return reads === null ? respond : delayed(context, reads, respond);
+  return reads === null ? respond : (response) => respond(response, reads);
 }
 
 /** A read counts as old if its first batch is. */
-function oldBytesOf({ due, dueCount }: FetchSession): Map<DiskQueue, number> | null {
+function oldBytesOf({ due, dueCount }: FetchSession): OldReads | null {
   let reads: Map<DiskQueue, number> | null = null;
   for (let i = 0; i < dueCount; i++) {
     const { partition, records, bytes } = due[i] as SessionPartition;
@@ -32,19 +35,4 @@ function oldBytesOf({ due, dueCount }: FetchSession): Map<DiskQueue, number> | n
     reads.set(queue, (reads.get(queue) ?? 0) + segment.file.readOld(offset, bytes));
   }
   return reads;
-}
-
-function delayed(
-  context: ProcessContext,
-  reads: ReadonlyMap<DiskQueue, number>,
-  respond: FetchRespond,
-): FetchRespond {
-  return (response) => {
-    let waiting = reads.size;
-    for (const [queue, bytes] of reads) {
-      queue.awaitRead(context, bytes, () => {
-        if (--waiting === 0) respond(response);
-      });
-    }
-  };
 }

@@ -21,6 +21,7 @@ import {
 } from "../../../../sim/index.ts";
 import { KAFKA_SERVICE } from "../../../protocol/service.ts";
 import { replacedBy } from "../../../variants/registry.ts";
+import { NetworkThread } from "../../broker/network-thread.ts";
 import { type BrokerConfig, brokerConfig, type TopicOverrides, topicConfig } from "../../config.ts";
 import type { IsrProposal, IsrResponse } from "../../contracts.ts";
 import { LogManager } from "../../log/log-manager.ts";
@@ -141,7 +142,8 @@ export class TestCluster {
     });
     member.manager = manager;
     member.logs = logs;
-    context.listen(KAFKA_SERVICE, (connection) => serve(manager, connection));
+    const thread = new NetworkThread(context);
+    context.listen(KAFKA_SERVICE, (connection) => serve(manager, connection, thread));
     return { shutdown: () => manager.shutdown(() => context.exit()) };
   }
 
