@@ -66,7 +66,7 @@ export class PredicateQuestions {
     return [
       ...bearingOn(aspects, result.requirements).filter((one) => !isMiss(one)),
       ...(own === undefined ? [] : [own]),
-      ...cutPlanOf([...this.#aspects], result, generated),
+      ...cutPlanOf([...GUARANTEED, ...this.#aspects], result, generated),
       ...HARM_NAMES.filter((harm) => this.#aspects.has(harm)).flatMap((harm) =>
         unmeasuredHarm(harm, result),
       ),
@@ -79,12 +79,9 @@ function cutPlanOf(
   result: TrialResult,
   generated: GeneratedTrial | undefined,
 ): Requirement[] {
-  const lack =
-    aspects.length === 0
-      ? null
-      : (cutPlan(aspects, result) ?? (generated ? cutFault(generated, result) : null));
+  const lack = cutPlan(aspects, result) ?? (generated ? cutFault(generated, result) : null);
   if (lack === null) return [];
-  const reason = `The figures that the predicate reads are incomplete, because ${lack.reason}`;
+  const reason = `The property was not tested to the end of your plan, because ${lack.reason}`;
   return [
     untested({ kind: "check", name: "the whole plan" }, { ...lack, reason, isOnceEnough: true }),
   ];

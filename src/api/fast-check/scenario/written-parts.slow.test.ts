@@ -31,12 +31,16 @@ test.each([
   );
 });
 
-test("a generated workload that ends during a written fault does not pass", () => {
+test.each([
+  ["reads a figure", ({ outcome }) => outcome.lost === 0],
+  ["leaves it to the checks", ({ violations }) => violations.length === 0],
+  ["reads nothing", () => true],
+])("a workload that ends during a written fault does not pass a predicate that %s", (_, claim) => {
   const parts = {
     workload: { duration: "4s", producers: [{ rate: 5 }] },
     faults: [{ stop: "b2", at: "1s", for: "100s" }],
   };
-  const property = trialProperty(parts, ({ outcome }) => outcome.lost === 0, { cwd: folder.path });
+  const property = trialProperty(parts, claim, { cwd: folder.path });
   expect(() => assertProperty(property, { seed: 1, numRuns: 1, endOnFailure: true })).toThrow(
     /ended\s+during\s+faults\[0\]/,
   );
