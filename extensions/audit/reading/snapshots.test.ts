@@ -158,9 +158,13 @@ test("with good racks, the advice moves exactly the crowded topics and voters, a
 });
 
 test("a higher minimum on one broker leaves a scenario's outages untested, but not an audit's", () => {
-  const brokers = BROKERS.map((one, i) => ({ ...one, config: { ...config, [MIN_ISR]: `${i || 1}` } }));
+  const brokers = BROKERS.map((one, i) => ({
+    ...one,
+    config: { ...config, [MIN_ISR]: `${i || 1}` },
+  }));
   const text = textOf({ brokers });
-  const about = (notes) => untestedSettings(notes).filter(({ reason }) => reason.includes("lowest"));
+  const about = (notes) =>
+    untestedSettings(notes).filter(({ reason }) => reason.includes("lowest"));
   const [{ bearsOn }] = about(readSettingsFile(text, "cluster.json").notes);
   expect([bearsOn.includes("outage"), bearsOn.includes("loss")]).toEqual([true, false]);
   expect(about(systemIn({ "cluster.json": text }).notes)).toEqual([]);

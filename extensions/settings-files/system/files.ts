@@ -149,7 +149,9 @@ function consultedFiles(
 }
 
 function withoutReplacedNotes(reading: Reading, flags: readonly Override[]): Reading {
-  const notes = reading.notes.filter(({ settledBy }) => !flags.some(({ key }) => key === settledBy));
+  const notes = reading.notes.filter(
+    ({ settledBy }) => !flags.some(({ key }) => key === settledBy),
+  );
   return { ...reading, notes };
 }
 

@@ -1,5 +1,10 @@
 /** The one function that decides a result. Commands, files and pages show its decision, and derive none. */
-import { BOOT, type FailedRequirement, type Requirement, type UntestedRequirement } from "../../scenario/requirement.ts";
+import {
+  BOOT,
+  type FailedRequirement,
+  type Requirement,
+  type UntestedRequirement,
+} from "../../scenario/requirement.ts";
 import { PATIENCE } from "../conditions/kind.ts";
 import type { Status } from "../status.ts";
 
