@@ -79,7 +79,7 @@ function notesOnDisks(scenario: Scenario): SettingNote[] {
 function overridesOfCluster(scenario: Scenario, audited: AuditedScenario): Override[] {
   const { cluster, topics, kafka, timeouts } = scenario;
   const { zookeeper, zookeeperConfig, controllers, combined } = cluster;
-  const { brokers, firstBroker, config, brokerConfig, ephemeral } = cluster;
+  const { brokers, firstBroker, config, brokerConfig } = cluster;
   const quorum =
     controllers === undefined ? { zookeeper, zookeeperConfig } : { controllers, combined };
   const racks = racksOf(scenario).filter(Boolean).join() || undefined;
@@ -88,10 +88,11 @@ function overridesOfCluster(scenario: Scenario, audited: AuditedScenario): Overr
     kafka: releaseOfScenario(scenario).name,
     timeouts,
     clients: audited.file.value["clients"],
-    cluster: { ...quorum, brokers, firstBroker, racks, config, brokerConfig, ephemeral },
+    cluster: { ...quorum, brokers, firstBroker, racks, config, brokerConfig },
   };
   return [
     ...overridesAt([], "", fields, audited),
+    ...overridesAt(["cluster", "ephemeral"], "cluster.ephemeral", cluster.ephemeral, audited),
     ...overridesAt(["kafka"], "kafka", isFields(kafka) ? { from: kafka.from } : {}, audited),
     ...topics.flatMap(({ name, partitions, replicationFactor, config: own }, i) => {
       const values = { partitions, replicationFactor, config: own };

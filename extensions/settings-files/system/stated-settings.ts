@@ -7,6 +7,7 @@ import { HARMLESS, type SettingNote } from "../../../src/scenario/settings/read-
 import { USUAL_ZONES, ZONE_NAMES } from "../deployment.ts";
 import { brokersOf } from "../node-settings.ts";
 import { clientOverrides } from "./client-overrides.ts";
+import { storageNotes, storageOverrides } from "./ephemeral-storage.ts";
 import type { Guess } from "./guess.ts";
 import type { Nodes } from "./nodes.ts";
 import { withOlderProducers } from "./older-producers.ts";
@@ -14,7 +15,6 @@ import { firstBrokerOf, ownSettingsOf } from "./own-brokers.ts";
 import { type Parts, partsOf } from "./parts.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { Remarks } from "./remarks.ts";
-import { storageNotes, storageOverrides } from "./stated-storage.ts";
 import type { DescribedTopic } from "./topics.ts";
 import { isOfSize, shortName, UNSAFE_READING, withReadings } from "./unknowns.ts";
 import { lacksFactor, takesDefaultFactor, usualValues } from "./usual-values.ts";

@@ -19,9 +19,9 @@ export function notesOfTrial(resolved: ResolvedScenario, real: string | undefine
     ...(real === undefined ? [] : unscaledReconnects(scenario)),
   ];
   return [
+    ...ofStorage(scenario),
     ...ofProducers(scenario),
     ...ofDiskUse(resolved),
-    ...ofStorage(scenario),
     ...unusedFeatureLevels(resolved, real),
     ...remarks.map((text) => remark("scenario", text)),
   ];
