@@ -1,7 +1,7 @@
-/** For the waivers about canceled and replaced reassignments: the same situation with and without a premise. */
+/** For the waivers about throttled, canceled and replaced reassignments: the same situation with and without a premise. */
 
 import { Stream } from "../../testing/stream.ts";
-import { emit, type PremiseCases, stall } from "./premises.ts";
+import { configured, emit, type PremiseCases, stall, waiverOf } from "./premises.ts";
 
 const cluster = (): Stream => new Stream().committed("a", "b");
 
@@ -36,7 +36,30 @@ function addedLate(completedIn: number, addedIn: number): Stream {
   return stream.isr(1, addedIn, [1, 2, 3]).isr(-1, addedIn + 1, [3]);
 }
 
+/** Broker 3 is outside the ISR, and copies one batch. */
+function throttled({
+  list = "0:3",
+  broker = "3",
+  rate = "10",
+  isr = [1, 2],
+  idleFor = 0,
+}): string | null {
+  const stream = configured(cluster(), { "follower.replication.throttled.replicas": list });
+  const rates = { "follower.replication.throttled.rate": rate };
+  stream.invariants.shadow.view.settings.commit({ type: "broker", name: broker }, rates);
+  stream.isr(1, 0, isr).write(1, "c").fetch(3, 1).write(1, "d");
+  stream.at += idleFor;
+  return waiverOf(stream, "Convergence");
+}
+
 export const REASSIGNMENT_PREMISES: PremiseCases = {
+  throttled: {
+    "the replica is listed": (holds) => throttled({ list: holds ? "*" : "0:2,1:3" }),
+    "its broker has a rate": (holds) => throttled({ broker: holds ? "3" : "2" }),
+    "it has used up that rate": (holds) => throttled({ rate: holds ? "10" : "100000" }),
+    "it still copies records": (holds) => throttled({ idleFor: holds ? 0 : 60_000_000 }),
+    "no other replica is out of sync": (holds) => throttled({ isr: holds ? [1, 2] : [1] }),
+  },
   "nobody-left-to-elect": {
     "no remaining replica is in the ISR": (premise) => {
       const lists = { replicas: [1, 2], addingReplicas: [], removingReplicas: [], replaces: true };

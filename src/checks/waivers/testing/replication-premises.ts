@@ -5,6 +5,7 @@ import { newBatch, stampBatch } from "../../../protocol/records.ts";
 import type { StreamOptions } from "../../testing/cluster-stream.ts";
 import { PLACE } from "../../testing/cluster-stream.ts";
 import { Stream } from "../../testing/stream.ts";
+import { LOST_NODE_PREMISES } from "./lost-node-premises.ts";
 import {
   configured,
   crash,
@@ -21,12 +22,6 @@ import { REASSIGNMENT_PREMISES } from "./reassignment-premises.ts";
 
 const cluster = (options: StreamOptions = {}): Stream => new Stream(options).committed("a", "b");
 const alone = (options?: StreamOptions): Stream => cluster(options).isr(1, 1, [1]).lead(1, 1, [1]);
-function kill(stream: Stream, broker: number, isPermanent = true): Stream {
-  const fault = { kind: "kill", duration: null, ...(isPermanent && { isPermanent }) };
-  return emit(stream, "FaultStarted", { fault, targets: [`b${broker}`] }, 10 + broker).kill(broker);
-}
-const goneWith = (stream: Stream): string | null =>
-  waiverOf(stream, "lost-write", { offset: 2, record: "c" });
 const unclean = (isEnabled: boolean): Stream =>
   alone({ topic: { uncleanLeaderElection: isEnabled } })
     .write(1, "c")
@@ -244,22 +239,6 @@ function committedAfterRot({
   return loss(emit(stream, "HighWatermarkMoved", raise), 2, offset);
 }
 
-/** Broker 3 is outside the ISR, and copies one batch. */
-function throttled({
-  list = "0:3",
-  broker = "3",
-  rate = "10",
-  isr = [1, 2],
-  idleFor = 0,
-}): string | null {
-  const stream = configured(cluster(), { "follower.replication.throttled.replicas": list });
-  const rates = { "follower.replication.throttled.rate": rate };
-  stream.invariants.shadow.view.settings.commit({ type: "broker", name: broker }, rates);
-  stream.isr(1, 0, isr).write(1, "c").fetch(3, 1).write(1, "d");
-  stream.at += idleFor;
-  return waiverOf(stream, "Convergence");
-}
-
 /** Broker 2 caches this leader of orders-0, and these live brokers. */
 function cached(stream: Stream, leader: number, alive: readonly number[] = [1, 2, 3]): Stream {
   const topics = new Map([[PLACE.topic, { partitions: [{ leader }] }]]);
@@ -293,13 +272,6 @@ function failedAppend(logStartOffset: number, hasDiverged: boolean): string | nu
 
 export const REPLICATION_PREMISES: PremiseCases = {
   ...REASSIGNMENT_PREMISES,
-  throttled: {
-    "the replica is listed": (holds) => throttled({ list: holds ? "*" : "0:2,1:3" }),
-    "its broker has a rate": (holds) => throttled({ broker: holds ? "3" : "2" }),
-    "it has used up that rate": (holds) => throttled({ rate: holds ? "10" : "100000" }),
-    "it still copies records": (holds) => throttled({ idleFor: holds ? 0 : 60_000_000 }),
-    "no other replica is out of sync": (holds) => throttled({ isr: holds ? [1, 2] : [1] }),
-  },
   "unclean-election": {
     "unclean election is enabled": (premise) => loss(unclean(premise), 2, 2),
     "the new leader lacks the record": (premise) => loss(unclean(true), 2, premise ? 2 : 1),
@@ -467,17 +439,7 @@ export const REPLICATION_PREMISES: PremiseCases = {
         excusedAs: premise ? { kind: "duplicate-log", node: 11, partition: "orders-0" } : undefined,
       }),
   },
-  "copies-on-lost-brokers": {
-    "the broker never returns": (premise) => goneWith(kill(alone().write(1, "c"), 1, premise)),
-    "no other broker has the record": (premise) => {
-      const stream = alone().write(1, "c");
-      return goneWith(kill(premise ? stream : stream.fetch(2, 1), 1));
-    },
-  },
-  "needs-lost-nodes": {
-    "the broker never returns": (premise) => stall(kill(alone(), 1, premise)),
-    "no other replica may lead": (premise) => stall(kill(premise ? alone() : cluster(), 1)),
-  },
+  ...LOST_NODE_PREMISES,
   "full-disk": {
     "the disk filled by itself": (premise) =>
       stall(
