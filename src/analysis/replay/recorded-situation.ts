@@ -41,6 +41,8 @@ export function whyHiddenBySettings(
   if (fired < expected) return `with these settings, ${fired} of ${expected} recorded faults fired`;
   if (expected > 0 && healedAfter(result) < healedAfter(control))
     return "with these settings, the faults are healed earlier";
+  if (control.outcome.endlessCopy !== undefined && outlastsLoad(result))
+    return "with these settings, the recorded load is too short to show whether the copy ends";
   if (result.outcome.deleted > 0 && control.outcome.deleted === 0)
     return "with these settings, records are deleted before the final reads";
   const needsRecords = failOn.includes("reorder") || failOn.includes("duplicate");
@@ -62,6 +64,11 @@ export function whyHiddenBySettings(
       return `the same harm remains, and these settings only allow it (${allowed.name})`;
   }
   return null;
+}
+
+/** True if a move, or a restarted broker, was still copying when the load ended. */
+function outlastsLoad({ outcome: { procedures = [], resync } }: TrialResult): boolean {
+  return procedures.some(({ state }) => state === "unfinished") || resync?.underLoad !== undefined;
 }
 
 function healedAfter({ scenario: { duration, healAfter = "0s" } }: TrialResult): Micros {
