@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { seeds } from "../../util/testing/samples.ts";
+import { decideTrial } from "../gate/question.ts";
 import { Trial } from "../trial.ts";
 
 function resolved(fields, seed = "1") {
@@ -70,6 +71,21 @@ it("injects a fault later instead of dropping it, and counts the written faults"
   expect(first.isEarly).toBe(true);
   expect(limited.filter(({ isEarly }) => isEarly)).toEqual([]);
   expect(limited).toContainEqual({ isEarly: false, duration: first.duration });
+});
+
+it.each([
+  [{ kinds: ["stop"] }, { kill: "b1, b2, zk1", at: "0s" }],
+  [{ kinds: ["kill", "power-off"] }, { "power-off": "b2, b3, zk1", at: "0s" }],
+])("does not pass if every fault of %j has to wait", (nemesis, fault) => {
+  const withLimit = (brokers) => {
+    const fields = {
+      faults: [fault],
+      nemesis: { ...nemesis, intensity: "high", maxDown: { brokers } },
+    };
+    return decideTrial({}, run(resolved(fields), "1").result);
+  };
+  expect(withLimit(1).untested.map(({ name }) => name)).toEqual(["nemesis"]);
+  expect(withLimit(3).untested).toEqual([]);
 });
 
 it.each([

@@ -25,6 +25,15 @@ interface Missed {
   readonly remedy: string;
 }
 
+const IDLE_NEMESIS = untested(
+  { kind: "fault", name: "nemesis" },
+  {
+    reason: "the nemesis injected no fault, because each would have exceeded its maxDown",
+    remedy: "Raise nemesis.maxDown, or let the faults that you wrote end sooner",
+    isOnceEnough: true,
+  },
+);
+
 /** A replay's plan takes the place of the written input, and a trial that ended early has its own reason. */
 export function faultsAndActions(parts: Assembly): Requirement[] {
   const { options, phases, injector, operator, procedures } = parts;
@@ -73,6 +82,7 @@ export function faultsAndActions(parts: Assembly): Requirement[] {
   return [
     ...faults,
     ...pickedFaults(resolved, injector, healedAt - loadFrom),
+    ...(injector.isHeldBackByLimit ? [IDLE_NEMESIS] : []),
     ...actions,
     ...unfinished,
     ...unsettledCopy(parts),
