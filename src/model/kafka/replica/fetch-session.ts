@@ -7,6 +7,9 @@
  * all its records and its current high watermark and log start. A fetch then only proves that the
  * follower is still caught up. The session records the time, and the replica's progress is updated
  * before the partition next changes.
+ *
+ * The order decides which partitions fit in a full response. A partition keeps its place while it is
+ * idle, and moves to the end only when an incremental response has records for it.
  */
 
 import type {
@@ -17,7 +20,7 @@ import type {
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { FetchPartition } from "../../protocol/fetch-partition.ts";
 import { INITIAL_EPOCH, NO_SESSION } from "../../protocol/fetch-session-handler.ts";
-import { withItem } from "../../protocol/with-item.ts";
+import { sortByTurn } from "../../protocol/turns.ts";
 import { NO_BATCHES } from "../log/segment.ts";
 import { noteFetchAtEnd, type ReplicaProgress } from "./isr.ts";
 import type { Partition } from "./partition.ts";
@@ -39,6 +42,8 @@ export class SessionPartition {
   isOfOtherTopic = false;
   /** True if the next fetch must read this partition. */
   due = false;
+  /** The session reads its partitions in ascending order of this number. */
+  turn = 0;
   /** The last reported offsets; -1 forces them to be reported again. */
   reportedHighWatermark = -1;
   reportedLogStartOffset = -1;
@@ -142,9 +147,10 @@ export class FetchSession {
   /** The waiting fetch, if any. */
   parked: DelayedOperation | null = null;
   size = 0;
-  /** The first `dueCount` entries are the due partitions, in the order in which they became due. */
+  /** The first `dueCount` entries are the due partitions. `sortDue` puts them in the session's order. */
   readonly due: SessionPartition[] = [];
   dueCount = 0;
+  #lastTurn = 0;
   /** By topic, then by partition. */
   readonly #topics = new Map<string, (SessionPartition | undefined)[]>();
 
@@ -158,6 +164,15 @@ export class FetchSession {
   makeDue(entry: SessionPartition): void {
     entry.due = true;
     this.due[this.dueCount++] = entry;
+  }
+
+  /** Takes effect with the next `sortDue`. */
+  moveToEnd(entry: SessionPartition): void {
+    entry.turn = ++this.#lastTurn;
+  }
+
+  sortDue(): void {
+    sortByTurn(this.due, this.dueCount);
   }
 
   /** Applies a request's added, changed and forgotten partitions. */
@@ -181,6 +196,7 @@ export class FetchSession {
           const added = new SessionPartition(this, topic, topicId, requested);
           entries[requested.partition] = added;
           this.size++;
+          this.moveToEnd(added);
           this.makeDue(added);
         } else {
           entry.changed();
@@ -212,22 +228,18 @@ export class FetchSession {
     this.dueCount = to;
   }
 
-  /** Drops settled partitions from the due list, and moves those that were just served to its end. */
+  /** Drops settled partitions from the due list. */
   settle(visibleEnd: (partition: Partition, isolationLevel: number) => number): void {
     const { due, isolationLevel } = this;
     const count = this.dueCount;
-    let served: SessionPartition[] | null = null;
     let to = 0;
     for (let i = 0; i < count; i++) {
       const entry = due[i] as SessionPartition;
       const { partition } = entry;
       if (partition !== undefined && entry.isSettled(visibleEnd(partition, isolationLevel)))
         entry.due = false;
-      else if (entry.records.length > 0) {
-        served = withItem(served, entry);
-      } else due[to++] = entry;
+      else due[to++] = entry;
     }
-    if (served !== null) for (let i = 0; i < served.length; i++) due[to++] = served[i] as never;
     this.dueCount = to;
   }
 
