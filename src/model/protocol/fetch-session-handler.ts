@@ -3,10 +3,14 @@
  *
  * Followers and consumers set the partitions that they want. A full request lists them all, and an
  * incremental request lists only what changed.
+ *
+ * Both list them in the fetcher's order. A broker fills a response in the order in which it learned of the
+ * partitions, so a fetcher moves one to the end when it has had records, lest it starve the others (KIP-74).
  */
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { FetchResponse, FetchTopic, ForgottenTopic } from "../../protocol/messages/data.ts";
 import type { FetchPartition } from "./fetch-partition.ts";
+import { sortByTurn } from "./turns.ts";
 import { withItem } from "./with-item.ts";
 
 /** The session id of a request or response without a session. */
@@ -44,7 +48,7 @@ class SessionPartition {
   wantedTopicId = "";
   /** True if it is in `#touched`. */
   touched = false;
-  /** Its position in full requests. It is 0 until a response without a session has had records for it. */
+  /** Its place in the fetcher's order. */
   turn = 0;
 
   constructor(topic: string, index: number) {
@@ -80,7 +84,6 @@ export class FetchSessionHandler {
   readonly #touched: SessionPartition[] = [];
   #touchedCount = 0;
   #size = 0;
-  #lastTurn = 0;
   /** The topics of the last full request, reused while nothing changes. */
   #fullTopics: readonly FetchTopic[] | null = null;
 
@@ -95,8 +98,8 @@ export class FetchSessionHandler {
     return this.#size;
   }
 
-  /** Adds or updates a partition for the next request. */
-  set(topic: string, topicId: string, requested: FetchPartition): void {
+  /** Adds or updates a partition for the next request. A lower `turn` comes first. */
+  set(topic: string, topicId: string, requested: FetchPartition, turn: number): void {
     let partitions = this.#topics.get(topic);
     if (partitions === undefined) {
       partitions = [];
@@ -108,6 +111,8 @@ export class FetchSessionHandler {
       partitions[requested.partition] = entry;
     }
     if (entry.wanted === null) this.#size++;
+    if (entry.turn !== turn) this.#fullTopics = null;
+    entry.turn = turn;
     entry.wanted = requested;
     entry.wantedTopicId = topicId;
     this.#touch(entry);
@@ -162,13 +167,10 @@ export class FetchSessionHandler {
   #all(): FetchTopic[] {
     const all = [...this.#topics.values()].flat().filter((entry) => entry !== undefined);
     const topics: Group<FetchPartition>[] = [];
-    for (const entry of all.sort((a, b) => a.turn - b.turn)) {
+    sortByTurn(all, all.length);
+    for (const entry of all) {
       entry.markSent();
-      const { topic, wantedTopicId: topicId, wanted } = entry;
-      if (wanted === null) continue;
-      const last = topics.at(-1);
-      if (last?.topic === topic && last.topicId === topicId) last.partitions.push(wanted);
-      else topics.push({ topic, topicId, partitions: [wanted] });
+      if (entry.wanted !== null) addTo(topics, entry.topic, entry.wantedTopicId, entry.wanted);
     }
     return topics;
   }
@@ -180,6 +182,7 @@ export class FetchSessionHandler {
   #incremental(): FetchSessionRequest {
     let topics: Group<FetchPartition>[] | null = null;
     let forgotten: Group<number>[] | null = null;
+    sortByTurn(this.#touched, this.#touchedCount);
     for (let i = 0; i < this.#touchedCount; i++) {
       const entry = this.#touched[i] as SessionPartition;
       const { topic, index, wanted } = entry;
@@ -207,36 +210,19 @@ export class FetchSessionHandler {
   }
 
   /** Handles a response. Returns false on a session error, after which the next request is full. */
-  onResponse({ errorCode, sessionId, responses }: FetchResponse): boolean {
+  onResponse({ errorCode, sessionId }: FetchResponse): boolean {
     if (errorCode !== ErrorCode.NONE) {
       if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = NO_SESSION;
       this.#restart();
       return false;
     }
     this.#sessionId = sessionId;
-    if (sessionId === NO_SESSION) {
-      this.#moveServedToEnd(responses);
-      this.#restart();
-    } else {
+    if (sessionId === NO_SESSION) this.#restart();
+    else {
       this.#epoch = nextEpoch(this.#epoch);
       this.#fullTopics = null;
     }
     return true;
-  }
-
-  /**
-   * A broker fills a response in the order of the request, so a busy partition that stayed in front would
-   * starve the others (KIP-74). Within a session, the broker rotates them instead.
-   */
-  #moveServedToEnd(responses: FetchResponse["responses"]): void {
-    for (const { topic, partitions } of responses) {
-      for (const { partitionIndex, records } of partitions) {
-        const entry = this.#topics.get(topic)?.[partitionIndex];
-        if (entry === undefined || records.length === 0) continue;
-        entry.turn = ++this.#lastTurn;
-        this.#fullTopics = null;
-      }
-    }
   }
 
   /** After a lost response, the next request closes the session and opens a new one. */
@@ -255,15 +241,12 @@ interface Group<T> {
   readonly partitions: T[];
 }
 
-/** Adds `item` to its topic's group. Null stands for no groups. */
+/** Appends `item`. Only neighbors share a group, so that the order is kept. Null stands for no groups. */
 function addTo<T>(groups: Group<T>[] | null, topic: string, topicId: string, item: T): Group<T>[] {
-  // Search backwards, because it is almost always the last topic.
-  for (let i = groups === null ? -1 : groups.length - 1; i >= 0; i--) {
-    const group = groups?.[i] as Group<T>;
-    if (group.topic === topic && group.topicId === topicId) {
-      group.partitions.push(item);
-      return groups as Group<T>[];
-    }
+  const last = groups?.at(-1);
+  if (last?.topic === topic && last.topicId === topicId) {
+    last.partitions.push(item);
+    return groups as Group<T>[];
   }
   return withItem(groups, { topic, topicId, partitions: [item] });
 }

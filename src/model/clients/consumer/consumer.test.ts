@@ -367,3 +367,19 @@ describe("variants", () => {
     expect(values(poll(3000))).toBe("b,c");
   });
 });
+
+test("a partition that has returned records is fetched last, and idle ones keep their places", () => {
+  const { cluster, client, consumer, append, poll } = harness({}, { brokers: 1, topics: { t: 3 } });
+  client.do(() => consumer.assign([2, 0, 1].map((partition) => ({ topic: "t", partition }))));
+  const order = () =>
+    cluster
+      .requests("Fetch")
+      .at(-1)
+      .topics.flatMap(({ partitions }) => partitions.map(({ partition }) => partition));
+  poll(100);
+  expect(order()).toEqual([2, 0, 1]);
+  append("a");
+  expect(values(poll())).toContain("a");
+  poll(100);
+  expect(order()).toEqual([2, 1, 0]);
+});

@@ -165,7 +165,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
         const { topic } = assigned;
         const topicId = this.#updater.metadata.topic(topic)?.topicId ?? "";
         const entry = entryOf(assigned, this.#config["max.partition.fetch.bytes"]);
-        this.#fetchesFrom(broker).session.set(topic, topicId, entry);
+        this.#fetchesFrom(broker).session.set(topic, topicId, entry, assigned.turn);
         continue;
       }
       this.#leave(assigned);
@@ -283,6 +283,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
     }
     const isFromFollower = assigned.preferredReplica !== null;
     this.#failed(assigned, entry);
+    this.#subscription.moveToEnd(assigned);
     if (isFromFollower && errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
       assertLeftFollower(this.#context, assigned);
   }
@@ -422,6 +423,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
       buffered.record = 0;
     }
     assigned.buffered = null;
+    this.#subscription.moveToEnd(assigned);
     assigned.position = this.#decisions.positionBehind(assigned.position, buffered.highWatermark);
   }
 }

@@ -1,4 +1,4 @@
-/** The order of a session's partitions, against a session that reads all of them on every fetch. */
+/** The order in which fetches serve partitions, which must be as if nothing idle were ever skipped. */
 import { expect, it } from "vitest";
 import { RandomStreams } from "../../../sim/index.ts";
 import { seeds } from "../../../util/testing/samples.ts";
@@ -77,4 +77,26 @@ it.each(seeds(12, 500))("a session serves its partitions in Kafka's order (seed 
     for (let i = random.between(0, 3); i > 0; i--) append(random.between(0, count - 1), 1);
   }
   expect(total).toBeGreaterThan(40);
+});
+
+it("waiting fetches are answered in the order in which they arrived, whichever session is older", () => {
+  const cluster = new TestCluster({ brokers: 1 });
+  cluster.elect(1);
+  cluster.run(100);
+  const open = () => {
+    let id = 0;
+    cluster.manager(1).fetch({ ...fetchRequest({}, -1, 0), sessionEpoch: 0 }, ({ sessionId }) => {
+      id = sessionId;
+    });
+    return id;
+  };
+  const [first, second, third] = [open(), open(), open()];
+  const answered = [];
+  for (const sessionId of [third, first, second]) {
+    const request = { ...fetchRequest({}, -1, 500), sessionId, sessionEpoch: 1, topics: [] };
+    cluster.manager(1).fetch(request, () => answered.push(sessionId));
+  }
+  cluster.produce(1, "a");
+  cluster.run(10);
+  expect(answered).toEqual([third, first, second]);
 });

@@ -146,6 +146,8 @@ export class FetchSession {
   lastFetchTime = 0;
   /** The waiting fetch, if any. */
   parked: DelayedOperation | null = null;
+  /** Of two waiting fetches, the one with the lower number was parked first. */
+  parkedTurn = 0;
   size = 0;
   /** The first `dueCount` entries are the due partitions. `sortDue` puts them in the session's order. */
   readonly due: SessionPartition[] = [];

@@ -51,6 +51,8 @@ export class FollowerState {
   lag = -1;
   /** The error in the last response, or 0. */
   lastError = 0;
+  /** Its place in the fetcher's order. */
+  turn = 0;
   /** True if the fetcher will examine it for its next request. */
   listed = false;
   /** This fetcher no longer follows the partition. */

@@ -14,7 +14,7 @@ export interface DelayedOperation {
 
 /** A partition of a fetch session, whose fetches may be parked. */
 export interface SessionFetch {
-  readonly session: { readonly parked: DelayedOperation | null };
+  readonly session: { readonly parked: DelayedOperation | null; readonly parkedTurn: number };
   /** The next fetch must read this partition. */
   changed(): void;
 }
@@ -156,10 +156,23 @@ function tryAll(operations: DelayedOperation[]): void {
 
 /** A response may admit a request that changes the list, so restart from the beginning after each. */
 function tryParked(fetches: SessionFetch[]): void {
+  sortByParking(fetches);
   for (let i = 0; i < fetches.length; ) {
     const { parked } = (fetches[i] as SessionFetch).session;
     if (parked?.tryComplete()) i = 0;
     else i++;
+  }
+}
+
+/** A session stays in the list between its fetches, whereas Kafka appends each fetch when it is parked. */
+function sortByParking(fetches: SessionFetch[]): void {
+  for (let i = 1; i < fetches.length; i++) {
+    const fetch = fetches[i] as SessionFetch;
+    const { parkedTurn } = fetch.session;
+    let to = i;
+    for (; to > 0 && (fetches[to - 1] as SessionFetch).session.parkedTurn > parkedTurn; to--)
+      fetches[to] = fetches[to - 1] as SessionFetch;
+    fetches[to] = fetch;
   }
 }
 

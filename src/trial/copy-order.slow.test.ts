@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
-import { runTrial } from "./trial.ts";
+import { runTrial, Trial } from "./trial.ts";
 
 const RESPONSE = 10 * 1_048_576;
 
@@ -35,3 +35,28 @@ test.each([
     expect(responses).toBeLessThan(2.5);
   },
 );
+
+test.each([
+  ["4.4", 30],
+  ["3.9", 45],
+])("on Kafka %s, a throttled follower copies %i partitions in turn", (kafka, partitions) => {
+  const all = Array.from({ length: partitions }, (_, partition) => partition);
+  const config = { "follower.replication.throttled.replicas": "*" };
+  const text = JSON.stringify({
+    kafka,
+    cluster: { brokers: 2, config: { "follower.replication.throttled.rate": 6_000_000 } },
+    topics: [{ name: "bulk", replicas: all.map(() => [1]), size: 300_000_000, config }],
+    producers: [{ rate: 0.2 }],
+    consumers: [],
+    admin: all.map((partition) => ({ at: "1s", reassign: `bulk-${partition}`, to: [1, 2] })),
+  });
+  const scenario = resolveScenario(parseScenarioFile(text, "copy.yaml"), "1");
+  const trial = new Trial({ scenario, seed: "1" });
+  const inSyncAt = [];
+  trial.view.onState(({ state }, before, { at }) => {
+    if (state?.isr.includes(2) && !before?.isr.includes(2)) inSyncAt.push(at);
+  });
+  const { from } = trial.run().phases[1];
+  expect(inSyncAt).toHaveLength(partitions);
+  expect((inSyncAt[0] - from) / (inSyncAt.at(-1) - from)).toBeGreaterThan(0.7);
+});
