@@ -23,8 +23,10 @@ function losesNothing(result: TrialResult) {
 test("acks=all loses no acknowledged write while an operator moves leaders", async () => {
   const actions = operatorActions({ kinds: ["elect", "add-partitions"] });
   const cluster = clusters({ extras: true });
+  // A producer uses added partitions only once they are in its metadata.
+  const fresh = settings({ acks: "all", "min.insync.replicas": 2, "metadata.max.age.ms": 2000 });
   await fc.assert(
-    trialProperty({ cluster, faults, actions, settings: durable }, losesNothing, PAST_KNOWN_BUGS),
+    trialProperty({ cluster, faults, actions, settings: fresh }, losesNothing, PAST_KNOWN_BUGS),
     RUNS,
   );
 });

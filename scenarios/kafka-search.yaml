@@ -59,6 +59,8 @@ producers:
     keys: { pick: [3, 10] }
     config:
       acks: all
+      # With the default, a producer uses added partitions only after an error.
+      metadata.max.age.ms: { pick: [5000, 300000] }
 consumers:
   - count: 2
     group: billing

@@ -15,8 +15,11 @@ topics:
 producers:
   - count: 2
     rate: 25
+    # With Kafka's default, clients notice new partitions only after five minutes.
+    config: { metadata.max.age.ms: 5000 }
 consumers:
   - group: billing
+    config: { metadata.max.age.ms: 2000 }
 admin:
   - { at: 10s, add-partitions: orders, count: 4 }
   - { at: 25s, add-partitions: orders, count: 5 }

@@ -88,6 +88,8 @@ producers:
         with: danger
       linger.ms: { pick: [0, 0, 5] }
       max.in.flight.requests.per.connection: { pick: [1, 5, 5] }
+      # With the default, a producer uses added partitions only after an error.
+      metadata.max.age.ms: { pick: [5000, 300000] }
 consumers:
   - count: { between: [1, 2] }
     reassignEvery: { pick: ["3s", "1h"] }

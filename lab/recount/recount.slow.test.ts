@@ -104,7 +104,7 @@ describe("keys", () => {
   test("a key that moves to an added partition is read out of order, as expected", () => {
     const { status, outside, outcome } = recounted(`duration: 8s
 topics: [{ name: orders }]
-producers: [{ rate: 40, keys: 4 }]
+producers: [{ rate: 40, keys: 4, config: { metadata.max.age.ms: 500 } }]
 consumers: [{ count: 2, group: billing, processing: 60ms, config: { metadata.max.age.ms: 500, max.poll.records: 5 } }]
 admin: [{ at: 3s, add-partitions: orders, count: 2 }]`);
     expect(outcome.outOfOrder).toBeGreaterThan(0);
@@ -217,10 +217,13 @@ producers: [{ rate: 5, padding: 2000 }, { rate: 5, config: { linger.ms: 2500 } }
     ]);
   });
 
+  // A producer that chooses its partitions would follow the topic that it has recreated.
+  const TO_SECOND = `[${[2, 3, 4, 5].map((at) => `{ at: ${at}s, to: orders-1 }`)}]`;
+
   test.each([
     [
       "created again without this partition",
-      "producers: [{ rate: 5, keys: 0, config: { max.block.ms: 1000 } }]\nadmin: [{ at: 1s, delete-topic: orders }]",
+      `producers: [{ sends: ${TO_SECOND}, config: { max.block.ms: 1000 } }]\nadmin: [{ at: 1s, delete-topic: orders }]`,
     ],
     ["linger.ms=2500", "producers: [{ rate: 5, config: { linger.ms: 2500 } }]"],
     ["max.request.size", "producers: [{ rate: 5, config: { max.request.size: 10 } }]"],
@@ -234,7 +237,7 @@ producers: [{ rate: 5, padding: 2000 }, { rate: 5, config: { linger.ms: 2500 } }
     ],
     [
       "the topic had been deleted",
-      "cluster: { zookeeper: 1 }\nproducers: [{ rate: 1, keys: 0 }]\nadmin: [{ at: 1s, delete-topic: orders }]",
+      `cluster: { zookeeper: 1 }\nproducers: [{ sends: ${TO_SECOND} }]\nadmin: [{ at: 1s, delete-topic: orders }]`,
     ],
   ])("an outage without a fault names its cause: %s", (cause, fields) => {
     const reasons = recounted(ORDERS + fields)

@@ -7,7 +7,7 @@ duration: 20s
 topics:
   - { name: orders, partitions: 2 }
 producers:
-  - { rate: 100, keys: 3 }
+  - { rate: 100, keys: 3, config: { metadata.max.age.ms: 1000 } }
 consumers:
   - { count: 2, group: billing, commit: after, processing: 18ms }
 admin:

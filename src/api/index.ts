@@ -231,4 +231,9 @@ export type { Volume, Volumes } from "../trial/volume.ts";
 
 /** The known-wrong behaviors that can be planted in the model, by id. */
 export const VARIANTS: { readonly [Id in VariantId]: VariantEntry } = ENTRIES;
-export type { ClientWork, FaultInForce, WriterWork } from "../trial/outcome/work.ts";
+export type {
+  ClientWork,
+  FaultInForce,
+  UnusedPartitions,
+  WriterWork,
+} from "../trial/outcome/work.ts";

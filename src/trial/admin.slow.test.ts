@@ -23,8 +23,8 @@ producers:
   - rate: 20
 `;
 
-function resolve(text: string, seed = "1") {
-  return resolveScenario(parseScenarioFile(BASE + text, "t.yaml"), seed);
+function resolve(text: string, seed = "1", overrides = []) {
+  return resolveScenario(parseScenarioFile(BASE + text, "t.yaml"), seed, overrides);
 }
 
 describe("admin: in a file", () => {
@@ -91,14 +91,18 @@ describe("maintenance", () => {
 
 describe("a trial with operator actions", () => {
   test("waits for a deletion, a reassignment and new partitions, and reads those [CTL-75] [CTL-84]", () => {
-    const scenario = resolve(`
+    const scenario = resolve(
+      `
 admin:
   - { at: 2s, reassign: orders-0, to: [4, 1, 2] }
   - { at: 4s, add-partitions: orders, count: 4 }
   - { at: 6s, delete-topic: extra }
   - { at: 8s, create-topic: extra, partitions: 1 }
   - { at: 9s, delete-records: orders-1 }
-`);
+`,
+      "1",
+      [{ key: "metadata.max.age.ms", value: "1000" }],
+    );
     const ended: string[] = [];
     const result = runTrial({
       scenario,

@@ -129,6 +129,8 @@ export interface AdminWorkloadOptions extends ProbedCluster, PlanOptions {
   readonly enlargeDisks: (broker: number | undefined, size: number) => void;
   /** Called when a topic's partition count changes. */
   readonly resized: (topic: string, partitions: number) => void;
+  /** Called when a topic has been deleted. */
+  readonly removed: (topic: string) => void;
 }
 
 export function adminWorkload(options: AdminWorkloadOptions): ProcessFactory {
@@ -211,7 +213,10 @@ function* persist(
       report(null);
       const error = yield* act(context, admin, operation, options, plans);
       report(error ?? "NONE");
-      if (operation.kind === "delete-topic") options.deleted.add(operation.topic);
+      if (operation.kind === "delete-topic") {
+        options.deleted.add(operation.topic);
+        options.removed(operation.topic);
+      }
       if (operation.kind === "create-topic") options.deleted.delete(operation.topic);
       return error;
     } catch (failure) {

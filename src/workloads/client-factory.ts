@@ -8,15 +8,15 @@ import type {
 } from "../model/clients/api.ts";
 import { type ConsumerOptions, createConsumer } from "../model/clients/consumer/consumer.ts";
 import type { WantedTopics } from "../model/clients/consumer/group/topics.ts";
-import { createProducer, type ProducerOptions } from "../model/clients/producer/producer.ts";
+import { KafkaProducer, type ProducerOptions } from "../model/clients/producer/producer.ts";
 import type { Flow, ProcessFactory, SimNode } from "../sim/index.ts";
 
 export type WorkloadProducer = Omit<
   Producer<string, string>,
   "sendOffsetsToTransaction" | "leave"
 > & {
-  /** How many of a topic's partitions a real library can send to, if it may lack those that were added. */
-  partitionsKnown?(topic: string): number | undefined;
+  /** The topic's partition count in the client's metadata, or undefined while it has none. */
+  partitionsKnown(topic: string): number | undefined;
   /** Only the model's producer has sends that wait for one another. */
   failBlocked?(): void;
 };
@@ -54,4 +54,7 @@ export interface ClientLibrary extends ClientFactory {
   addNode(name: string, workload: ProcessFactory): SimNode;
 }
 
-export const MODEL_CLIENTS: ClientFactory = { producer: createProducer, consumer: createConsumer };
+export const MODEL_CLIENTS: ClientFactory = {
+  producer: (options) => new KafkaProducer(options),
+  consumer: createConsumer,
+};

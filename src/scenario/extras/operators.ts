@@ -53,7 +53,7 @@ function operateBusily(trial: Host): void {
   trial.operate(trial.millis - 1, { "configure-broker": "brokers", unset });
 }
 
-/** The topic comes back with at least as many partitions, because its clients keep using them. */
+/** The topic comes back with at least as many partitions, because consumers without a group keep theirs. */
 function recreateTopic(trial: Host): void {
   const { name, partitions, replicationFactor, config } = trial.topic;
   const at = Math.ceil(trial.sometime() / 2);

@@ -86,7 +86,7 @@ function drawVoters(scenario: Scenario, streams: RandomStreams): AdminEntry[] {
   return entries;
 }
 
-/** A recreated topic gets the most partitions that it ever had, because clients keep using them. */
+/** A recreated topic gets the most partitions that it ever had, because clients may keep using them. */
 function notSmaller(entry: AdminEntry, all: readonly AdminEntry[]): AdminEntry {
   const topic = entry["create-topic"];
   if (topic === undefined) return entry;

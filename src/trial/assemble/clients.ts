@@ -72,7 +72,7 @@ export interface ClientParts {
   /** Controls group members, which keep running until the cluster has converged. */
   readonly members: Members;
   readonly readers: ReaderProgress;
-  /** The partition counts that the clients use. They grow when an operator adds partitions. */
+  /** The partition counts that the operator has left. A client uses them only while it has no metadata. */
   readonly load: readonly TopicLoad[];
   readonly encodersOf?: Additions["encodersOf"];
   readonly words: FinalWrites;
@@ -87,6 +87,8 @@ export interface ClientParts {
 export interface TopicLoad {
   readonly name: string;
   partitions: number;
+  /** Set while the operator has deleted it, if a producer's request creates it again with this count. */
+  autoCreated?: number | undefined;
 }
 
 export function topicLoads(scenario: Scenario): TopicLoad[] {
@@ -251,7 +253,12 @@ export function operatorOptions(
     enlargeDisks: (broker, size) => enlargeDisks(cluster.world, broker, size),
     resized: (topic, partitions) => {
       const known = load.find(({ name }) => name === topic);
-      if (known !== undefined) known.partitions = partitions;
+      if (known !== undefined) Object.assign(known, { partitions, autoCreated: undefined });
+    },
+    removed: (topic) => {
+      const known = load.find(({ name }) => name === topic);
+      if (known !== undefined && cluster.config["auto.create.topics.enable"])
+        known.autoCreated = cluster.config["num.partitions"];
     },
   };
 }
@@ -267,8 +274,8 @@ export function subscriptionOf(scenario: Scenario, listed?: readonly string[]): 
   return listed ?? all.filter((name) => isMeant(scenario, undefined, name));
 }
 
-function topicsOf(
-  { load, scenario }: ClientParts,
+export function topicsOf(
+  { load, scenario }: Pick<ClientParts, "load" | "scenario">,
   names: readonly string[] | undefined,
 ): TopicLoad[] {
   return load.filter(({ name }) => isMeant(scenario, names, name));

@@ -66,6 +66,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const healedAt = Math.max(load.to, ...faults.map(({ to }) => to));
   const healthAtEnd = parts.health.summary({ from: healedAt - 1, to: healedAt });
   const cutBy = parts.progress.atEnd.remaining && parts.options.scenario.written?.duration;
+  const { unused } = parts.progress.atEnd;
   return {
     faults,
     otherFaults: inForce(others),
@@ -77,6 +78,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
     loadEnd: load.to,
     ...(cutBy && { cutBy }),
     healthAtEnd,
+    ...(unused.length > 0 && { unusedPartitions: unused }),
   };
 }
 

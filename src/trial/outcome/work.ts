@@ -24,6 +24,15 @@ export interface ClientWork {
   readonly cutBy?: string;
   /** The health in the last microsecond of the faults. */
   readonly healthAtEnd: Health;
+  /** The topics whose added partitions got no record during the load. Absent if there are none. */
+  readonly unusedPartitions?: readonly UnusedPartitions[];
+}
+
+/** A topic whose added partitions got no record. */
+export interface UnusedPartitions {
+  readonly topic: string;
+  /** True if a producer still lacked them in its metadata. */
+  readonly isUnnoticed: boolean;
 }
 
 /** One time that a fault was in force. */

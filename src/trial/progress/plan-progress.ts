@@ -13,7 +13,7 @@ import { formatFault } from "../../faults/written.ts";
 import type { PartitionView } from "../../observe/state/cluster-view.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { hasCapacity } from "../../scenario/cluster/traffic-limits.ts";
-import type { Aspect } from "../../scenario/requirement.ts";
+import { ASPECTS, type Aspect } from "../../scenario/requirement.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import {
   hasEnd,
@@ -23,7 +23,7 @@ import {
 } from "../../scenario/written-input.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import { describeOperation } from "../../workloads/admin.ts";
-import type { ReaderProgress } from "../../workloads/reader-progress.ts";
+import type { ClientParts } from "../assemble/clients.ts";
 import { isOfMove } from "../outcome/actions/action-log.ts";
 import {
   type ActionPart,
@@ -32,8 +32,10 @@ import {
 } from "../outcome/actions/action-results.ts";
 import type { ClusterWatch } from "../outcome/health/cluster-watch.ts";
 import { HELD_UP_FROM } from "../outcome/procedure-time.ts";
+import type { UnusedPartitions } from "../outcome/work.ts";
 import { briefly } from "../phrases.ts";
 import type { Procedures } from "../procedures/procedures.ts";
+import { AddedPartitions } from "./added-partitions.ts";
 import type { Sources } from "./bottleneck.ts";
 import { Copies, type Copy, trendOf } from "./copies.ts";
 import { type Endless, endlessAmong, isUndecided } from "./endless-copies.ts";
@@ -44,6 +46,9 @@ const LOOK_EVERY: Micros = SECOND;
 const ADVANCES_WITHIN: Micros = 15 * SECOND;
 /** All that a reader can still change by catching up. */
 const OF_READERS: readonly Aspect[] = ["lag", "outage", "skip", "reprocessed"];
+/** A group's rebalance after the load still shows what it skips, but its backlog no longer grows. */
+const OF_WAITING_READERS: readonly Aspect[] = ["lag", "outage", "reprocessed"];
+const OF_RECORDS: readonly Aspect[] = ASPECTS.filter((aspect) => aspect !== "health");
 
 /** A part of the user's plan that has not ended. */
 export interface Remaining {
@@ -61,6 +66,7 @@ export interface AtEndOfLoad extends EndOfLoad {
   readonly copying: readonly string[];
   /** The brokers that a move is to add, but that are gone for good. */
   readonly lost: readonly number[];
+  readonly unused: readonly UnusedPartitions[];
 }
 
 interface Parts extends Omit<Sources, "copies"> {
@@ -71,7 +77,7 @@ interface Parts extends Omit<Sources, "copies"> {
   readonly watch: ClusterWatch;
   readonly operator: ClusterWatch["operator"];
   readonly procedures: Procedures;
-  readonly clients: { readonly readers: ReaderProgress };
+  readonly clients: ClientParts;
 }
 
 export class PlanProgress {
@@ -83,11 +89,13 @@ export class PlanProgress {
     endless: null,
     copying: [],
     lost: [],
+    unused: [],
     copies: [],
   };
   readonly #parts: Parts;
   #copies: Copies | null = null;
   #readers: ReaderBacklogs | null = null;
+  #added: AddedPartitions | null = null;
   /** The written faults that have an end. */
   #faults: readonly Readonly<Progress>[] = [];
   /** The copies that such a fault has caused. */
@@ -107,6 +115,11 @@ export class PlanProgress {
     return Math.max(this.#activeAt, this.#copies?.advancedAt ?? 0);
   }
 
+  /** When the producers last began to use partitions that a written action had added. */
+  get partitionsUsedAt(): Micros {
+    return this.#added?.usedAt ?? -Infinity;
+  }
+
   /** Call it at the start of the load, once the faults have been scheduled. */
   begin(): void {
     const { world, view, scenario, injector, options, clients } = this.#parts;
@@ -115,7 +128,11 @@ export class PlanProgress {
       .filter(({ entry }) => hasEnd(entry))
       .flatMap(({ entry }) => injector.progressOf(entry) ?? []);
     this.#copies = new Copies(world, view, hasCapacity(scenario));
-    if (this.#faults.length > 0) this.#readers = new ReaderBacklogs(view, clients.readers);
+    const actions = options.plan == null ? plannedActions(options.scenario) : [];
+    const entries = actions.map(({ entry }) => entry);
+    this.#added = AddedPartitions.of(clients, entries, this.#patience);
+    if (this.#faults.length > 0 || this.#added?.isAwaited)
+      this.#readers = new ReaderBacklogs(view, clients.readers);
     this.lookAt = world.now;
   }
 
@@ -128,7 +145,8 @@ export class PlanProgress {
     const isActing = !this.#disturbances.endsWith(` ${actions}`);
     this.#copies?.look(disturbances !== this.#disturbances);
     const recent = this.#applied.filter(({ end }) => (end ?? Infinity) > this.#lookedAt);
-    this.#readers?.look(now, recent.length > 0);
+    this.#added?.look(now);
+    this.#readers?.look(now, recent.length > 0 || this.#added?.assignedAt === now);
     if (this.#readers?.advancedAt === now) this.#copies?.makeWayForReader();
     if (recent.some((fault) => this.#hitsServer(fault))) {
       for (const copy of this.#copies?.open ?? []) this.#owed.add(copy);
@@ -171,6 +189,7 @@ export class PlanProgress {
       lost: copies.open.flatMap(({ partition: { assignment }, broker }) =>
         view.lost.broker(broker) && assignment?.addingReplicas.includes(broker) ? broker : [],
       ),
+      unused: this.#added?.unused ?? [],
       copies: copies.open.map((copy) => ({
         partition: copy.partition.name,
         broker: copy.broker,
@@ -184,9 +203,17 @@ export class PlanProgress {
     if (this.#copies === null) return null;
     const description = this.#remainingFault() ?? this.#remainingWork();
     if (description !== null) return { description };
+    const unwritten = this.#added?.awaitedWrites;
+    if (unwritten !== undefined) return { description: unwritten, bearsOn: OF_RECORDS };
+    const unassigned = this.#added?.awaitedReads;
+    if (unassigned !== undefined) return { description: unassigned, bearsOn: OF_WAITING_READERS };
     const reader = this.#readers?.behind;
     const isHeld = this.#heldNodes().size > 0;
-    const since = Math.max(this.advancedAt, this.#readers?.advancedAt ?? 0);
+    const since = Math.max(
+      this.advancedAt,
+      this.#readers?.advancedAt ?? 0,
+      this.#added?.assignedAt ?? 0,
+    );
     const isStalled = this.#parts.world.now - since > (isHeld ? ADVANCES_WITHIN : this.#patience);
     return reader === undefined || isStalled
       ? null

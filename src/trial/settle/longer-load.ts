@@ -64,7 +64,8 @@ export function extendLoad(parts: Assembly, advance: (until: Micros) => boolean)
     .flatMap(({ applied }) => applied)
     .filter(({ at, fault }) => isLate || at >= from || fault.isPermanent)
     .map(({ at, fault }) => at + (fault.duration || duration));
-  const last = Math.max(lastAction() >= from ? lastAction() + duration : 0, ...ends);
+  const latest = Math.max(lastAction(), progress.partitionsUsedAt);
+  const last = Math.max(latest >= from ? latest + duration : 0, ...ends);
   runWhile(() => end <= last);
   return end === from ? null : end - loadFrom;
 }

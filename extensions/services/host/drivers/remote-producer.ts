@@ -34,11 +34,8 @@ export class RemoteProducer implements WorkloadProducer {
     session.open("producer", { ...given, ...promised });
   }
 
-  /** Java's producer waits for the metadata of a partition that it does not know, but the others reject it. */
   partitionsKnown(topic: string): number | undefined {
-    return this.#session.library === "java"
-      ? undefined
-      : this.#session.traffic.partitionCounts.get(topic) || undefined;
+    return this.#session.traffic.partitionCounts.get(topic) || undefined;
   }
 
   send(record: TextRecord): Completion<RecordMetadata> {

@@ -136,9 +136,7 @@ export class ClientTraffic {
   }
 
   #described({ topics }: ResponseBody["Metadata"]): void {
-    const counts = this.partitionCounts;
-    for (const { name, partitions } of topics)
-      counts.set(name, Math.max(counts.get(name) ?? 0, partitions.length));
+    for (const { name, partitions } of topics) this.partitionCounts.set(name, partitions.length);
   }
 
   #fetched(response: FetchResponse): void {

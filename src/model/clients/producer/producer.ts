@@ -67,7 +67,7 @@ interface BlockedSend {
   readonly onBuffered: OnBuffered | undefined;
 }
 
-class KafkaProducer<K, V> implements Producer<K, V> {
+export class KafkaProducer<K, V> implements Producer<K, V> {
   readonly #context: ProcessContext;
   readonly #keySerializer: Serializer<K>;
   readonly #valueSerializer: Serializer<V>;
@@ -266,6 +266,10 @@ class KafkaProducer<K, V> implements Producer<K, V> {
 
   get knownBrokers(): readonly number[] {
     return this.#sender.updater.metadata.brokers;
+  }
+
+  partitionsKnown(topic: string): number | undefined {
+    return this.#sender.updater.metadata.topic(topic)?.partitions.length || undefined;
   }
 
   *leave(): Flow<void> {
