@@ -340,3 +340,24 @@ function shareFairly(transfers: readonly Transfer[]): Port[] {
   }
   return full;
 }
+
+export interface SendLimits {
+  /** In bytes. */
+  readonly window: number;
+  /** The bytes per second that the window, the link and the receiver's network allow. */
+  readonly ofPath: number;
+  /** The bytes per second that all connections of this node share. Infinity without a limit. */
+  readonly ofNode: number;
+}
+
+/** Returns null for a connection without a window. */
+export function sendLimitsOf(window: Window | null, capacity: Capacity | null): SendLimits | null {
+  if (window === null) return null;
+  const rateOf = (node: number, direction: PortDirection): number =>
+    capacity?.port(node, direction).bytesPerSecond ?? Infinity;
+  return {
+    window: window.size,
+    ofPath: Math.min(window.bytesPerSecond, rateOf(window.link.to, "in")),
+    ofNode: rateOf(window.link.from, "out"),
+  };
+}

@@ -1,6 +1,6 @@
 /** The types for connections, services and their handlers. The implementation is in `endpoint.ts`. */
 
-import type { Capacity } from "./capacity.ts";
+import type { Capacity, SendLimits } from "./capacity.ts";
 import type { HeldMessage } from "./held-messages.ts";
 import type { Kernel, Task } from "./kernel.ts";
 import type { Link } from "./link.ts";
@@ -36,15 +36,6 @@ export interface Transport {
   abort(): void;
   /** What limits the messages that this side sends. Null if they have no window. */
   sendLimits(): SendLimits | null;
-}
-
-export interface SendLimits {
-  /** In bytes. */
-  readonly window: number;
-  /** The bytes per second that the window, the link and the receiver's network allow. */
-  readonly ofPath: number;
-  /** The bytes per second that all connections of this node share. Infinity without a limit. */
-  readonly ofNode: number;
 }
 
 /** One process's handle to a connection. */

@@ -11,7 +11,7 @@
  * working while the other is blocked.
  */
 
-import { limitsFor, type TransferPath } from "./capacity.ts";
+import { limitsFor, type SendLimits, sendLimitsOf, type TransferPath } from "./capacity.ts";
 import type {
   CloseReason,
   Connection,
@@ -21,7 +21,6 @@ import type {
   EndpointNetwork,
   EndpointOwner,
   Hindrance,
-  SendLimits,
   Service,
   Transport,
 } from "./connection.ts";
@@ -34,7 +33,6 @@ import { EventKind, type Task } from "./kernel.ts";
 import { LimitReached } from "./limits.ts";
 import type { DelayedSender, HeldSender, Link } from "./link.ts";
 import { ruleEffect } from "./message-rule.ts";
-import type { PortDirection } from "./port.ts";
 import { Retransmission } from "./retransmission.ts";
 import type { Micros } from "./time.ts";
 import { type Window, windowsOf } from "./window.ts";
@@ -165,16 +163,7 @@ export class Endpoint
   }
 
   sendLimits(): SendLimits | null {
-    const peer = this.#peer;
-    const window = peer === null ? null : peer.#window;
-    if (window === null) return null;
-    const rateOf = (node: number, direction: PortDirection): number =>
-      this.#network.capacity?.port(node, direction).bytesPerSecond ?? Infinity;
-    return {
-      window: window.size,
-      ofPath: Math.min(window.bytesPerSecond, rateOf(this.peerNode, "in")),
-      ofNode: rateOf(this.node, "out"),
-    };
+    return sendLimitsOf(this.#peer === null ? null : this.#peer.#window, this.#network.capacity);
   }
 
   /** The messages that wait for a retransmission, unless their path is gone for good. */

@@ -1,6 +1,6 @@
 /** The deterministic simulator's interface to the layers above it. */
 export { AssertionFailed } from "./assertion.ts";
-export type { MessageWaited } from "./capacity.ts";
+export type { MessageWaited, SendLimits } from "./capacity.ts";
 export { NodeClock, REALISTIC_DATE } from "./clock.ts";
 export type {
   CloseReason,
@@ -9,7 +9,6 @@ export type {
   ConnectionWatcher,
   Hindrance,
   MessageTap,
-  SendLimits,
   Service,
   Transport,
 } from "./connection.ts";

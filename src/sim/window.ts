@@ -56,24 +56,24 @@ function granted(sizes: Partial<BufferSizes>, buffer: keyof BufferSizes): number
 /** One direction of a connection. */
 export class Window {
   readonly size: number;
-  readonly #link: Link;
+  readonly link: Link;
   readonly #back: Link;
   #unacknowledged = 0;
   #countedAt: Micros = 0;
 
   constructor(size: number, link: Link, back: Link) {
     this.size = size;
-    this.#link = link;
+    this.link = link;
     this.#back = back;
   }
 
   get roundTrip(): Micros {
-    return Math.max(1, delayOf(this.#link) + delayOf(this.#back));
+    return Math.max(1, delayOf(this.link) + delayOf(this.#back));
   }
 
   /** The most that the window and the link's bandwidth let through. */
   get bytesPerSecond(): number {
-    return Math.min((this.size * SECOND) / this.roundTrip, this.#link.bytesPerSecond || Infinity);
+    return Math.min((this.size * SECOND) / this.roundTrip, this.link.bytesPerSecond || Infinity);
   }
 
   /** True if a message can pass now, without waiting for an acknowledgment. */
@@ -89,7 +89,7 @@ export class Window {
     if (total <= this.size) return 0;
     const rounds = Math.ceil(total / this.size) - 1;
     // A link with a bandwidth has already taken some of that time.
-    const { bytesPerSecond } = this.#link;
+    const { bytesPerSecond } = this.link;
     const spent = bytesPerSecond > 0 ? (bytes * SECOND) / bytesPerSecond / this.roundTrip : 0;
     return Math.max(0, rounds - spent);
   }

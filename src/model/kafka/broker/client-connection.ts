@@ -7,8 +7,7 @@ import type { ResponseBody } from "../../../protocol/apis.ts";
 import type { ProduceResponse } from "../../../protocol/messages/data.ts";
 import type { CloseReason, Connection, ConnectionHandler } from "../../../sim/index.ts";
 import { type Frame, type RequestFrame, responseFrame } from "../../protocol/frame.ts";
-import type { FetchRespond } from "../replica/delayed-fetch.ts";
-import type { OldReads } from "../replica/old-reads.ts";
+import type { FetchRespond, OldReads } from "../replica/delayed-fetch.ts";
 import type { NetworkThread } from "./network-thread.ts";
 
 /** Processes a request and sends exactly one reply, now or later. */

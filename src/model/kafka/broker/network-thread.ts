@@ -1,9 +1,10 @@
 /**
  * One of a broker's `num.network.threads`, each of which serves its own share of the connections.
  *
- * A fetch response only refers to a range of a file, which the thread reads while it sends. If that range is not in
- * the page cache, the thread's other connections wait for the disk too (KAFKA-7504). The thread turns to them
- * whenever the socket's buffer is full, which happens only if the disk is faster than the connection.
+ * A fetch response only refers to a range of a file, which the thread reads while it sends. If that range
+ * is not in the page cache, the thread's other connections wait for the disk too (KAFKA-7504). The thread
+ * turns to them whenever the socket's buffer is full, which happens only if the disk is faster than the
+ * connection.
  */
 import {
   type DiskQueue,
@@ -13,7 +14,7 @@ import {
   type SendLimits,
   type Transport,
 } from "../../../sim/index.ts";
-import type { OldReads } from "../replica/old-reads.ts";
+import type { OldReads } from "../replica/delayed-fetch.ts";
 
 interface Read {
   /** How long it keeps the thread at a time. Infinity if it does so until it ends. */

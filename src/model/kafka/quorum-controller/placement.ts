@@ -21,8 +21,9 @@ class Rotation {
   }
 
   /**
-   * Returns the next broker for the partition that has this turn, if one is left. The start advances only in turns
-   * that use the rotation. As in Kafka, a turn with the same number in a later round goes on where that one stopped.
+   * Returns the next broker for the partition that has this turn, if one is left. The start advances only
+   * in turns that use the rotation. As in Kafka, if the last of those had the same number in an earlier
+   * round, this turn goes on where that one stopped.
    */
   take(turn: number): number | undefined {
     if (turn !== this.#turn) {

@@ -4,13 +4,15 @@
  */
 
 import type { FetchRequest, FetchResponse } from "../../../protocol/messages/data.ts";
-import type { ProcessContext, Timer } from "../../../sim/index.ts";
+import type { DiskQueue, ProcessContext, Timer } from "../../../sim/index.ts";
 import type { Log } from "../log/log.ts";
 import type { FetchSession, SessionPartition } from "./fetch-session.ts";
-import type { OldReads } from "./old-reads.ts";
 import type { Partition } from "./partition.ts";
 import { findDivergence } from "./truncation.ts";
 import type { DelayedOperation } from "./waiters.ts";
+
+/** The bytes of a response that each disk must read, because they are not in the page cache. */
+export type OldReads = ReadonlyMap<DiskQueue, number>;
 
 export type FetchRespond = (response: FetchResponse, reads?: OldReads) => void;
 

@@ -5,11 +5,8 @@
  * is therefore recorded at once, and only the response waits.
  */
 import type { DiskQueue, ProcessContext } from "../../../sim/index.ts";
-import type { FetchRespond } from "./delayed-fetch.ts";
+import type { FetchRespond, OldReads } from "./delayed-fetch.ts";
 import type { FetchSession, SessionPartition } from "./fetch-session.ts";
-
-/** The bytes that each disk must read. */
-export type OldReads = ReadonlyMap<DiskQueue, number>;
 
 /** Call it after the session's due partitions were read. Returns `respond` itself if nothing is old. */
 export function afterOldReads(
