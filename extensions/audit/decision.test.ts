@@ -100,3 +100,21 @@ test.each([
     expect(decision(SAFE, trial, { failOn, allowKnownBugs }).exitCode).toBe(code);
   },
 );
+
+test.each([
+  [2, 0],
+  [3, 2],
+])("with sizes and a minimum ISR of %i, a limit on outages exits with %i", (minimum, code) => {
+  const partitions = [{ partition: "orders-0", size: 5e11, offsetLag: 0, isFuture: false }];
+  const logDirs = [{ logDir: "/data", error: null, partitions }];
+  const sizes = { version: 1, brokers: [1, 2, 3].map((id) => ({ broker: id, logDirs })) };
+  const brokers = [1, 2, 3].map((id) => [
+    `${id}.properties`,
+    broker(id, `min.insync.replicas=${minimum}`),
+  ]);
+  const files = { ...Object.fromEntries(brokers), "log-dirs.json": JSON.stringify(sizes) };
+  const codes = ["loss", "under-replicated>1h", "unavailable>1h"].map(
+    (condition) => decision(files, {}, { failOn: [condition] }).exitCode,
+  );
+  expect(codes).toEqual([0, 2, code]);
+});

@@ -37,6 +37,8 @@ export interface Deployment {
   readonly storageDoubt?: string;
   /** True if that is because the log directory is not known. */
   readonly isStorageGuessed?: boolean;
+  /** True if that is because the logs are in `/tmp`. */
+  readonly isStorageTemporary?: boolean;
   /** The number of zones that Kafka knows as racks, if the platform assigns them. */
   readonly zones?: number;
   /** The zone of each broker and of each dedicated member of the quorum, if a scenario states them. */

@@ -74,3 +74,15 @@ export function addressOfNode(setting: (name: string) => string | undefined): Ad
   ].flatMap(({ host, port = "" }) => (host === undefined ? [] : { host, port }));
   return candidates.find(({ host }) => host !== LOCALHOST) ?? candidates[0];
 }
+
+/** Two nodes cannot listen on one port, so files with the same address are copies of a template. */
+export function hostsOfNodes(
+  pools: readonly { readonly address?: Address | undefined; readonly replicas: number }[],
+): (string | undefined)[] {
+  const addresses = pools.flatMap(({ address, replicas }) =>
+    Array<Address | undefined>(replicas).fill(address),
+  );
+  const isUnique = ({ host, port }: Address): boolean =>
+    addresses.filter((other) => other?.host === host && other.port === port).length === 1;
+  return addresses.map((address) => (address && isUnique(address) ? address.host : undefined));
+}

@@ -349,7 +349,7 @@ function nodeIn(
     : undefined;
   const isNode = Object.keys(identity).length > 0;
   const logs = find("log.dirs") ?? find("log.dir");
-  const storageDoubt = `${from}:${logs?.line}: the logs are in ${logs?.value}, which many systems empty at a reboot. The incidents keep them`;
+  const storageDoubt = `${from}:${logs?.line}: the logs are in ${logs?.value}, which many systems empty at a reboot, but trials keep them`;
   const origins = own
     .filter(({ name }) => MEMBERSHIP.test(settingOf(name)))
     .map(({ name, value, line: row }) =>
@@ -366,7 +366,8 @@ function nodeIn(
       ...zooKeeperSigns(Object.fromEntries(own.map(({ name, value }) => [name, value]))),
       ...(hosts.length > 0 && { zookeeperHosts: hosts.map(({ host = "" }) => host) }),
       ...(isOwnFile && voters.length > 0 && { controllerHosts: voters.map(({ host }) => host) }),
-      ...(isOwnFile && logs?.value.startsWith("/tmp/") && { storageDoubt }),
+      ...(isOwnFile &&
+        /(^|,)\s*\/tmp\//.test(logs?.value ?? "") && { storageDoubt, isStorageTemporary: true }),
     },
   };
 }

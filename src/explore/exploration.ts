@@ -52,7 +52,7 @@ import { JobTracker } from "./running/job-tracker.ts";
 import { MemoryLimit } from "./running/memory-limit.ts";
 import { POLL_MS, Threads } from "./running/threads.ts";
 import { SampleParts } from "./sample/sample-parts.ts";
-import { unsearchedStorage } from "./storage.ts";
+import { bearsOnSearch, unsearchedStorage } from "./storage.ts";
 
 export interface ExplorationRequest
   extends ScenarioRequest,
@@ -226,10 +226,9 @@ export class Exploration {
 
   /** Worst first. Call it after `run` has ended. Throws VariantError. */
   answers(): AnyAnswer[] {
-    const { resolved, allowKnownBugs, also } = this.#plan;
-    const cutsPower = also.some((damage) => damage !== "none");
+    const { resolved, allowKnownBugs } = this.#plan;
     const notes = [
-      ...(resolved.notes ?? []).filter(({ onlyAfter }) => cutsPower || onlyAfter !== "power-loss"),
+      ...(resolved.notes ?? []).filter((note) => bearsOnSearch(note, this.#plan)),
       ...notesOfTrial(resolved, undefined),
       ...unsearchedStorage(this.#plan),
     ];

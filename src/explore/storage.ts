@@ -17,3 +17,10 @@ export function unsearchedStorage({ resolved, premise, also }: ExplorationPlan):
   const text = "the brokers' storage is ephemeral, but the search keeps the disk of a replaced pod";
   return [warningNote("ephemeral", text, { remedy: "Add --also wipe-disk" })];
 }
+
+/** False for a note that matters only after a loss of data which the search lacks, or already includes. */
+export function bearsOnSearch({ onlyAfter }: SettingNote, { also }: ExplorationPlan): boolean {
+  if (onlyAfter === "power-loss") return also.some((damage) => damage !== "none");
+  const isAfterReboot = onlyAfter === "reboot" || onlyAfter === "needed-reboot";
+  return !isAfterReboot || (also.includes("power-off") && !also.includes("wipe-disk"));
+}

@@ -11,6 +11,7 @@ import { readSettingsFiles } from "../../../src/campaign/settings-files.ts";
 import { prepare } from "../../../src/campaign/trial-request.ts";
 import type { Io } from "../../../src/cli/io.ts";
 import { runningLibrary } from "../../../src/scenario/clients/library-overrides.ts";
+import { hasExistingData } from "../../../src/scenario/cluster/existing-data.ts";
 import { isFields } from "../../../src/scenario/fields.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { knownKeys } from "../../../src/scenario/schema/known-keys.ts";
@@ -21,6 +22,7 @@ import { diskAt } from "../../settings-files/cli/disk.ts";
 import { readFiles, type SystemDisk } from "../../settings-files/system/files.ts";
 import type { Readings } from "../../settings-files/system/readings.ts";
 import { requireUse } from "../../settings-files/system/unused.ts";
+import { emptyTopicsNote } from "../reading/existing-data.ts";
 import { readingsOfScenario } from "../reading/scenario.ts";
 import { SNAPSHOT } from "./audit-outputs.ts";
 import { type LiveOptions, readLiveCluster } from "./live-cluster.ts";
@@ -71,9 +73,10 @@ export async function readInputs(
     throw new UsageError(
       `${source.argument}: an audit needs one system, but the seed chooses ${random.path}. Fix it with --set`,
     );
+  const all = [...notes, ...(hasExistingData(scenario) ? [emptyTopicsNote(scenario)] : [])];
   return {
     files,
-    readings: readingsOfScenario({ scenario, source, file, overrides, notes }, read),
+    readings: readingsOfScenario({ scenario, source, file, overrides, notes: all }, read),
   };
 }
 

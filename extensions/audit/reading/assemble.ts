@@ -43,6 +43,7 @@ import {
 } from "../../settings-files/system/usual-values.ts";
 import { hasTransactions, type System, transactionLogOf } from "../system.ts";
 import { LOAD_START } from "../timing.ts";
+import { emptyTopicsNote } from "./existing-data.ts";
 import { withMachines } from "./machines.ts";
 import { nodeFilesOf, placeNodes } from "./placement.ts";
 import { topicsOf } from "./topics.ts";
@@ -72,6 +73,8 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
       from,
     );
   }
+  if (topics.described.some(({ origins }) => origins.some(({ key }) => key.endsWith("].size"))))
+    remarks.notes.push(emptyTopicsNote(scenario));
   warnOfDoubts(parts, readings, remarks);
   const origins = [
     ...ofCluster,
@@ -114,7 +117,7 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
       ...own
         .filter((note) => !isAccountedFor(note, placed.isRackAware))
         .map((note) => (note.name === MIN_ISR_NOTE ? { ...note, ...harmless("applied") } : note)),
-      ...remarks.notes,
+      ...remarks.notes.filter(({ name }) => name !== MACHINES_NOTE),
     ],
   };
 }
@@ -142,12 +145,7 @@ function isPerBroker(pools: Reading["pools"], readings: readonly Reading[]): boo
 }
 
 function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remarks): void {
-  const { topics, producers, consumers, deployment } = parts;
-  if (topics.described.some(({ origins }) => origins.some(({ key }) => key.endsWith("].size"))))
-    remarks.warn(
-      "the incidents start with empty topics. To use their sizes, pass the same files to a scenario with --config",
-      "outside",
-    );
+  const { producers, consumers, deployment } = parts;
   const isGuessed = [...producers, ...consumers].some(({ isGuess }) => isGuess);
   for (const { source, library } of isGuessed ? readings : []) {
     if (library?.isGuess !== true) continue;

@@ -1,7 +1,7 @@
 /** Finds the servers that share a machine, from the hosts in their addresses. */
 import { distinctBy } from "../../../src/util/group-by.ts";
 import { plural } from "../../../src/util/numbers.ts";
-import { type Address, isSameHost, LOCALHOST, type Server } from "../../settings-files/hosts.ts";
+import { hostsOfNodes, isSameHost, LOCALHOST, type Server } from "../../settings-files/hosts.ts";
 import { brokersOf } from "../../settings-files/node-settings.ts";
 import type { Pool } from "../../settings-files/pools.ts";
 import type { Reading } from "../../settings-files/system/readings.ts";
@@ -21,9 +21,9 @@ export function withMachines(
   const ofQuorum = quorum.isCombined ? [] : memberHosts(quorum, readings);
   // Only a broker on the same machine can reach a quorum on the loopback address.
   const isLocal = ofQuorum.length > 0 && ofQuorum.every((host) => host === LOCALHOST);
-  const ofBrokers = brokerHosts(brokersOf(pools), brokers.length).map((host) =>
-    isLocal ? LOCALHOST : host,
-  );
+  const ofBrokers = hostsOfNodes(brokersOf(pools))
+    .slice(0, brokers.length)
+    .map((host) => (isLocal ? LOCALHOST : host));
   const all = [...ofBrokers, ...ofQuorum];
   const machineOf = (host: Host): Host => {
     const same = all.filter((other) => host && other && isSameHost(host, other));
@@ -53,18 +53,6 @@ export function withMachines(
   });
   remarks.assume(`the servers on one host fail together: ${shared.join(", ")}`);
   return placed;
-}
-
-/** Two brokers cannot listen on one port, so files with the same address are copies of a template. */
-function brokerHosts(pools: readonly Pool[], count: number): Host[] {
-  const addresses = pools.flatMap(({ address, replicas }) =>
-    Array<Address | undefined>(replicas).fill(address),
-  );
-  const isUnique = ({ host, port }: Address): boolean =>
-    addresses.filter((other) => other?.host === host && other.port === port).length === 1;
-  return addresses
-    .slice(0, count)
-    .map((address) => (address && isUnique(address) ? address.host : undefined));
 }
 
 /** Returns no hosts unless the files name one for each member. A container's machine is not known. */

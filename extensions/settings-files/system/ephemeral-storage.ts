@@ -28,6 +28,15 @@ export function storageNotes({ deployment }: Parts): SettingNote[] {
       `${files}: only some of the brokers' storage is ephemeral, and this trial keeps all of it`,
     );
   else if (!isEphemeral && isStorageGuessed && storageDoubt) doubtReplacement(storageDoubt);
+  else if (!isEphemeral && deployment.isStorageTemporary && storageDoubt) {
+    const remedy = `Move the logs out of /tmp, or add --set ${KEY}=none if a reboot keeps them`;
+    const common = { settledBy: KEY, remedy };
+    // An empty broker only has more to copy, as long as the other replicas suffice.
+    notes.push(
+      warningNote("storage", storageDoubt, { ...common, onlyAfter: "reboot", bearsOn: ["health"] }),
+      warningNote("storage", storageDoubt, { ...common, onlyAfter: "needed-reboot" }),
+    );
+  }
   if (isInMemory) {
     const text = `${files}: a broker that crashes loses its logs on tmpfs, but this trial keeps them`;
     const remedy = "Use power-off in place of the crash, or give the brokers a volume";

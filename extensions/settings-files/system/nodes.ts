@@ -6,8 +6,16 @@ import {
   NEWEST_KAFKA,
 } from "../../../src/scenario/cluster/kafka-release.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
+import { warningNote } from "../../../src/scenario/settings/read-settings.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import type { Deployment } from "../deployment.ts";
+import {
+  hostsOfNodes,
+  isSameHost,
+  MACHINES_NOTE,
+  SHARED_MACHINES,
+  SHARED_MACHINES_WARNING,
+} from "../hosts.ts";
 import { brokersOf } from "../node-settings.ts";
 import { type Pool, totalOf } from "../pools.ts";
 import type { Reading } from "./readings.ts";
@@ -28,6 +36,8 @@ export interface Nodes {
 export function addUpNodes(readings: readonly Reading[], widest: number, remarks: Remarks): Nodes {
   const listing = readings.filter(({ pools }) => pools.length > 0);
   const pools = distinctNodes(listing, remarks);
+  if (sharesMachine(pools))
+    remarks.notes.push(warningNote(MACHINES_NOTE, SHARED_MACHINES_WARNING, SHARED_MACHINES));
   // A broker's own file decides over a controller's.
   const ordered = readings.toSorted(
     (a, b) => Number(isOfControllers(b)) - Number(isOfControllers(a)),
@@ -49,6 +59,11 @@ export function addUpNodes(readings: readonly Reading[], widest: number, remarks
     pools,
     overrides: [...countsOf(pools, Math.max(0, ...voters), widest, remarks), ...others],
   };
+}
+
+function sharesMachine(pools: readonly Pool[]): boolean {
+  const hosts = hostsOfNodes(pools).filter((host) => host !== undefined);
+  return hosts.some((host, i) => hosts.slice(0, i).some((other) => isSameHost(host, other)));
 }
 
 function isOfControllers({ pools }: Reading): boolean {

@@ -42,6 +42,8 @@ export interface SettingNote extends Consequence {
   readonly removedClass?: string;
   /** True if it is not simulated, and would change the use of a disk that has a size. */
   readonly isOfDiskUse?: true;
+  /** True if it makes a producer compress its batches. */
+  readonly compresses?: true;
 }
 
 /** Why a note cannot turn a failing condition into a pass. A note to which none applies is a requirement. */
@@ -80,8 +82,11 @@ export interface Consequence {
   readonly isMistake?: true;
   /** True if it is enough that one trial of a campaign applies it. */
   readonly isOnceEnough?: true;
-  /** Set if it matters only after a broker is replaced or crashes, or a server loses power. */
-  readonly onlyAfter?: "replacement" | "crash" | "power-loss";
+  /**
+   * Set if it matters only after a broker is replaced, crashes or reboots, or a server loses power. A
+   * `needed-reboot` is one in a trial in which a partition could not spare another replica.
+   */
+  readonly onlyAfter?: "replacement" | "crash" | "reboot" | "needed-reboot" | "power-loss";
   /** The path of a value whose flag, such as `--kafka`, replaces what the note is about. */
   readonly settledBy?: string;
   /** True if it is about the cost of a trial, and so remains a warning. */
@@ -248,8 +253,14 @@ function unsimulatedNote(
     const text = `${name} is not simulated for a ${place}, which has Java's ${setting.replace("socket.", "")}`;
     return warningNote(name, text, { bearsOn: bearingOf(setting, value) });
   }
-  if (owners.length === 0)
-    return { ...unsimulatedSetting(name, value), key: CHOOSES[setting] ?? null };
+  if (owners.length === 0) {
+    const compresses =
+      place === "producer" &&
+      /^compression\.(type|codec)$/.test(setting) &&
+      String(value).trim().toLowerCase() !== "none";
+    const key = CHOOSES[setting] ?? null;
+    return { ...unsimulatedSetting(name, value), key, ...(compresses && { compresses }) };
+  }
   const reason = `it is simulated only for ${owners.join(" and ")}`;
   const text = `${name} has no effect as a ${place} setting: ${reason}`;
   // Brokers have a limit of their own with this name. Kafka ignores the others too.

@@ -7,42 +7,61 @@ import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { untestedSettings } from "../../scenario/settings/setting-requirements.ts";
 import type { Assembly } from "../assembly.ts";
 import { brokersOf, quorumServersOf } from "../down/layout.ts";
+import { healthOf } from "../failure/health.ts";
+import type { Outcome } from "../outcome/outcome.ts";
 import type { Contribution } from "../participant.ts";
+import { compressionNotes } from "./compression.ts";
+import { earlyClocks } from "./early-clocks.ts";
 import { notesOfTrial } from "./settings.ts";
 import { faultsAndActions } from "./written-faults.ts";
 
 export function requirementsOfTrial(
   parts: Assembly,
   contributions: readonly Contribution[],
+  outcome: () => Outcome,
 ): Requirement[] {
   const { cluster, options, reporter } = parts;
   if (reporter.bootFailure !== null) return [reporter.bootFailure];
-  const notes = (options.scenario.notes ?? []).filter((note) => isReached(note, parts));
+  const notes = (options.scenario.notes ?? []).filter((note) => isReached(note, parts, outcome));
   return [
     ...requirementsOfInput(parts),
-    ...untestedSettings([...notes, ...notesOfTrial(options.scenario, cluster.real)]),
+    ...earlyClocks(parts),
+    ...untestedSettings([
+      ...notes,
+      ...compressionNotes(options.scenario),
+      ...notesOfTrial(options.scenario, cluster.real),
+    ]),
     ...(cluster.rollout?.untested ?? []),
     ...[cluster, ...contributions].flatMap(({ requirements = [] }) => requirements),
   ];
 }
 
-function isReached({ onlyAfter }: SettingNote, { injector, scenario }: Assembly): boolean {
+function isReached(
+  { onlyAfter }: SettingNote,
+  { injector, scenario }: Assembly,
+  outcome: () => Outcome,
+): boolean {
   if (onlyAfter === undefined) return true;
   const servers = [
     ...brokersOf(scenario),
     ...(onlyAfter === "power-loss" ? quorumServersOf(scenario) : []),
   ];
-  return injector.applied.some(({ fault, targets }) => {
+  const hasHappened = injector.applied.some(({ fault, targets }) => {
     const effects = effectsOf(fault);
     const isReplaced = replacesPod(effects, fault);
     const isCrash = effects.node?.shutdown === "crash";
     const happens = {
       replacement: isReplaced,
       crash: isCrash && !isReplaced,
+      reboot: isCrash && isReplaced,
+      "needed-reboot": isCrash && isReplaced,
       "power-loss": isCrash && (isReplaced || effects.disk?.loses !== undefined),
     };
     return happens[onlyAfter] && targets.some((name) => servers.includes(name));
   });
+  if (!hasHappened || onlyAfter !== "needed-reboot") return hasHappened;
+  const health = healthOf(outcome());
+  return health === undefined || health.offline > 0 || health.underMinIsr > 0;
 }
 
 /** What the written faults, actions and `checkReplicas` require. */

@@ -1,0 +1,102 @@
+/** A limit of the simulation leaves a condition untested where it could decide the result, and only there. */
+import { afterAll, expect, test } from "vitest";
+import { TestFolder } from "../../../src/cli/testing/captured.ts";
+import { SETTINGS_FILES_CLI } from "./extension.ts";
+
+const folder = new TestFolder();
+folder.extensions = [SETTINGS_FILES_CLI];
+afterAll(() => folder.remove());
+
+const BASE = {
+  timeouts: "fast",
+  duration: "8s",
+  topics: [{ name: "orders", config: { "min.insync.replicas": 2, "flush.messages": 1 } }],
+  producers: [{ rate: 5 }],
+};
+
+/** Returns the exit code, or the reasons if it is 2. */
+async function gate(condition: string, fields: object, files = {}, ...flags: string[]) {
+  folder.write("a.yaml", JSON.stringify({ ...BASE, ...fields }));
+  for (const [name, text] of Object.entries(files)) {
+    folder.write(name, text);
+    flags.push("--config", name);
+  }
+  const args = ["run", "a.yaml", "--seed", "1", "--json", "--fail-on", condition, ...flags];
+  const { code, out, err } = await folder.trial(...args);
+  if (code === 64) return err;
+  return code === 2 ? JSON.stringify(JSON.parse(out).untested) : code;
+}
+
+const under = (fault: object) => ({ faults: [{ ...fault, at: "1s", for: "2s" }] });
+
+test.each(["log.dirs=/tmp/kafka-logs", "log.dirs=/data/a,/tmp/b"])(
+  "%s matters after a power loss",
+  async (line) => {
+    const files = { "s.properties": `broker.id=1\n${line}` };
+    const [one, all] = [under({ "power-off": "b1" }), under({ "power-off": "brokers" })];
+    expect(await gate("loss", all, files)).toMatch(/empty at a reboot/);
+    expect(await gate("under-replicated>1m", one, files)).toMatch(/empty at a reboot/);
+    expect(await gate("loss", one, files)).toBe(0);
+    expect(await gate("loss", under({ kill: "brokers" }), files)).toBe(0);
+    expect(await gate("loss", all, files, "--set", "cluster.ephemeral=none")).toBe(0);
+  },
+);
+
+test.each([
+  ["a:9092 a:9093 b:9092", /share a machine/],
+  ["k1:9092 k2:9092 k2.example.com:9093", /share a machine/],
+  ["a:9092 b:9092 c:9092", /^0$/],
+])("brokers at %s, under a power loss", async (addresses, result) => {
+  const files = Object.fromEntries(
+    addresses
+      .split(" ")
+      .map((at, i) => [`${i}.properties`, `broker.id=${i + 1}\nlisteners=PLAINTEXT://${at}`]),
+  );
+  expect(String(await gate("loss", under({ "power-off": "b2" }), files))).toMatch(result);
+  expect(await gate("loss", under({ kill: "b2" }), files)).toBe(0);
+});
+
+test.each([
+  ["compression.type=lz4", { rate: 20, padding: "20KB" }],
+  ["compression.codec=gzip", { rate: 100, padding: 2_000 }],
+])("with %s, batches that fill early leave latency untested", async (line, producer) => {
+  const fields = { duration: "2s", producers: [producer] };
+  const files = (linger: number) => ({ "p.properties": `acks=all\nlinger.ms=${linger}\n${line}` });
+  expect(await gate("p99>1s", fields, files(500))).toMatch(/fill later/);
+  expect(await gate("p99>1s", fields, files(10))).toBe(0);
+  expect(await gate("loss", fields, files(500))).toBe(0);
+});
+
+test.each([
+  ["unavailable>1m", { throughput: "2MB/s" }],
+  ["p99>1m", { rate: 10, padding: "100KB" }],
+])("%s is untested if TCP could not carry the load under loss", async (condition, producer) => {
+  const loss = { loss: "b1", rate: "5%", at: "1s", for: "2s" };
+  const faults = [loss, { latency: "b1", by: "20ms", at: "1s", for: "2s" }];
+  const heavy = { topics: [{ name: "orders" }], duration: "5s", producers: [producer] };
+  expect(await gate(condition, { ...heavy, faults })).toMatch(/limits a TCP connection/);
+  expect(await gate(condition, { ...heavy, faults: [loss] })).toBe(0);
+  expect(await gate(condition, { faults })).toBe(0);
+});
+
+test.each([
+  [{ "clock-jump": "b1" }, { "clock-jump": "b1" }, /before 1970/],
+  [{ "clock-offset": "p1", for: "3s" }, { "clock-jump": "clients" }, /before 1970/],
+  [{ "clock-offset": "b1", for: "500ms" }, { "clock-jump": "b1" }, /^0$/],
+  [{ "clock-jump": "b1" }, { "clock-jump": "b2" }, /^0$/],
+])("%j and %j, each by 30 years", async (first, second, result) => {
+  const faults = [first, second].map((one, i) => ({ ...one, by: "-262800h", at: `${i + 1}s` }));
+  expect(String(await gate("loss", { duration: "5s", faults }))).toMatch(result);
+});
+
+test.each([30, 40])("an outage of one of %i partitions may have begun earlier", async (count) => {
+  const replicas = Array.from({ length: count }, (_, i) => [i === 0 ? 3 : 1 + (i % 2)]);
+  const fields = {
+    duration: "20s",
+    topics: [{ name: "orders", partitions: count, replicas }],
+    producers: [{ throughput: "10KB/s", padding: "1KB" }],
+    faults: [{ pause: "b3", at: "2s", for: "8s" }],
+  };
+  expect(await gate("unavailable>9s", fields)).toMatch(/may have begun/);
+  expect(await gate("unavailable>20s", fields)).toBe(0);
+});
