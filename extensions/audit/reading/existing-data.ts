@@ -4,7 +4,7 @@ import type { Scenario } from "../../../src/scenario/scenario.ts";
 import { TIMING } from "../../../src/scenario/settings/names/bearing.ts";
 import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
 
-/** The note for a system whose topics have sizes. Clients wait for a copy only if a topic needs every replica. */
+/** For a system with sizes. Clients wait for a copy only if a topic needs every replica. */
 export function emptyTopicsNote({ cluster, topics }: Scenario): SettingNote {
   const needsAll = topics.some(
     ({ replicationFactor, config }) =>

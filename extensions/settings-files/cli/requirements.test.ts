@@ -21,7 +21,8 @@ function untestedIn(name: string, text: string, options = {}, scenario = SCENARI
   const flags = readRequest({ config: [name], ...options }, io);
   const resolved = prepareText(scenario, "a.yaml", flags).scenarioFor("1");
   const notes = [...resolved.notes, ...notesOfTrial(resolved, flags.kafka?.real)];
-  return untestedSettings(notes);
+  // The scenario has no faults.
+  return untestedSettings(notes.filter(({ onlyAfter }) => onlyAfter === undefined));
 }
 
 const ORDINARY = readFileSync(new URL("testing/ordinary-files.txt", import.meta.url), "utf8")

@@ -7,7 +7,6 @@ import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { untestedSettings } from "../../scenario/settings/setting-requirements.ts";
 import type { Assembly } from "../assembly.ts";
 import { brokersOf, quorumServersOf } from "../down/layout.ts";
-import { healthOf } from "../failure/health.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { Contribution } from "../participant.ts";
 import { compressionNotes } from "./compression.ts";
@@ -60,7 +59,7 @@ function isReached(
     return happens[onlyAfter] && targets.some((name) => servers.includes(name));
   });
   if (!hasHappened || onlyAfter !== "needed-reboot") return hasHappened;
-  const health = healthOf(outcome());
+  const { health: reported, actualHealth: health = reported } = outcome();
   return health === undefined || health.offline > 0 || health.underMinIsr > 0;
 }
 

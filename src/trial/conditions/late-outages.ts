@@ -4,7 +4,7 @@ import { OUTAGE_FROM } from "../../observe/spans.ts";
 import { topicsWrittenBy } from "../../scenario/clients/record-size.ts";
 import { SECOND } from "../../sim/index.ts";
 import { sum } from "../../util/numbers.ts";
-import type { FailOn, Lack, Trial } from "../conditions/kind.ts";
+import type { FailOn, Lack, Trial } from "./kind.ts";
 import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import { briefly } from "../phrases.ts";
 
