@@ -44,7 +44,7 @@ describe("separate deployments", () => {
     expect(system).toMatchObject({ config, topics, brokers });
     expect(system.guesses.filter(({ key }) => key !== null)).toEqual([]);
     expect(warningsOf(system)).toContain(
-      `several clusters. This audit reads compose.yaml, and not cloud/${name}`,
+      `several clusters. The one in compose.yaml is used, and not cloud/${name}`,
     );
   });
 

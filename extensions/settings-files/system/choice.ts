@@ -267,7 +267,7 @@ function warningsOf(
   return [
     ...(unused.length > 0
       ? [
-          `the folder describes ${what}. This audit reads ${own}, and not ${listed(unused)}. To audit another, name its files`,
+          `the folder describes ${what}. The one in ${own} is used, and not ${listed(unused)}. To use another, name its files`,
         ]
       : []),
     ...(chosen.length > 0 && chosen.every(isUnedited)
