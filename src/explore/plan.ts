@@ -1,8 +1,11 @@
 /** From a user's scenario and options to the inquiries that answer them. */
+
 import type { Extension } from "../campaign/extension.ts";
 import { parseSource, type ScenarioSource } from "../campaign/library.ts";
 import { type PreparedRequest, prepare, type TrialRequest } from "../campaign/trial-request.ts";
 import { VARIANT_FILES } from "../campaign/variants/variant-files.ts";
+import { isInternal } from "../model/protocol/internal-topics.ts";
+import type { Fields } from "../scenario/fields.ts";
 import { ASSUMED, type Override } from "../scenario/overrides.ts";
 import type { ResolvedScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
@@ -178,7 +181,7 @@ export function scenarioOf(
       ? parseScenarioFile(DEFAULT_SCENARIO, DEFAULT_SOURCE.file)
       : parseSource(source, extensions);
   const described = withDescribedParts(written.value, overrides);
-  const value = source === null ? { topics: [INVENTED_TOPIC], ...described } : described;
+  const value = source === null ? withClientTopic(described) : described;
   const request = { source: source ?? DEFAULT_SOURCE, notes, extensions };
   const prepareWith = (all: readonly Override[]): PreparedRequest =>
     prepare({ ...request, overrides: all }, { ...written, value });
@@ -208,6 +211,12 @@ export function scenarioOf(
       ...(assumesMinimum && !given.includes(USUAL_MINIMUM.key) ? [USUAL_MINIMUM.key] : []),
     ],
   };
+}
+
+function withClientTopic(fields: Fields): Fields {
+  const topics = (fields["topics"] ?? []) as { readonly name: string }[];
+  const isLacking = topics.every(({ name }) => isInternal(name));
+  return isLacking ? { ...fields, topics: [INVENTED_TOPIC, ...topics] } : fields;
 }
 
 /** Brokers that the user never asked for would need trials, and with racks allow other placements. */

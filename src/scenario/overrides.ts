@@ -4,6 +4,7 @@
  */
 
 import { suggestion } from "../util/nearest.ts";
+import { sum } from "../util/numbers.ts";
 import { expandClients } from "./clients/clients-schema.ts";
 import { isBetween, isPick } from "./random/draw.ts";
 import { ScenarioError } from "./scenario-error.ts";
@@ -33,6 +34,11 @@ export interface Override {
   readonly name?: string | undefined;
   /** A value that a file implies, such as a client library's default. It yields to explicit values. */
   readonly isDefault?: boolean | undefined;
+  /**
+   * True if it follows from where a cluster's logs are, which does not show their leaders. It yields to the
+   * user's scenario.
+   */
+  readonly isOfLogs?: true | undefined;
   /** The values of `--config` that it was read from, which may be folders. */
   readonly config?: readonly string[] | undefined;
 }
@@ -67,6 +73,7 @@ export function applyOverrides(
   }
   addBrokersForControllers(root, overrides);
   fitAssignments(root, overrides);
+  fitSizes(root, overrides);
   for (const override of overrides.filter(isOfOneBroker)) setOnBroker(root, override);
   return root;
 }
@@ -107,6 +114,17 @@ function fitAssignments(root: { [key: string]: unknown }, overrides: readonly Ov
       if (isShort) cluster.brokers = highest;
       topic.replicas = replicas.map((ids) => ids.map((id) => id + (cluster.firstBroker ?? 1) - 1));
     }
+  }
+}
+
+/** A topic with another number of partitions than a settings file has sizes for keeps their total. */
+function fitSizes(root: { [key: string]: unknown }, overrides: readonly Override[]): void {
+  for (const [i, topic] of (Array.isArray(root["topics"]) ? root["topics"] : []).entries()) {
+    if (!Array.isArray(topic?.size)) continue;
+    const partitions = topic.partitions ?? topic.replicas?.length ?? topic.size.length;
+    if (partitions === topic.size.length) continue;
+    if (overrideAt(["topics", i, "size"], overrides, topic.name)?.from !== undefined)
+      topic.size = sum(topic.size);
   }
 }
 
@@ -188,6 +206,8 @@ export function settled({ key, value, from }: Override): {
     return { path, value: itemsOf(value) };
   }
   if (key === "failOn") return { path, value: itemsOf(value).filter((item) => item !== "") };
+  if (path[0] === "topics" && path.at(-1) === "size" && /^\[|,/.test(value))
+    return { path, value: itemsOf(value).map(scalar) };
   if (path.at(-1) === "replicas" && /^\[\[\d+(,\d+|\],\[\d+)*\]\]$/.test(value)) {
     return { path, value: JSON.parse(value) };
   }

@@ -19,6 +19,7 @@ import { withChangelog } from "./clients/streams.ts";
 import { withRecordSizes } from "./clients/throughput.ts";
 import { realSizeComplaints } from "./cluster/existing-data.ts";
 import { withFeatureLevels } from "./cluster/feature-levels.ts";
+import { withInternalSettings } from "./cluster/internal-data.ts";
 import {
   DEFAULT_KAFKA,
   type KafkaRelease,
@@ -50,6 +51,7 @@ import { nameFromFile } from "./scenario-name.ts";
 import { type ParsedScenario, scenarioSchema } from "./schema/scenario-schema.ts";
 import { type Complaint, complaintsOf } from "./schema/schema-message.ts";
 import { withPartsOfFiles } from "./settings/described-parts.ts";
+import { withLeadersBySeed, yieldToTopics } from "./settings/listed-logs.ts";
 import { type SettledScenario, settleSettings } from "./settings/places.ts";
 import {
   fitInternalTopics,
@@ -61,7 +63,6 @@ import {
   yieldToFiles,
   yieldToLayout,
   yieldToRelease,
-  yieldToSizes,
   yieldToVoterChanges,
 } from "./settings/precedence.ts";
 import { formatPlace, remark, type SettingNote } from "./settings/read-settings.ts";
@@ -200,14 +201,14 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   );
 
   const base = isShipped ? yieldToFiles(settled.value, changes) : settled.value;
-  const layout = yieldToSizes(base, yieldToLayout(base, changes, isShipped), left);
+  const layout = yieldToTopics(base, yieldToLayout(base, changes, isShipped), isShipped, left);
   const applied = yieldToVoterChanges(base, layout, left);
-  const concerned = withConcerned(applyOverrides(base, applied, left), seed, variant);
+  const changed = applyOverrides(base, applied, left);
   const value = withNeededSettings(
-    drawValues(concerned, streams, drawn),
+    drawValues(withConcerned(changed, seed, variant), streams, drawn),
     isShipped ? variant : null,
   );
-  const fitted = fitTopics(withTopicDefaults(value), changes, isShipped, left);
+  const fitted = fitTopics(withWholeTopics(value, applied, streams), changes, isShipped, left);
   const { patch } = kafka?.release ?? DEFAULT_KAFKA;
   const withLibrary = withClients(withoutZooKeeper(fitted), patch);
   const released = withReleaseDefaults(withLibrary, kafka);
@@ -251,6 +252,15 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   const input = { isShipped, written: writtenInput(parsed, file, drawn, value as Fields) };
   const all = [...notes, ...settled.notes, ...left].map((one) => withRemovedClass(one, scenario));
   return { scenario, drawn, notes: all, expected, isGenerated: file.isGenerated, ...input };
+}
+
+/** Fills in what the topics leave open. */
+function withWholeTopics(
+  value: unknown,
+  overrides: readonly Override[],
+  streams: RandomStreams,
+): unknown {
+  return withInternalSettings(withTopicDefaults(withLeadersBySeed(value, overrides, streams)));
 }
 
 /** Translates the overrides that real brokers or a real client library take under their own names. */

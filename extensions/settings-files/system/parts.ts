@@ -9,6 +9,7 @@ import { prevailing } from "../node-settings.ts";
 import { BROKER_SETTINGS } from "../unknown.ts";
 import { filesOf, isCluster, isOfZooKeeper } from "./choice.ts";
 import { clientsIn, type DescribedClient, overridesOf } from "./clients.ts";
+import { withListedLogs } from "./listed-logs.ts";
 import { addUpNodes, impliedRelease, type Nodes } from "./nodes.ts";
 import type { Reading } from "./readings.ts";
 import type { Remarks } from "./remarks.ts";
@@ -134,7 +135,7 @@ function deploymentsAmong(readings: readonly Reading[]): Reading[] {
 }
 
 export function partsOf(
-  readings: readonly Reading[],
+  written: readonly Reading[],
   given: Given,
   remarks: Remarks,
 ): {
@@ -143,6 +144,7 @@ export function partsOf(
   ofCluster: Override[];
   stated: Override[];
 } {
+  const readings = withListedLogs(written, remarks);
   const from = [...new Set(readings.map(({ source }) => source.files[0].file))].join(", ");
   const topics = addUpTopics(readings, given.overrides);
   const factors = [...readings.flatMap(({ overrides }) => overrides), ...given.overrides]

@@ -36,9 +36,9 @@ function isOfSnapshot({ source }: Reading): boolean {
   return source.format === "snapshot";
 }
 
-/** Keeps what a cluster cannot describe: the clients, ZooKeeper's own files, and how it is deployed. */
+/** Keeps what a cluster cannot describe: the clients, ZooKeeper's own files, the logs' sizes, and how it is deployed. */
 function withoutCluster(reading: Reading, snapshot: Reading): Reading {
-  if (isOfZooKeeper(reading)) return reading;
+  if (isOfZooKeeper(reading) || reading.source.format === "log directories") return reading;
   const overrides = reading.overrides.filter(({ key }) => OF_CLIENTS.test(key));
   if (overrides.length === reading.overrides.length && reading.pools.length === 0) return reading;
   const {

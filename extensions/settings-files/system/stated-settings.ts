@@ -14,7 +14,7 @@ import { firstBrokerOf, ownSettingsOf } from "./own-brokers.ts";
 import { type Parts, partsOf } from "./parts.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { Remarks } from "./remarks.ts";
-import type { DescribedTopic } from "./topics.ts";
+import { type DescribedTopic, hasSize } from "./topics.ts";
 import { isOfSize, shortName, UNSAFE_READING, withReadings } from "./unknowns.ts";
 import { lacksFactor, takesDefaultFactor, usualValues } from "./usual-values.ts";
 
@@ -92,6 +92,7 @@ function settingsUnder(
     ...ownSettingsOf(parts.differing, nodes.pools, flags),
     ...racksOf(parts, nodes),
     ...parts.topics.described.flatMap((topic) => topicOverrides(topic, parts)),
+    ...parts.topics.internal.filter(hasSize).flatMap((topic) => topicOverrides(topic, parts)),
     ...withOlderProducers(clientOverrides(parts, readings, request)),
   ];
   const overrides = side === "safe" ? all.flatMap((one) => asSafeGuess(one, hasScenario)) : all;

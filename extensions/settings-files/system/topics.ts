@@ -50,6 +50,10 @@ export function fieldOf({ key }: Override): string {
   return key.slice(key.indexOf("]") + 2);
 }
 
+export function hasSize({ origins }: DescribedTopic): boolean {
+  return origins.some((origin) => fieldOf(origin) === "size");
+}
+
 /** `given` has the values from the command line. */
 export function addUpTopics(readings: readonly Reading[], given: readonly Override[]): Topics {
   const all = readings.flatMap(({ overrides }) =>
@@ -86,7 +90,10 @@ export function addUpTopics(readings: readonly Reading[], given: readonly Overri
     overrides: [
       ...internal,
       ...(byName.get(undefined) ?? []),
-      ...own.filter((one) => !["replicas", "name", "size"].includes(fieldOf(one))),
+      ...own
+        .filter((one) => !["replicas", "name", "size"].includes(fieldOf(one)))
+        // An audit's scenario is not the user's, so nothing yields to it.
+        .map(({ isOfLogs: _, ...override }) => override),
     ],
     internal: [...assignments].flatMap(([name, states]) =>
       isOfCoordinators({ name })

@@ -90,8 +90,10 @@ class Certainties {
     const topics = [...this.#stated.keys()].flatMap((key) => /^topics\[.*?\]/.exec(key) ?? []);
     this.#topics = hasScenario ? [] : [...new Set(topics)];
     this.#hasAllTopics = readings.some(
-      ({ assignments, notes }) =>
-        assignments.size > 0 && !notes.some(({ unknown }) => unknown?.keys.includes("topics")),
+      ({ assignments, notes, source }) =>
+        assignments.size > 0 &&
+        source.format !== "log directories" &&
+        !notes.some(({ unknown }) => unknown?.keys.includes("topics")),
     );
   }
 

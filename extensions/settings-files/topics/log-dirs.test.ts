@@ -29,11 +29,11 @@ const PROGRESS =
   "Querying brokers for log directories information\nReceived log directory information from brokers 1,2\n";
 
 function read(text: string, file = "log-dirs.txt") {
-  const { overrides, notes } = readSettingsFile(text, file, null, {}, { isDeployed: true });
-  const sizes = overrides
-    .filter(({ key }) => key.endsWith(".size"))
-    .map(({ key, value }) => `${key}=${value}`);
-  return { sizes, overrides, warnings: notes.flatMap(({ warning }) => warning ?? []).join("\n") };
+  const { assignments, notes } = readSettingsFile(text, file, null, {}, { isDeployed: true });
+  const partitions = [...assignments].flatMap(([topic, states]) =>
+    states.map(({ partition, replicas, size }) => `${topic}-${partition} on ${replicas}: ${size}`),
+  );
+  return { partitions, warnings: notes.flatMap(({ warning }) => warning ?? []).join("\n") };
 }
 
 describe("the output of kafka-log-dirs", () => {
@@ -52,22 +52,18 @@ describe("the output of kafka-log-dirs", () => {
       BROKERS.map((one) => PROGRESS + JSON.stringify({ version: 1, brokers: [one] })).join("\n"),
       "log-dirs.txt",
     ],
-  ])("gives each topic its largest replicas %s", (_, text, file) => {
-    expect(read(text, file).sizes).toEqual([
-      "topics[orders].size=8000000000",
-      "topics[page-views-2].size=70",
+  ])("gives each partition its brokers and its largest replica %s", (_, text, file) => {
+    expect(read(text, file).partitions).toEqual([
+      "orders-0 on 1,2: 5000000000",
+      "orders-1 on 1: 3000000000",
+      "__consumer_offsets-7 on 1: 900",
+      "page-views-2-0 on 2: 70",
     ]);
   });
 
-  it("gives the number of partitions only as a default", () => {
-    const expected = { key: "topics[orders].partitions", value: "2", isDefault: true };
-    expect(read(JSON_LINE).overrides).toContainEqual(expect.objectContaining(expected));
-  });
-
-  it("warns of missing partitions and offline directories", () => {
+  it("warns of offline directories", () => {
     const brokers = [broker(1, [replica("orders-2", 10)]), broker(2, [], "KafkaStorageException")];
     const { warnings } = read(JSON.stringify({ version: 1, brokers }));
-    expect(warnings).toContain("lists only 1 of at least 3 partitions of orders");
     expect(warnings).toContain("/var/lib/kafka of broker 2 is offline");
   });
 
@@ -75,6 +71,7 @@ describe("the output of kafka-log-dirs", () => {
     [PROGRESS + JSON_LINE.slice(0, 200), /log-dirs.txt:3: .*cut off/],
     [PROGRESS, /expected the whole output/],
     [JSON.stringify({ brokers: [broker(1, [])] }), /lists no partitions/],
+    [JSON.stringify({ brokers: [broker(1, [replica("orders-99999999", 1)])] }), /below 10000/],
     [
       JSON.stringify({ brokers: [broker(1, [replica("orders-0", "5 GB")])] }),
       /:1: brokers\[0\].logDirs\[0\].partitions\[0\].size: expected a whole number of bytes/,

@@ -1,12 +1,13 @@
-/** Reads the topics' sizes from the output of `kafka-log-dirs --describe`. */
+/** Reads each partition's size and brokers from the output of `kafka-log-dirs --describe`. */
 
 import * as z from "zod";
-import { isInternal } from "../../../src/model/protocol/internal-topics.ts";
 import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
-import { formatSize } from "../../../src/util/format-size.ts";
-import { getOrCreate } from "../../../src/util/maps.ts";
+import { HARMLESS, warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { groupBy } from "../../../src/util/group-by.ts";
 import type { FileContents } from "../contents.ts";
 import { listed } from "../text/listed.ts";
+import type { PartitionState } from "./partition-state.ts";
+import { SIZES_MAX } from "./reported.ts";
 
 const SIZE = "expected a whole number of bytes";
 const REPLICA = z.object({
@@ -27,13 +28,17 @@ const DESCRIPTION = z.object({
 const START = /\{\s*"(?:version|brokers)"\s*:/g;
 const STRING_OR_BRACE = /"(?:[^"\\]|\\.)*"|[{}]/g;
 
-/** A partition that is this many times the average is worth a remark. */
-const SKEW = 2;
+const METADATA_TOPIC = "__cluster_metadata";
 
-/** The size of each partition's largest replica, which is the most complete one. */
-interface Sizes {
+interface Replica {
+  readonly topic: string;
+  readonly partition: number;
+  readonly broker: number;
+  readonly logDir: string;
+  readonly size: number;
+  /** True for a copy that is moving between two directories of one broker. */
+  readonly isFuture: boolean;
   readonly line: number;
-  readonly partitions: Map<number, number>;
 }
 
 export function isLogDirsDescription(text: string): boolean {
@@ -43,71 +48,81 @@ export function isLogDirsDescription(text: string): boolean {
   );
 }
 
+/** Records what this file lists. Other files may have the other brokers, so `withListedLogs` draws the conclusions. */
 export function addLogDirsDescription(text: string, contents: FileContents): void {
-  const topics = new Map<string, Sizes>();
-  for (const { brokers, line } of descriptionsIn(text, contents.file)) {
-    for (const { broker, logDirs } of brokers) {
-      for (const { logDir, error, partitions } of logDirs) {
-        if (error)
-          contents.remark(
-            line,
-            `${logDir} of broker ${broker} is offline, so its replicas are not counted`,
-          );
-        // A future replica is a copy that is moving between two directories of one broker.
-        for (const { partition: name, size } of partitions.filter(({ isFuture }) => !isFuture)) {
-          const dash = name.lastIndexOf("-");
-          const [topic, index] = [name.slice(0, dash), Number(name.slice(dash + 1))];
-          const sizes = getOrCreate(topics, topic, () => ({
-            line,
-            partitions: new Map(),
-          })).partitions;
-          sizes.set(index, Math.max(size, sizes.get(index) ?? 0));
-        }
-      }
-    }
+  const replicas = replicasIn(text, contents);
+  if (replicas.length === 0) {
+    const message = "lists no partitions. Check the --topic-list of kafka-log-dirs";
+    throw new ScenarioError(contents.file, null, "", message);
   }
-  const internal = [...topics.keys()].filter(
-    (topic) => isInternal(topic) || topic === "__cluster_metadata",
-  );
-  for (const topic of internal) topics.delete(topic);
-  if (internal.length > 0)
-    contents.remark(
-      null,
-      `Kafka's own topics start empty, so the size of ${listed(internal)} is not applied`,
-    );
-  else if (topics.size === 0)
-    throw new ScenarioError(
-      contents.file,
-      null,
-      "",
-      "lists no partitions. Check the --topic-list of kafka-log-dirs",
-    );
-  for (const [topic, sizes] of topics) addTopic(topic, sizes, contents);
+  const placed = replicas.filter(({ topic, isFuture }) => !isFuture && topic !== METADATA_TOPIC);
+  for (const [topic, own] of groupBy(placed, (replica) => replica.topic)) {
+    contents.set(`topics[${topic}].name`, topic, "partition", own[0].line);
+    contents.assignments.set(topic, merged(own.map(stateOf)));
+  }
+  noteOtherDiskUse(replicas, new Set(placed), contents);
 }
 
-function addTopic(topic: string, { line, partitions }: Sizes, contents: FileContents): void {
-  const sizes = [...partitions.values()];
-  const total = sizes.reduce((sum, size) => sum + size, 0);
-  const count = Math.max(...partitions.keys()) + 1;
-  contents.set(`topics[${topic}].size`, total, "size", line);
-  // A file with the topic's definition knows better, because this one may lack some brokers.
-  const origin = { from: contents.file, line, name: "partition" };
-  contents.shape.push({
-    key: `topics[${topic}].partitions`,
-    value: `${count}`,
-    ...origin,
-    isDefault: true,
+function replicasIn(text: string, contents: FileContents): Replica[] {
+  const directories = descriptionsIn(text, contents.file).flatMap(({ brokers, line }) =>
+    brokers.flatMap(({ broker, logDirs }) => logDirs.map((own) => ({ ...own, broker, line }))),
+  );
+  return directories.flatMap(({ broker, logDir, error, partitions, line }) => {
+    if (error) {
+      const warning = `${logDir} of broker ${broker} is offline, so its replicas are not listed`;
+      const remedy = "Run kafka-log-dirs again when the directory is back";
+      contents.warn(line, warning, "file", { remedy });
+    }
+    return partitions.map(({ partition: name, size, isFuture = false }) => {
+      const dash = name.lastIndexOf("-");
+      const [topic, partition] = [name.slice(0, dash), Number(name.slice(dash + 1))];
+      const most = SIZES_MAX["partitions"] as number;
+      if (partition >= most)
+        throw new ScenarioError(contents.file, line, name, `expected a partition below ${most}`);
+      return { topic, partition, broker, logDir, size, isFuture, line };
+    });
   });
-  const largest = Math.max(...sizes);
-  if (partitions.size < count)
-    contents.warn(
-      line,
-      `lists only ${partitions.size} of at least ${count} partitions of ${topic}, so its size is too small. Run kafka-log-dirs without --broker-list, while all brokers are up`,
+}
+
+function stateOf({ partition, broker, size }: Replica): PartitionState {
+  return { partition, replicas: [broker], leader: broker, isr: [broker], size };
+}
+
+/** Joins the lists of each partition's replicas. The largest replica is the most complete one. */
+export function merged(states: readonly PartitionState[]): PartitionState[] {
+  return [...groupBy(states, ({ partition }) => partition)]
+    .map(([partition, own]) => {
+      const replicas = [...new Set(own.flatMap((state) => state.replicas))].sort((a, b) => a - b);
+      const size = Math.max(...own.map((state) => state.size ?? 0));
+      return { partition, replicas, leader: replicas[0] as number, isr: replicas, size };
+    })
+    .sort((a, b) => a.partition - b.partition);
+}
+
+/** These notes prevent a pass only if the scenario's disks have limits. */
+function noteOtherDiskUse(
+  replicas: readonly Replica[],
+  placed: ReadonlySet<Replica>,
+  contents: FileContents,
+): void {
+  const note = (text: string, remedy: string): void => {
+    const written = warningNote("file", `${contents.file}: ${text}`, { ...HARMLESS, remedy });
+    contents.notes.push({ ...written, isOfDiskUse: true });
+  };
+  const others = replicas.filter((replica) => !placed.has(replica) && replica.size > 0);
+  const names = [...new Set(others.map(({ topic, partition }) => `${topic}-${partition}`))];
+  if (names.length > 0)
+    note(
+      `the metadata log and copies between log directories take no space in a trial: ${listed(names)}`,
+      "Remove them from the file, and take their size off the disk's",
     );
-  else if (largest > (SKEW * total) / count)
-    contents.remark(
-      line,
-      `a partition of ${topic} has ${formatSize(largest)}, but a trial gives each the average of ${formatSize(total / count)}`,
+  const spread = [...groupBy([...placed], ({ broker }) => broker)].flatMap(([broker, own]) =>
+    own.some(({ logDir }) => logDir !== own[0].logDir) ? broker : [],
+  );
+  if (spread.length > 0)
+    note(
+      `a trial chooses the log directory of each replica, so its disks differ from those of broker ${listed(spread)}`,
+      "To test each broker's total, give its directories one name in the file",
     );
 }
 

@@ -6,4 +6,6 @@ export interface PartitionState {
   /** Negative if the partition is offline. */
   readonly leader: number;
   readonly isr: readonly number[];
+  /** The bytes of its largest replica. Only `kafka-log-dirs` gives them. */
+  readonly size?: number;
 }

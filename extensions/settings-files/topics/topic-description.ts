@@ -74,6 +74,13 @@ export function addTopicDescription(text: string, isAudit: boolean, contents: Fi
   }
 }
 
+export function positionsIn(states: readonly PartitionState[]): (id: number) => number {
+  const ids = [...new Set(states.flatMap(({ replicas }) => replicas))].sort((a, b) => a - b);
+  // In KRaft mode, the first ids often belong to the controllers.
+  const isLabeled = (ids[0] ?? 0) > 3 || (ids.at(-1) ?? 0) - ids.length > UNUSED_IDS_MAX;
+  return (id) => (isLabeled ? ids.indexOf(id) + 1 : id + (ids[0] === 0 ? 1 : 0));
+}
+
 /** Records each topic's replicas. A scenario gets them if they are complete, with brokers numbered from 1. */
 function addAssignments(
   topics: ReadonlyMap<string, readonly PartitionState[]>,
@@ -83,12 +90,7 @@ function addAssignments(
   const unread = [...topics.keys()].filter((topic) => !headers.has(topic));
   if (unread.length > 0)
     contents.unknown(MORE_TOPICS, null, `${ONLY_PARTITIONS}, to include ${listed(unread)}`);
-  const ids = [...new Set([...topics.values()].flat().flatMap(({ replicas }) => replicas))].sort(
-    (a, b) => a - b,
-  );
-  // In KRaft mode, the first ids often belong to the controllers.
-  const isLabeled = (ids[0] ?? 0) > 3 || (ids.at(-1) ?? 0) - ids.length > UNUSED_IDS_MAX;
-  const position = (id: number) => (isLabeled ? ids.indexOf(id) + 1 : id + (ids[0] === 0 ? 1 : 0));
+  const position = positionsIn([...topics.values()].flat());
   for (const [topic, { partitions, factor, line }] of headers) {
     const states = topics.get(topic);
     if (states === undefined) continue;

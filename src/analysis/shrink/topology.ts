@@ -119,7 +119,8 @@ function keepPartition(from: Case, topic: string, partition: number): Case {
   const topics = from.scenario.topics.map((other): Topic => {
     if (other.name !== topic) return other;
     const replicas = other.replicas?.[partition];
-    return { ...other, partitions: 1, ...(replicas === undefined ? {} : { replicas: [replicas] }) };
+    const size = Array.isArray(other.size) && { size: other.size[partition] };
+    return { ...other, partitions: 1, ...(replicas && { replicas: [replicas] }), ...size };
   });
   const producers = from.scenario.producers.map((group) => ({
     ...group,

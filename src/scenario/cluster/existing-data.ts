@@ -8,7 +8,7 @@ import {
 } from "../../model/kafka/config.ts";
 import { isInternal } from "../../model/protocol/internal-topics.ts";
 import { formatSize } from "../../util/format-size.ts";
-import { grouped } from "../../util/numbers.ts";
+import { grouped, sum } from "../../util/numbers.ts";
 import { stringify } from "../facts.ts";
 import type { ParsedScenario as Scenario } from "../schema/scenario-schema.ts";
 import type { Complaint } from "../schema/schema-message.ts";
@@ -34,13 +34,26 @@ export interface Layout {
   readonly batchesPerSegment: number;
 }
 
+/** The size of one copy of all partitions. */
+export function totalSizeOf({ size = 0 }: Pick<Topic, "size">): number {
+  return typeof size === "number" ? size : sum(size);
+}
+
+/** The partitions share a total equally. */
+export function partitionSizesOf({ size = 0, partitions }: Topic): readonly number[] {
+  if (typeof size !== "number") return size;
+  return Array.from(
+    { length: partitions },
+    (_, partition) => Math.floor(size / partitions) + Number(partition < size % partitions),
+  );
+}
+
 export function hasExistingData({ topics }: Pick<Scenario, "topics">): boolean {
-  return topics.some(({ size }) => size);
+  return topics.some((topic) => totalSizeOf(topic) > 0);
 }
 
 /** Returns the layout of each partition. That of a tiny topic may have no bytes. */
 export function layoutsOf({ cluster, timeouts }: Scenario, topic: Topic): Layout[] {
-  const { size = 0, partitions } = topic;
   const settings = { ...TIMEOUTS[timeouts].broker, ...cluster.config } as Partial<BrokerConfig>;
   const config = topicConfig(brokerConfig(settings), stringify(topic.config));
   const segmentBytes = config["segment.bytes"];
@@ -49,8 +62,7 @@ export function layoutsOf({ cluster, timeouts }: Scenario, topic: Topic): Layout
   const expires =
     config["cleanup.policy"].includes("delete") && 0 <= retention && retention < NO_LIMIT;
   const spanMs = expires ? Math.min(retention, LONGEST_SPAN_MS) : WEEK_MS;
-  return Array.from({ length: partitions }, (_, partition) => {
-    const bytes = Math.floor(size / partitions) + Number(partition < size % partitions);
+  return partitionSizesOf(topic).map((bytes) => {
     const byAge = Math.ceil(bytes / batchBytes) * (config["segment.ms"] / Math.max(spanMs, 1));
     const batchesPerSegment = Math.max(1, Math.floor(Math.min(segmentBytes / batchBytes, byAge)));
     return { bytes, batchBytes, spanMs, batchesPerSegment };
@@ -60,8 +72,8 @@ export function layoutsOf({ cluster, timeouts }: Scenario, topic: Topic): Layout
 /** The existing data of the topics that a consumer reads. */
 export function sizeReadBy({ topics }: Scenario, consumer: Pick<Consumer, "topics">): number {
   return topics
-    .filter(({ name }) => consumer.topics?.includes(name) ?? true)
-    .reduce((sum, { size = 0 }) => sum + size, 0);
+    .filter(({ name }) => consumer.topics?.includes(name) ?? !isInternal(name))
+    .reduce((total, topic) => total + totalSizeOf(topic), 0);
 }
 
 /** Names what would need the content of the data, or returns null. */
@@ -77,7 +89,9 @@ export function whyOnlyInModel(part: string): string {
 /** For a trial that is about to run on real Kafka. */
 export function realSizeComplaints({ topics }: Scenario): Complaint[] {
   const message = whyOnlyInModel("real Kafka");
-  return topics.flatMap(({ size }, i) => (size ? { path: ["topics", i, "size"], message } : []));
+  return topics.flatMap((topic, i) =>
+    totalSizeOf(topic) > 0 ? { path: ["topics", i, "size"], message } : [],
+  );
 }
 
 export function existingDataComplaints(scenario: Scenario): Complaint[] {
@@ -85,14 +99,15 @@ export function existingDataComplaints(scenario: Scenario): Complaint[] {
   const realPart = realPartOf(scenario);
   let segments = 0;
   for (const [i, topic] of scenario.topics.entries()) {
-    if (!topic.size) continue;
     const fail = (message: string): number => found.push({ path: ["topics", i, "size"], message });
+    const { size, partitions } = topic;
+    if (Array.isArray(size) && size.length !== partitions)
+      fail(`expected a size for each of ${partitions} partitions, found ${size.length}`);
+    if (totalSizeOf(topic) === 0) continue;
     const before = segments;
     for (const { bytes, batchBytes, batchesPerSegment } of layoutsOf(scenario, topic))
       segments += topic.replicationFactor * Math.ceil(bytes / batchBytes / batchesPerSegment);
     if (realPart !== null) fail(whyOnlyInModel(realPart));
-    else if (isInternal(topic.name))
-      fail(`${topic.name} cannot have a size, because its coordinator would have to load the data`);
     else if (before <= MOST_SEGMENTS && segments > MOST_SEGMENTS)
       fail(
         `the existing data needs ${grouped(segments)} segments on all brokers, but the limit is ${grouped(MOST_SEGMENTS)}. Lower size, or raise segment.bytes or segment.ms`,

@@ -1,6 +1,6 @@
 /**
- * Defaults a topic's partition count and replication factor from its explicit assignment, or else
- * from the broker settings. Without either, a topic has one partition and three replicas, which
+ * Defaults a topic's partition count and replication factor from its lists of replicas or sizes, or
+ * else from the broker settings. Without either, a topic has one partition and three replicas, which
  * reflects common practice and not Kafka's default.
  */
 import { isFields } from "../fields.ts";
@@ -14,8 +14,9 @@ export function withTopicDefaults(scenario: unknown): unknown {
   const withDefaults = (topic: unknown): unknown => {
     if (!isFields(topic)) return topic;
     const replicas = Array.isArray(topic["replicas"]) ? topic["replicas"] : null;
+    const sizes = Array.isArray(topic["size"]) ? topic["size"] : null;
     const first: unknown = replicas?.[0];
-    const partitions = replicas?.length ?? config["num.partitions"];
+    const partitions = replicas?.length ?? sizes?.length ?? config["num.partitions"];
     const factor = Array.isArray(first) ? first.length : config["default.replication.factor"];
     return {
       ...(partitions === undefined ? {} : { partitions }),

@@ -16,11 +16,15 @@ export const REPLICAS = z
 type Wrap = <T extends z.ZodType>(schema: T) => T;
 type Bytes = z.ZodOptional<z.ZodType<number, number | string>>;
 
-export function sizeSchema(wrap: Wrap): Bytes {
-  return wrap(withUnits(z.int().min(0).max(1e15), readSize))
+type Size = number | number[];
+type WrittenSize = number | string | (number | string)[];
+
+export function sizeSchema(wrap: Wrap): z.ZodOptional<z.ZodType<Size, WrittenSize>> {
+  const bytes = withUnits(z.int().min(0).max(1e15), readSize);
+  return wrap(z.union([bytes, z.array(bytes)]))
     .optional()
     .describe(
-      "The [data that the topic has](existing-data.md) when the load starts, such as `2TB`. It is the size of one copy of all partitions. It works only on the model",
+      "The [data that the topic has](existing-data.md) when the load starts, before replication. It is a total such as `2TB`, or a list with the size of each partition. It works only on the model",
     );
 }
 

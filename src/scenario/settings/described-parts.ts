@@ -27,7 +27,11 @@ export function withDescribedParts(fields: Fields, overrides: readonly Override[
     });
   const own = listOf(fields["topics"]);
   const known = new Set(own.map(nameOf));
-  const isMissing = (name: string): boolean => !known.has(name) && !isInternal(name);
+  // Kafka creates its own topics, unless they have to be there with their data.
+  const hasData = (name: string): boolean =>
+    overrides.some(({ key }) => key === `topics[${name}].size`);
+  const isMissing = (name: string): boolean =>
+    !known.has(name) && (!isInternal(name) || hasData(name));
   const ofAdded = described.flatMap(({ list, element, ...setting }) =>
     list === "topics" && typeof element === "object" && isMissing(element.named)
       ? { name: element.named, ...setting }

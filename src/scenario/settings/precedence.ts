@@ -79,23 +79,6 @@ export function yieldToLayout(
   return overrides.filter(({ key, isDefault }) => !(isDefault && isReplaced(key)));
 }
 
-/** A file has the size that a topic had. One in the scenario is the size that the user asks about. */
-export function yieldToSizes(
-  { topics }: Fields,
-  overrides: readonly Override[],
-  notes: SettingNote[],
-): readonly Override[] {
-  const sized = (Array.isArray(topics) ? topics : [])
-    .filter((topic): topic is Fields => isFields(topic) && topic["size"] !== undefined)
-    .map(({ name }) => String(name));
-  return overrides.filter(({ key, from }) => {
-    const topic = sized.find((name) => key === `topics[${name}].size`);
-    if (topic === undefined || from === undefined) return true;
-    notes.push(remark("size", `the scenario's size of ${topic} overrides the one in ${from}`));
-    return false;
-  });
-}
-
 /** A file's list of voters implies a static quorum, which yields to a scenario that changes its voters. */
 export function yieldToVoterChanges(
   scenario: Fields,

@@ -1,5 +1,7 @@
 /** Finds a topic whose records did not get as far as a condition needs. */
+
 import { isInternal } from "../../model/protocol/internal-topics.ts";
+import { totalSizeOf } from "../../scenario/cluster/existing-data.ts";
 import { transferNames } from "../../scenario/facts.ts";
 import { subscriptionOf } from "../assemble/clients.ts";
 import type { FailOn, Lack, Needs, Trial } from "../conditions/kind.ts";
@@ -61,7 +63,11 @@ export function hasExistingData(
   scope: string | undefined,
   { scenario }: Pick<Trial, "scenario">,
 ): boolean {
-  return scenario.topics.some(({ name, size }) => size && name === (scope ?? name));
+  return scenario.topics.some(
+    (topic) =>
+      totalSizeOf(topic) > 0 &&
+      (scope === undefined ? !isInternal(topic.name) : topic.name === scope),
+  );
 }
 
 function isMeantToBeRead({ name, related }: ScopeOutcome, { scenario }: Trial): boolean {

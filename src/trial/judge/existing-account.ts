@@ -9,6 +9,7 @@ import { UNREADABLE_BATCH } from "../../checks/causes/disks/unreadable-batch.ts"
 import { type Finding, type PublicFinding, toPublic } from "../../checks/finding.ts";
 import { STALLED } from "../../checks/waivers/groups-of-checks.ts";
 import type { Outside } from "../../checks/waivers/waivers.ts";
+import { isInternal } from "../../model/protocol/internal-topics.ts";
 import {
   type ExistingPartition,
   type OffsetRange,
@@ -105,11 +106,14 @@ export class ExistingAccount {
   #damageIn(known: ExistingPartition): Part[] {
     const { cluster, final } = this.#parts;
     const { topic, partition, data, deletedBelow, held } = known;
-    const { newestLeader, assignment } = cluster.view.partition(topic, partition);
+    const { newestLeader, assignment, state } = cluster.view.partition(topic, partition);
     const leader = newestLeader?.broker ?? -1;
     const owed = without([{ from: 0, to: existingEnd(data) }], 0, deletedBelow);
     // Another replica may yet lead a partition that could not be read.
-    const isRead = !final.stoppedBefore(topic, partition, Math.max(0, known.endOn(leader) - 1));
+    // The final reads leave out the internal topics.
+    const isRead = isInternal(topic)
+      ? state?.leader === leader
+      : !final.stoppedBefore(topic, partition, Math.max(0, known.endOn(leader) - 1));
     const holders = isRead
       ? [leader]
       : cluster.view.lost.survivorsAmong([leader, ...(assignment?.replicas ?? [])]);

@@ -1,6 +1,8 @@
 /** Collects the notes on the settings that only a trial can assess, because they depend on its backend. */
+
 import { effectsOf } from "../../faults/plan.ts";
 import { hasDiskLimit } from "../../scenario/cluster/disks.ts";
+import { coordinatorLoadNotes } from "../../scenario/cluster/internal-data.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { bearingOf } from "../../scenario/settings/names/bearing.ts";
 import { changesDiskUse } from "../../scenario/settings/names/disk-settings.ts";
@@ -21,24 +23,28 @@ export function notesOfTrial(resolved: ResolvedScenario, real: string | undefine
   return [
     ...ofProducers(scenario),
     ...ofDiskUse(resolved),
+    ...coordinatorLoadNotes(scenario),
     ...unusedFeatureLevels(resolved, real),
     ...remarks.map((text) => remark("scenario", text)),
   ];
 }
 
 function ofDiskUse({ scenario, notes = [] }: ResolvedScenario): SettingNote[] {
-  if (!hasDiskLimit(scenario, "size")) return [];
+  const ofFiles = notes.filter(({ isOfDiskUse, warning }) => isOfDiskUse && warning !== undefined);
+  const unlike = ofFiles.map(({ bearsOn: _, ...note }) => note);
+  if (!hasDiskLimit(scenario, "size")) return hasDiskLimit(scenario, "rate") ? unlike : [];
   const names = [
-    ...notes.flatMap(({ name, isOfDiskUse }) => (isOfDiskUse ? name : [])),
+    ...notes.flatMap((note) => (note.isOfDiskUse && !ofFiles.includes(note) ? note.name : [])),
     ...scenario.admin.flatMap(({ set = {} }) =>
       Object.keys(set).filter((name) => changesDiskUse(name, set[name])),
     ),
   ];
-  return [...new Set(names)].map((name) =>
+  const ofSettings = [...new Set(names)].map((name) =>
     warningNote(name, `${name} is not simulated: a deleted segment takes space for 60s`, {
       remedy: `Remove ${name}`,
     }),
   );
+  return [...unlike, ...ofSettings];
 }
 
 /** Without a transactional ID, Kafka ignores a transaction's timeout too. */
