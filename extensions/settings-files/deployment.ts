@@ -15,6 +15,8 @@ export interface Deployment {
   readonly hasCluster?: boolean;
   /** True if a running cluster has described itself. */
   readonly isLive?: boolean;
+  /** The IDs of the brokers that `kafka-log-dirs` has reached, with or without replicas. */
+  readonly listedBrokers?: readonly number[];
   /** The consumer groups that it has listed. */
   readonly groups?: readonly string[];
   /** The name of an operator's `Kafka` resource. */

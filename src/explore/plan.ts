@@ -5,6 +5,7 @@ import { parseSource, type ScenarioSource } from "../campaign/library.ts";
 import { type PreparedRequest, prepare, type TrialRequest } from "../campaign/trial-request.ts";
 import { VARIANT_FILES } from "../campaign/variants/variant-files.ts";
 import { isInternal } from "../model/protocol/internal-topics.ts";
+import { brokerIndex } from "../scenario/cluster/broker-ids.ts";
 import type { Fields } from "../scenario/fields.ts";
 import { ASSUMED, type Override } from "../scenario/overrides.ts";
 import type { ResolvedScenario } from "../scenario/scenario.ts";
@@ -226,13 +227,14 @@ function fewestBrokers({ scenario }: ResolvedScenario): Override[] {
   if (cluster.racks === undefined && namesBrokers) return [];
   const needed = topics.flatMap(
     ({ replicas, replicationFactor }) =>
-      replicas?.flat().map((id) => id - (cluster.firstBroker ?? 1) + 1) ?? replicationFactor,
+      replicas?.flat().map((id) => brokerIndex(cluster, id) + 1) ?? replicationFactor,
   );
   const internal = Object.entries(cluster.config).flatMap(([key, value]) =>
     key.endsWith("replication.factor") ? Number(value) : [],
   );
   const count = Math.max(
     cluster.racks?.length ?? 3,
+    cluster.brokerIds?.length ?? 0,
     cluster.combined ? (cluster.controllers ?? 0) : 0,
     ...needed,
     ...internal,

@@ -64,6 +64,7 @@ export function clusterFacts(scenario: Scenario): ClusterFacts & ConfiguredLimit
     patience: patienceOf(scenario, each),
     minIsrs: minIsrsOf(each),
     brokers: scenario.cluster.brokers,
+    brokerIds: brokerIds(scenario.cluster),
     zookeeperServers: Array.from({ length: scenario.cluster.zookeeper }, (_, i) => i + 1),
   };
 }

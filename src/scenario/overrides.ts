@@ -6,11 +6,13 @@
 import { suggestion } from "../util/nearest.ts";
 import { sum } from "../util/numbers.ts";
 import { expandClients } from "./clients/clients-schema.ts";
+import { brokerIds, type NumberedBrokers } from "./cluster/broker-ids.ts";
 import { isBetween, isPick } from "./random/draw.ts";
 import { ScenarioError } from "./scenario-error.ts";
 import { knownKeys } from "./schema/known-keys.ts";
 import { DELETE_THE_LINE, REMOVED_FIELDS } from "./schema/removed-fields.ts";
 import { DEFAULT_BROKERS } from "./schema/scenario-schema.ts";
+import { fitBrokers, isListOfFiles } from "./settings/file-brokers.ts";
 import { FOLLOWED, type Meaning, meaningOf } from "./settings/names/spelling.ts";
 import { placeOf } from "./settings/places.ts";
 import { readSettings, type SettingNote } from "./settings/read-settings.ts";
@@ -53,16 +55,17 @@ const EACH = Symbol("each");
 /**
  * Returns a copy of `value` with the overrides applied. Values are parsed as YAML scalars. A
  * settings file's entries for topics or clients that the scenario lacks are skipped and added to
- * `notes`.
+ * `notes`. With `keepsNames`, the brokers do not get the IDs that the files have.
  */
 export function applyOverrides(
   value: unknown,
   overrides: readonly Override[],
   notes: SettingNote[] = [],
+  keepsNames = false,
 ): unknown {
   if (overrides.length === 0) return value;
   const root = copied(value) as { [key: string]: unknown };
-  for (const override of overrides.filter((one) => !isOfOneBroker(one))) {
+  for (const override of overrides.filter((one) => !isOfOneBroker(one) && !isListOfFiles(one))) {
     const { path, value: meant } = settled(override);
     const missing = override.from === undefined ? null : missingPart(root, path);
     if (missing === null) setAt(root, path, meant, override);
@@ -72,7 +75,8 @@ export function applyOverrides(
     }
   }
   addBrokersForControllers(root, overrides);
-  fitAssignments(root, overrides);
+  const counted = overrideAt(["cluster", "brokers"], overrides);
+  fitBrokers(root, overrides, { keepsNames, counted, notes });
   fitSizes(root, overrides);
   for (const override of overrides.filter(isOfOneBroker)) setOnBroker(root, override);
   return root;
@@ -85,36 +89,11 @@ function isOfOneBroker({ key, from }: Override): boolean {
 
 function setOnBroker(root: { [key: string]: unknown }, override: Override): void {
   const { path, value } = settled(override);
-  const { brokers = DEFAULT_BROKERS, firstBroker = 1 } = (root["cluster"] ?? {}) as {
-    brokers?: number;
-    firstBroker?: number;
-  };
+  const cluster = (root["cluster"] ?? {}) as Partial<NumberedBrokers>;
+  const { brokers = cluster.brokerIds?.length ?? DEFAULT_BROKERS } = cluster;
   const number = Number(path[2]);
-  if (number <= brokers) setAt(root, path.with(2, `${firstBroker + number - 1}`), value, override);
-}
-
-/**
- * Fits the scenario to the replica assignments of a settings file, whose brokers count from 1. An
- * assignment is dropped if a later override has changed the topic's size.
- */
-function fitAssignments(root: { [key: string]: unknown }, overrides: readonly Override[]): void {
-  const sources = new Map(overrides.map(({ key, from }) => [key, from]));
-  let isSized: boolean | undefined;
-  for (const topic of Array.isArray(root["topics"]) ? root["topics"] : []) {
-    if (sources.get(`topics[${nameOf(topic)}].replicas`) === undefined) continue;
-    const cluster = (root["cluster"] ??= {}) as { brokers?: number; firstBroker?: number };
-    const replicas: number[][] = topic.replicas;
-    const highest = Math.max(...replicas.flat());
-    isSized ??= overrideAt(["cluster", "brokers"], overrides) !== null;
-    const isShort = !((cluster.brokers ?? DEFAULT_BROKERS) >= highest);
-    const isResized =
-      topic.partitions !== replicas.length || topic.replicationFactor !== replicas[0]?.length;
-    if (isResized || (isShort && isSized)) delete topic.replicas;
-    else {
-      if (isShort) cluster.brokers = highest;
-      topic.replicas = replicas.map((ids) => ids.map((id) => id + (cluster.firstBroker ?? 1) - 1));
-    }
-  }
+  const id = brokerIds({ ...cluster, brokers: number }).at(-1);
+  if (number <= brokers) setAt(root, path.with(2, `${id}`), value, override);
 }
 
 /** A topic with another number of partitions than a settings file has sizes for keeps their total. */
@@ -206,6 +185,7 @@ export function settled({ key, value, from }: Override): {
     return { path, value: itemsOf(value) };
   }
   if (key === "failOn") return { path, value: itemsOf(value).filter((item) => item !== "") };
+  if (path.at(-1) === "brokerIds") return { path, value: itemsOf(value).map(scalar) };
   if (path[0] === "topics" && path.at(-1) === "size" && /^\[|,/.test(value))
     return { path, value: itemsOf(value).map(scalar) };
   if (path.at(-1) === "replicas" && /^\[\[\d+(,\d+|\],\[\d+)*\]\]$/.test(value)) {

@@ -17,6 +17,7 @@ import {
 import { forLibrary } from "./clients/library-overrides.ts";
 import { withChangelog } from "./clients/streams.ts";
 import { withRecordSizes } from "./clients/throughput.ts";
+import { withListedBrokers } from "./cluster/broker-ids.ts";
 import { realSizeComplaints } from "./cluster/existing-data.ts";
 import { withFeatureLevels } from "./cluster/feature-levels.ts";
 import { withInternalSettings } from "./cluster/internal-data.ts";
@@ -201,9 +202,9 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
   );
 
   const base = isShipped ? yieldToFiles(settled.value, changes) : settled.value;
-  const layout = yieldToTopics(base, yieldToLayout(base, changes, isShipped), isShipped, left);
+  const layout = yieldToTopics(base, yieldToLayout(base, changes), isShipped, left);
   const applied = yieldToVoterChanges(base, layout, left);
-  const changed = applyOverrides(base, applied, left);
+  const changed = withListedBrokers(applyOverrides(base, applied, left, !isUsers));
   const value = withNeededSettings(
     drawValues(withConcerned(changed, seed, variant), streams, drawn),
     isShipped ? variant : null,

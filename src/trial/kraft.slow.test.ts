@@ -61,7 +61,7 @@ describe("cluster: in a file", () => {
     ["{ controllers: 0 }", /controllers/],
     [
       "{ controllers: 3, brokers: 2, firstBroker: 3000 }",
-      /IDs from 3001 up are reserved for controllers/,
+      /IDs from 3001 to 3007 are reserved for controllers/,
     ],
     ["{ controllers: 3, voters: 2 }", /kraft.version: 1/],
     ["{ controllers: 3, voters: 4 }", /at most 3/],

@@ -1,6 +1,7 @@
 /** Places the nodes of an audited system in zones, and finds the lines that configure each. */
 
 import { MIN_ISR } from "../../../src/advice/settings.ts";
+import { brokerIds as idsOf } from "../../../src/scenario/cluster/broker-ids.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 import { plural } from "../../../src/util/numbers.ts";
 import {
@@ -11,7 +12,7 @@ import {
   ZONE_NAMES,
 } from "../../settings-files/deployment.ts";
 import { brokersOf } from "../../settings-files/node-settings.ts";
-import type { Pool } from "../../settings-files/pools.ts";
+import { type Pool, totalOf } from "../../settings-files/pools.ts";
 import type { Reading } from "../../settings-files/system/readings.ts";
 import type { Remarks } from "../../settings-files/system/remarks.ts";
 import { SIZES_MAX } from "../../settings-files/topics/reported.ts";
@@ -49,7 +50,8 @@ export function placeNodes(
   brokerIds: readonly number[],
   remarks: Remarks,
 ): Placement {
-  const { zookeeper, controllers = 0, combined = false, firstBroker = 1 } = cluster;
+  const { zookeeper, controllers = 0, combined = false } = cluster;
+  const numbers = idsOf({ ...cluster, brokers: Math.max(cluster.brokers, totalOf(pools)) });
   const listed = brokersOf(pools).flatMap((pool) =>
     Array.from({ length: pool.replicas }, () => pool),
   );
@@ -87,7 +89,7 @@ export function placeNodes(
     brokers: Array.from({ length: count }, (_, i) => ({
       zone: pattern[i % pattern.length] as string,
       isController: combined && votes(i),
-      config: cluster.brokerConfig[firstBroker + i],
+      config: cluster.brokerConfig[numbers[i] as number],
       ...((brokerIds.length > 0 || listed.some(({ isDown }) => isDown)) &&
         stateOf(isComplete || deployment.isLive ? listed[i] : undefined, ids[i], cluster)),
     })),

@@ -3,6 +3,7 @@
 import { withoutReleaseDefaults } from "../../../src/analysis/shrink/settings.ts";
 import type { ScenarioSource } from "../../../src/campaign/library.ts";
 import { rackOf } from "../../../src/cluster/backend.ts";
+import { brokerIds } from "../../../src/scenario/cluster/broker-ids.ts";
 import { hasDiskLimit } from "../../../src/scenario/cluster/disks.ts";
 import { releaseOfScenario } from "../../../src/scenario/cluster/kafka-release.ts";
 import { zoneOf } from "../../../src/scenario/cluster/zones.ts";
@@ -79,7 +80,11 @@ function notesOnDisks(scenario: Scenario): SettingNote[] {
 function overridesOfCluster(scenario: Scenario, audited: AuditedScenario): Override[] {
   const { cluster, topics, kafka, timeouts } = scenario;
   const { zookeeper, zookeeperConfig, controllers, combined } = cluster;
-  const { brokers, firstBroker, config, brokerConfig } = cluster;
+  const { brokers, config } = cluster;
+  // In a file's settings of single brokers, those count from 1.
+  const brokerConfig = Object.fromEntries(
+    brokerIds(cluster).map((id, i) => [i + 1, cluster.brokerConfig[id]]),
+  );
   const quorum =
     controllers === undefined ? { zookeeper, zookeeperConfig } : { controllers, combined };
   const racks = racksOf(scenario).filter(Boolean).join() || undefined;
@@ -88,7 +93,7 @@ function overridesOfCluster(scenario: Scenario, audited: AuditedScenario): Overr
     kafka: releaseOfScenario(scenario).name,
     timeouts,
     clients: audited.file.value["clients"],
-    cluster: { ...quorum, brokers, firstBroker, racks, config, brokerConfig },
+    cluster: { ...quorum, brokers, racks, config, brokerConfig },
   };
   return [
     ...overridesAt([], "", fields, audited),
@@ -125,10 +130,9 @@ function overridesAt(
 }
 
 function poolsOf(scenario: Scenario, from: string): Pool[] {
-  const { brokers, firstBroker = 1, controllers = 0, combined } = scenario.cluster;
+  const { controllers = 0, combined } = scenario.cluster;
   const racks = racksOf(scenario);
-  return Array.from({ length: brokers }, (_, i) => {
-    const id = firstBroker + i;
+  return brokerIds(scenario.cluster).map((id, i) => {
     const rack = racks[i] ?? null;
     const roles = combined && i < controllers ? ["broker", "controller"] : ["broker"];
     return {
@@ -164,12 +168,12 @@ function deploymentOf(scenario: Scenario): Deployment {
 
 function zonesOf({ zones, cluster }: Scenario): Deployment {
   if (zones === undefined) return {};
-  const { brokers, firstBroker = 1, controllers, zookeeper, combined } = cluster;
-  const placed = (prefix: string, length: number, first = 1): string[] =>
-    Array.from({ length }, (_, i) => zoneOf(zones, `${prefix}${first + i}`, firstBroker) as string);
+  const { controllers, zookeeper, combined } = cluster;
+  const placed = (prefix: string, length: number): string[] =>
+    Array.from({ length }, (_, i) => zoneOf(zones, `${prefix}${i + 1}`, cluster) as string);
   return {
     placed: {
-      brokers: placed("b", brokers, firstBroker),
+      brokers: brokerIds(cluster).map((id) => zoneOf(zones, `b${id}`, cluster) as string),
       quorum: combined
         ? []
         : placed(controllers === undefined ? "zk" : "ctl", controllers ?? zookeeper),

@@ -4,6 +4,7 @@ import { splitPartition } from "../../../src/analysis/shrink/case.ts";
 import type { Fault } from "../../../src/faults/plan.ts";
 import { watchTrigger } from "../../../src/faults/triggers/index.ts";
 import type { Roles } from "../../../src/observe/state/roles.ts";
+import { brokerIds } from "../../../src/scenario/cluster/broker-ids.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 import { type Micros, SECOND, type SimNode } from "../../../src/sim/index.ts";
 import type { Trial } from "../../../src/trial/trial.ts";
@@ -85,7 +86,7 @@ function momentsOf({ cluster }: Scenario, partitions: readonly string[]): string
     ]),
     "controller changes",
     ...(cluster.zookeeper > 0 ? ["zk-leader changes"] : []),
-    ...Array.from({ length: cluster.brokers }, (_, i) => `b${i + 1} registers`),
+    ...brokerIds(cluster).map((id) => `b${id} registers`),
   ];
 }
 

@@ -4,6 +4,7 @@
  */
 
 import type { ScenarioSource } from "../../../src/campaign/library.ts";
+import { numberingOf } from "../../../src/scenario/cluster/broker-ids.ts";
 import { NEWEST_KAFKA } from "../../../src/scenario/cluster/kafka-release.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 
@@ -31,13 +32,19 @@ export function developmentSettings(
 ): Override[] {
   const isSet = (name: RegExp) => overrides.some(({ key }) => name.test(key));
   // Use the latest release unless the user chose a version or set something specific to ZooKeeper.
-  const isOfRelease = isSet(/^(kafka|mode|cluster\.(?!brokers|firstBroker))|zookeeper/i);
+  const isOfRelease = isSet(/^(kafka|mode|cluster\.(?!brokers|firstBroker|brokerIds))|zookeeper/i);
+  const isNumbered = overrides.some(
+    ({ key, from }) => !from && /(firstBroker|brokerIds)$/.test(key),
+  );
+  const ids = [...new Set(brokerIds)].sort((a, b) => a - b);
+  const numbering =
+    numberingOf(ids).brokerIds === undefined
+      ? { key: "cluster.firstBroker", value: `${ids[0]}` }
+      : { key: "cluster.brokerIds", value: ids.join() };
   return [
     ...(isOfRelease ? [] : [{ key: "kafka", value: NEWEST_KAFKA.name }]),
     ...replicasFor(overrides),
-    ...(brokerIds.length === 0 || isSet(/firstBroker$/)
-      ? []
-      : [{ key: "cluster.firstBroker", value: `${Math.min(...brokerIds)}` }]),
+    ...(isNumbered || ids.length === 0 ? [] : [numbering]),
   ];
 }
 

@@ -11,6 +11,7 @@ import { inKRaft } from "../../../src/faults/kraft-terms.ts";
 import type { Fault } from "../../../src/faults/plan.ts";
 import { namesIn, parseTarget } from "../../../src/faults/targets.ts";
 import { KAFKA_SERVICE } from "../../../src/model/protocol/service.ts";
+import { brokerIds, brokerIndex } from "../../../src/scenario/cluster/broker-ids.ts";
 import { hasExistingData, whyOnlyInModel } from "../../../src/scenario/cluster/existing-data.ts";
 import type { ResolvedScenario } from "../../../src/scenario/scenario.ts";
 import { formatDuration, type Micros, type SimNode } from "../../../src/sim/index.ts";
@@ -80,7 +81,6 @@ export class ServedCluster {
   private constructor(options: ServeOptions) {
     this.#options = options;
     const { scenario, seed, variant = null } = options;
-    const firstBroker = scenario.scenario.cluster.firstBroker ?? 1;
     let clients: Outside | null = null;
     this.trial = new Trial({
       scenario,
@@ -93,7 +93,7 @@ export class ServedCluster {
           listener: (broker, connection = 0) => {
             const cameBy = this.#sockets.get(connection)?.localPort ?? 0;
             const ports = this.#saslPorts.includes(cameBy) ? this.#saslPorts : this.#ports;
-            const port = ports[broker - firstBroker];
+            const port = ports[brokerIndex(scenario.scenario.cluster, broker)];
             return port === undefined
               ? { host: "", port: -1 }
               : { host: this.advertisedHost, port };
@@ -209,13 +209,13 @@ export class ServedCluster {
 
   /** Opens one listener per broker and returns the ports. */
   async #listenAll(requested: Ports, users: Users | undefined): Promise<number[]> {
-    const firstBroker = this.#options.scenario.scenario.cluster.firstBroker ?? 1;
+    const ids = brokerIds(this.#options.scenario.scenario.cluster);
     const given = [requested].flat();
     const ports: number[] = [];
     let port = 0;
     for (const [i, node] of this.trial.cluster.brokers.entries()) {
       port = given[i] ?? (port === 0 ? 0 : port + 1);
-      const accept = (socket: Socket) => this.#accept(socket, firstBroker + i, users);
+      const accept = (socket: Socket) => this.#accept(socket, ids[i] as number, users);
       const listener = new BrokerPort(this.#options.host, accept);
       this.#listeners.push({ node, port: listener });
       ports.push(await listener.open(port));

@@ -202,14 +202,14 @@ resource "aws_msk_cluster" "shop" {
   });
 
   test.each([
-    ["1,2", "2,4", 4],
-    ["0,1", "1,3", 4],
+    ["1,2", "2,4", 3],
+    ["0,1", "2,3", 4],
   ])("kafka-topics --describe gives the replicas %s and %s", (first, second, brokers) => {
     const text = `Topic: orders\tPartitionCount: 2\tReplicationFactor: 2\tConfigs:
 \tTopic: orders\tPartition: 0\tLeader: 1\tReplicas: ${first}\tIsr: 1
 \tTopic: orders\tPartition: 1\tLeader: 1\tReplicas: ${second}\tIsr: 1`;
     const { topics, cluster } = resolved("describe.txt", text);
-    expect(topics[0]?.replicas?.join(" ")).toBe("1,2 2,4");
+    expect(topics[0]?.replicas?.join(" ")).toBe(`${first} ${second}`);
     expect(cluster.brokers).toBe(brokers);
   });
 });

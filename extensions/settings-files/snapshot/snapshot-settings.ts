@@ -165,7 +165,6 @@ function addTopics(
   isAudit: boolean,
   contents: FileContents,
 ): void {
-  const positions = new Map(brokers.map(({ id }, i) => [id, i + 1]));
   const down = new Set(
     brokers.flatMap(({ id, config }) => (config.unknown === DOWN.unknown ? id : [])),
   );
@@ -184,8 +183,7 @@ function addTopics(
       continue;
     }
     set("replicationFactor", factor);
-    if (sizes.length === 1)
-      set("replicas", JSON.stringify(replicas.map((ids) => ids.map((id) => positions.get(id)))));
+    if (sizes.length === 1) set("replicas", JSON.stringify(replicas));
     else if (!isAudit) {
       const text = `not every partition of ${topic} has ${plural(factor, "replica")}. Only an audit takes that into account`;
       contents.warn(null, text);

@@ -3,10 +3,10 @@
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { warningNote } from "../../../src/scenario/settings/read-settings.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
+import { brokersOf } from "../node-settings.ts";
 import { listed } from "../text/listed.ts";
 import { merged } from "../topics/log-dirs.ts";
 import type { PartitionState } from "../topics/partition-state.ts";
-import { positionsIn } from "../topics/topic-description.ts";
 import type { Reading } from "./readings.ts";
 import type { Remarks } from "./remarks.ts";
 
@@ -25,7 +25,6 @@ export function withListedLogs(readings: readonly Reading[], remarks: Remarks): 
   const stated = new Map(others.flatMap(({ overrides }) => overrides).map((one) => [one.key, one]));
   const named = new Map(lists.flatMap(({ overrides }) => overrides).map((one) => [one.key, one]));
   const all = lists.flatMap(({ assignments }) => [...assignments]);
-  const position = positionsIn(all.flatMap(([, states]) => states));
   const leaders = new Map<number, number>();
   const assignments = new Map<string, readonly PartitionState[]>();
   const [partial, uneven]: [string[], string[]] = [[], []];
@@ -57,13 +56,7 @@ export function withListedLogs(readings: readonly Reading[], remarks: Remarks): 
     // A partition that is not listed has no data, so it may be anywhere.
     const placed = new Map(states.map((state) => [state.partition, state]));
     const replicas = indexes.map((i) => (placed.get(i) ?? states[i % states.length])?.replicas);
-    return [
-      ...counts,
-      set(
-        "replicas",
-        replicas.map((ids) => ids?.map(position)),
-      ),
-    ];
+    return [...counts, set("replicas", replicas)];
   });
   const from = listed(lists.map(({ source }) => source.files[0].file));
   if (partial.length > 0) remarks.doubt(`${from} lists only ${listed(partial)}`, RUN_AGAIN, from);
@@ -73,7 +66,18 @@ export function withListedLogs(readings: readonly Reading[], remarks: Remarks): 
       "Run kafka-log-dirs while all brokers are up, and no reassignment is in progress";
     remarks.notes.push(warningNote("file", warning, { remedy }));
   }
-  return [...others, { ...first, overrides, assignments }];
+  const listedBrokers = lists.flatMap(({ deployment }) => deployment.listedBrokers ?? []);
+  const absent = brokersIn(others).filter((id) => !listedBrokers.includes(id));
+  // Without their replicas, a partition seems to have fewer than it has.
+  if (absent.length > 0 && assignments.size > 0)
+    remarks.doubt(`${from} lacks broker ${listed(absent)}`, RUN_AGAIN, from, false);
+  return [...others, { ...first, overrides, assignments, deployment: { listedBrokers } }];
+}
+
+function brokersIn(readings: readonly Reading[]): number[] {
+  return [
+    ...new Set(brokersOf(readings.flatMap(({ pools }) => pools)).flatMap(({ id }) => id ?? [])),
+  ];
 }
 
 /** The tool does not show leaders. `leaders` counts the partitions that each broker has been given so far. */

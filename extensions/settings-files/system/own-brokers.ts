@@ -1,30 +1,25 @@
 /** Keeps what the files say about single brokers: their IDs, and the settings in which they differ. */
 
-import { reservedIdIn } from "../../../src/scenario/cluster/broker-ids.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
+import { BROKER_IDS } from "../../../src/scenario/settings/file-brokers.ts";
 import { brokersOf } from "../node-settings.ts";
 import type { Pool } from "../pools.ts";
-import type { Remarks } from "./remarks.ts";
+import type { Parts } from "./parts.ts";
 import { shortName } from "./unknowns.ts";
 
-/** A scenario numbers its brokers consecutively, so IDs with gaps cannot be kept. */
-export function firstBrokerOf(pools: readonly Pool[], remarks: Remarks): Override[] {
+/** The nodes' files list all IDs, if each broker has one. Otherwise the brokers are known from their topics. */
+export function brokerIdsOf(pools: readonly Pool[], { topics, from }: Parts): Override[] {
   const brokers = brokersOf(pools);
-  const { id: firstBroker = 1, from } = brokers[0] ?? {};
-  if (brokers.length < 2 || brokers.some(({ id, replicas }) => id === undefined || replicas > 1))
-    return [];
-  const areKept =
-    brokers.every(({ id }, index) => id === firstBroker + index) &&
-    reservedIdIn({ brokers: brokers.length, firstBroker }) === null;
-  const names = brokers.map(({ id }, index) => `${id} is b${index + 1}`).join(", ");
-  if (!areKept) remarks.warn(`the simulated brokers have consecutive IDs, so broker ${names}`);
-  if (!areKept || firstBroker === 1) return [];
-  return [{ key: "cluster.firstBroker", value: `${firstBroker}`, from, isDefault: true }];
+  const isListed =
+    brokers.length > 1 && brokers.every(({ id, replicas }) => id !== undefined && replicas === 1);
+  if (isListed) return [{ key: BROKER_IDS, value: brokers.map(({ id }) => id).join(), from }];
+  const value = topics.brokerIds.join();
+  return value === "" ? [] : [{ key: BROKER_IDS, value, from, isDefault: true }];
 }
 
 /**
- * Gives each broker the values in which its own file differs, unless a flag sets them for all. As in a file's
- * replica assignments, the brokers count from 1.
+ * Gives each broker the values in which its own file differs, unless a flag sets them for all. Such files
+ * may lack IDs, so the brokers count from 1.
  */
 export function ownSettingsOf(
   differing: readonly Override[],

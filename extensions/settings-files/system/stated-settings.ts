@@ -10,7 +10,7 @@ import { clientOverrides } from "./client-overrides.ts";
 import type { Guess } from "./guess.ts";
 import type { Nodes } from "./nodes.ts";
 import { withOlderProducers } from "./older-producers.ts";
-import { firstBrokerOf, ownSettingsOf } from "./own-brokers.ts";
+import { brokerIdsOf, ownSettingsOf } from "./own-brokers.ts";
 import { type Parts, partsOf } from "./parts.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { Remarks } from "./remarks.ts";
@@ -88,7 +88,7 @@ function settingsUnder(
     ...(hasScenario
       ? beneathScenario(ofCluster, stated, nodes, parts)
       : [...usualOf(parts), ...ofCluster]),
-    ...firstBrokerOf(nodes.pools, remarks),
+    ...brokerIdsOf(nodes.pools, parts),
     ...ownSettingsOf(parts.differing, nodes.pools, flags),
     ...racksOf(parts, nodes),
     ...parts.topics.described.flatMap((topic) => topicOverrides(topic, parts)),

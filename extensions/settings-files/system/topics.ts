@@ -101,7 +101,10 @@ export function addUpTopics(readings: readonly Reading[], given: readonly Overri
         : [],
     ),
     brokerIds: [
-      ...new Set([...assignments.values()].flat().flatMap(({ replicas }) => replicas)),
+      ...new Set([
+        ...[...assignments.values()].flat().flatMap(({ replicas }) => replicas),
+        ...readings.flatMap(({ deployment }) => deployment.listedBrokers ?? []),
+      ]),
     ].sort((a, b) => a - b),
   };
 }

@@ -21,12 +21,14 @@ const DIRECTORY = z.object({
   partitions: z.array(REPLICA),
 });
 const DESCRIPTION = z.object({
-  brokers: z.array(z.object({ broker: z.int(), logDirs: z.array(DIRECTORY) })),
+  brokers: z.array(z.object({ broker: z.int().min(0), logDirs: z.array(DIRECTORY) })),
 });
 
 /** The tool prints its progress before the JSON, and a shell or a logger may add more lines. */
 const START = /\{\s*"(?:version|brokers)"\s*:/g;
 const STRING_OR_BRACE = /"(?:[^"\\]|\\.)*"|[{}]/g;
+
+type Description = z.output<typeof DESCRIPTION> & { readonly line: number };
 
 const METADATA_TOPIC = "__cluster_metadata";
 
@@ -50,11 +52,14 @@ export function isLogDirsDescription(text: string): boolean {
 
 /** Records what this file lists. Other files may have the other brokers, so `withListedLogs` draws the conclusions. */
 export function addLogDirsDescription(text: string, contents: FileContents): void {
-  const replicas = replicasIn(text, contents);
+  const descriptions = descriptionsIn(text, contents.file);
+  const replicas = replicasIn(descriptions, contents);
   if (replicas.length === 0) {
     const message = "lists no partitions. Check the --topic-list of kafka-log-dirs";
     throw new ScenarioError(contents.file, null, "", message);
   }
+  const ids = descriptions.flatMap(({ brokers }) => brokers.map(({ broker }) => broker));
+  contents.deployment = { listedBrokers: ids };
   const placed = replicas.filter(({ topic, isFuture }) => !isFuture && topic !== METADATA_TOPIC);
   for (const [topic, own] of groupBy(placed, (replica) => replica.topic)) {
     contents.set(`topics[${topic}].name`, topic, "partition", own[0].line);
@@ -63,8 +68,8 @@ export function addLogDirsDescription(text: string, contents: FileContents): voi
   noteOtherDiskUse(replicas, new Set(placed), contents);
 }
 
-function replicasIn(text: string, contents: FileContents): Replica[] {
-  const directories = descriptionsIn(text, contents.file).flatMap(({ brokers, line }) =>
+function replicasIn(descriptions: readonly Description[], contents: FileContents): Replica[] {
+  const directories = descriptions.flatMap(({ brokers, line }) =>
     brokers.flatMap(({ broker, logDirs }) => logDirs.map((own) => ({ ...own, broker, line }))),
   );
   return directories.flatMap(({ broker, logDir, error, partitions, line }) => {
@@ -127,10 +132,7 @@ function noteOtherDiskUse(
 }
 
 /** A file has several descriptions if the tool was run once for each broker or topic. */
-function descriptionsIn(
-  text: string,
-  file: string,
-): (z.output<typeof DESCRIPTION> & { line: number })[] {
+function descriptionsIn(text: string, file: string): Description[] {
   const found = [...text.matchAll(START)].map(({ index }) => {
     const line = text.slice(0, index).split("\n").length;
     const parsed = DESCRIPTION.safeParse(jsonAt(text.slice(index), file, line));

@@ -22,9 +22,6 @@ const PARTITION_LINE = /^[ \t]*Topic:\s*\S+\s+Partition:\s*\d+\s+Leader:/m;
 export const ONLY_PARTITIONS =
   "has partitions without their topics' sizes and settings, as with --under-replicated-partitions. Run kafka-topics --describe without such a filter";
 
-/** If more ids than this are unused, the ids are labels such as 11 or 1001, and not positions. */
-const UNUSED_IDS_MAX = 6;
-
 interface Header {
   readonly partitions: number;
   readonly factor: number;
@@ -74,14 +71,7 @@ export function addTopicDescription(text: string, isAudit: boolean, contents: Fi
   }
 }
 
-export function positionsIn(states: readonly PartitionState[]): (id: number) => number {
-  const ids = [...new Set(states.flatMap(({ replicas }) => replicas))].sort((a, b) => a - b);
-  // In KRaft mode, the first ids often belong to the controllers.
-  const isLabeled = (ids[0] ?? 0) > 3 || (ids.at(-1) ?? 0) - ids.length > UNUSED_IDS_MAX;
-  return (id) => (isLabeled ? ids.indexOf(id) + 1 : id + (ids[0] === 0 ? 1 : 0));
-}
-
-/** Records each topic's replicas. A scenario gets them if they are complete, with brokers numbered from 1. */
+/** Records each topic's replicas. A scenario gets them if they are complete. */
 function addAssignments(
   topics: ReadonlyMap<string, readonly PartitionState[]>,
   headers: ReadonlyMap<string, Header>,
@@ -90,7 +80,6 @@ function addAssignments(
   const unread = [...topics.keys()].filter((topic) => !headers.has(topic));
   if (unread.length > 0)
     contents.unknown(MORE_TOPICS, null, `${ONLY_PARTITIONS}, to include ${listed(unread)}`);
-  const position = positionsIn([...topics.values()].flat());
   for (const [topic, { partitions, factor, line }] of headers) {
     const states = topics.get(topic);
     if (states === undefined) continue;
@@ -101,7 +90,7 @@ function addAssignments(
       const text = `not every partition of ${topic} has ${factor} replicas: one has ${odd.length}. Only an audit and a search take that into account`;
       contents.warn(line, text);
     } else if (replicas.length === partitions) {
-      const value = JSON.stringify(replicas.map((own) => own.map(position)));
+      const value = JSON.stringify(replicas);
       contents.set(`topics[${topic}].replicas`, value, "Replicas", line);
     }
   }

@@ -1,5 +1,7 @@
 /** Applies `--set` and `--config` to the scenario of a failure file, which is already resolved. */
+
 import { withChangelog } from "../../scenario/clients/streams.ts";
+import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import { type Fields, isFields } from "../../scenario/fields.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { resolveScenario, type Scenario } from "../../scenario/scenario.ts";
@@ -39,7 +41,11 @@ export function applyOverrides(
   source: Source,
 ): ChangedScenario {
   const written = writtenScenario(withoutImpliedChangelog(recorded));
-  const value = { ...written, fit: real && "real" };
+  // The recorded faults name the brokers, so those keep their IDs whatever a settings file says.
+  const [firstBroker = 1] = brokerIds(recorded.cluster);
+  const ids = recorded.cluster.brokerIds === undefined && { firstBroker };
+  const cluster = { ...(written["cluster"] as Fields), ...ids };
+  const value = { ...written, cluster, fit: real && "real" };
   const file = { ...source, value: JSON.parse(JSON.stringify(value)), lineOf: () => null };
   const before = resolveScenario(file, seed);
   // A recording gets no further topics or clients from the files.

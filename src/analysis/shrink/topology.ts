@@ -207,7 +207,11 @@ function dropReplica(from: Case, length: number, place: number): Case {
 
 function keepBrokers(from: Case, kept: readonly number[]): Case {
   const { cluster, topics } = from.scenario;
-  const numbers = numbering(kept, cluster.firstBroker);
+  // Brokers with listed IDs keep them.
+  const listed = cluster.brokerIds && brokerIds(cluster).filter((id) => kept.includes(id));
+  const numbers = listed
+    ? new Map(listed.map((id) => [id, id]))
+    : numbering(kept, cluster.firstBroker);
   const brokerConfig: typeof cluster.brokerConfig = {};
   for (const [id, config] of Object.entries(cluster.brokerConfig)) {
     const number = numbers.get(Number(id));
@@ -217,7 +221,13 @@ function keepBrokers(from: Case, kept: readonly number[]): Case {
   const { controllers = 0, combined } = cluster;
   const hosted = combined ? { controllers: Math.min(controllers, kept.length) } : {};
   const smaller = withScenario(operations, {
-    cluster: { ...cluster, ...hosted, brokers: kept.length, brokerConfig },
+    cluster: {
+      ...cluster,
+      ...hosted,
+      brokers: kept.length,
+      ...(listed && { brokerIds: listed }),
+      brokerConfig,
+    },
     topics: topics.map((topic) =>
       topic.replicas === undefined
         ? topic

@@ -87,6 +87,7 @@ export class ClusterStream {
       producerIdExpirationMs: options.producerIdExpirationMs ?? Infinity,
       samplesPartitions: options.samplesPartitions ?? false,
       brokers: 3,
+      brokerIds: [1, 2, 3],
       zookeeperServers: [1, 2, 3],
       zooKeeperRelease: options.zooKeeperRelease,
       clientLibrary: options.clientLibrary,

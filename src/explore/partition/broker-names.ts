@@ -1,6 +1,6 @@
 /** The search numbers its brokers from 1. Its counterexamples have the IDs of the user's brokers instead. */
 import { rackOfBroker } from "../../cluster/backend.ts";
-import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
+import { brokerIds, numberingOf } from "../../scenario/cluster/broker-ids.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Step } from "../../scenario/steps/steps.ts";
 import type { Question } from "./question.ts";
@@ -24,23 +24,28 @@ export function stepsOn(replicas: readonly number[], steps: readonly Step[]): St
 }
 
 /**
- * The smallest cluster with the brokers `ids`, which stand for those of the search, and `spares` others. Its
- * IDs are consecutive, so it has every broker between them.
+ * The smallest cluster with the brokers `ids`, which stand for those of the search, and `spares` others. If the
+ * user's IDs are consecutive, it has every broker between them.
  */
 export function brokersAround(
   { scenario, claim }: Question,
   ids: readonly number[],
   spares: number,
-): Pick<Scenario["cluster"], "brokers" | "firstBroker" | "racks"> {
+): Pick<Scenario["cluster"], "brokers" | "firstBroker" | "brokerIds" | "racks"> {
   const firstBroker = Math.min(...ids);
-  const brokers = Math.max(Math.max(...ids) - firstBroker + 1, ids.length + spares);
+  const span = Math.max(...ids) - firstBroker + 1;
+  const all = brokerIds(
+    scenario.cluster.brokerIds === undefined
+      ? { brokers: Math.max(span, ids.length + spares), firstBroker }
+      : { brokers: ids.length + spares, brokerIds: ids.toSorted((a, b) => a - b) },
+  );
   const searched = brokerRacksOf(claim);
-  const racks = brokerIds({ brokers, firstBroker }).flatMap(
+  const racks = all.flatMap(
     (id) => searched[ids.indexOf(id)] ?? rackOfBroker(scenario, id) ?? searched[0] ?? [],
   );
   return {
-    brokers,
-    ...(firstBroker !== 1 && { firstBroker }),
+    brokers: all.length,
+    ...numberingOf(all),
     ...(scenario.cluster.racks && { racks }),
   };
 }

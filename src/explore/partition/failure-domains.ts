@@ -25,7 +25,7 @@ export function takesQuorum(scenario: Scenario, nodes: readonly string[]): boole
 
 /** Returns null if the scenario has no zones. */
 export function zoneOfNode({ zones, cluster }: Scenario, node: string): string | null {
-  return zones === undefined ? null : zoneOf(zones, node, cluster.firstBroker);
+  return zones === undefined ? null : zoneOf(zones, node, cluster);
 }
 
 /** The racks, and then the zones. Each has at least one server. */

@@ -15,14 +15,14 @@ export type Placement = readonly (string | null)[];
  * The most even one comes first. It is the only one that KRaft chooses.
  */
 export function placementsOf(scenario: Scenario, topic: Scenario["topics"][number]): Placement[] {
-  const { brokers: count, firstBroker = 1, racks, controllers } = scenario.cluster;
+  const { brokers: count, racks, controllers } = scenario.cluster;
   const { replicas: [assigned] = [], replicationFactor } = topic;
   const racksOf = (ids: readonly number[]): Placement =>
     ids.map((id) => rackOfBroker(scenario, id));
   if (assigned !== undefined) return [racksOf(assigned)];
   const indexes = Array.from({ length: count }, (_, index) => index);
-  const brokers = indexes.map((index) => ({
-    id: firstBroker + index,
+  const brokers = brokerIds(scenario.cluster).map((id, index) => ({
+    id,
     rack: rackOf(scenario, index) ?? "",
   }));
   const lists = [alternateRacks(brokers).slice(0, replicationFactor)];

@@ -1,6 +1,8 @@
 /** Availability zones: the `zones:` field, and the zone of each node. */
+
 import * as z from "zod";
 import { durationSchema } from "../schema/duration-schema.ts";
+import { brokerIds, brokerIndex, type NumberedBrokers } from "./broker-ids.ts";
 
 export function zonesSchema() {
   return z
@@ -28,31 +30,27 @@ export function zonesSchema() {
 export type Zones = NonNullable<z.output<ReturnType<typeof zonesSchema>>>;
 
 /** Returns null for the trial's own clients, which have no number and belong to no zone. */
-export function zoneOf({ names, nodes }: Zones, node: string, firstBroker = 1): string | null {
+export function zoneOf(
+  { names, nodes }: Zones,
+  node: string,
+  cluster: NumberedBrokers,
+): string | null {
   const [, kind, number] = /^(.*?)(\d+)$/.exec(node) ?? [];
   if (number === undefined) return null;
-  const index = Number(number) - (kind === "b" ? firstBroker : 1);
+  const index = kind === "b" ? brokerIndex(cluster, Number(number)) : Number(number) - 1;
   return nodes[node] ?? names[index % names.length] ?? null;
 }
 
 interface Layout {
   readonly zones?: Zones | undefined;
-  readonly cluster: {
-    readonly brokers: number;
-    readonly firstBroker?: number | undefined;
-    readonly racks?: readonly string[] | undefined;
-  };
+  readonly cluster: NumberedBrokers & { readonly racks?: readonly string[] | undefined };
 }
 
 /** Makes each broker's zone its rack, unless the scenario has racks of its own. */
 export function withRacksOfZones<Scenario extends Layout>(scenario: Scenario): Scenario {
   const { zones, cluster } = scenario;
   if (zones === undefined || cluster.racks !== undefined) return scenario;
-  const { brokers, firstBroker = 1 } = cluster;
-  const all = Array.from(
-    { length: brokers },
-    (_, i) => zoneOf(zones, `b${firstBroker + i}`, firstBroker) as string,
-  );
+  const all = brokerIds(cluster).map((id) => zoneOf(zones, `b${id}`, cluster) as string);
   const isRoundRobin = all.every((zone, i) => zone === zones.names[i % zones.names.length]);
   const racks = isRoundRobin ? all.slice(0, zones.names.length) : all;
   return { ...scenario, cluster: { ...cluster, racks } };

@@ -1,4 +1,5 @@
 /** Reads what the cells have to know about the cluster from the user's settings. */
+
 import { CONSUMER_DEFAULTS } from "../../model/clients/config.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { javaHash } from "../../model/protocol/internal-topics.ts";
@@ -9,6 +10,7 @@ import { MODES, modeOf } from "../cluster/mode.ts";
 import { TIMEOUT_NAMES, TIMEOUTS } from "../cluster/timeouts.ts";
 import { type Override, overrideAt, settled } from "../overrides.ts";
 import { isFitReal } from "../real/fit.ts";
+import { idsBehindNames } from "../settings/file-brokers.ts";
 import type { Site } from "./operation.ts";
 
 /** Values that the schema will reject count as absent. Throws ScenarioError for an unknown key. */
@@ -33,17 +35,14 @@ export function siteOf(overrides: readonly Override[], variant: string | null): 
     count("topics", 0, "replicationFactor") ??
     count("cluster", "config", "default.replication.factor") ??
     Math.min(3, brokers ?? 3);
-  const firstBroker = count("cluster", "firstBroker") ?? 1;
   const session = isKRaft ? "broker.session.timeout.ms" : "zookeeper.session.timeout.ms";
   const preset = TIMEOUTS[TIMEOUT_NAMES.find((name) => name === last("timeouts")) ?? "fast"];
   const assignment = given("topics", 0, "replicas");
+  const { first, named } = namesOf(overrides, count("cluster", "firstBroker") ?? 1);
   const replicas: number[] = Array.isArray(assignment)
-    ? assignment[0]
-    : brokerIds({ brokers: Math.min(factor, MOST), firstBroker });
-  const candidates = brokerIds({
-    brokers: Math.min(brokers ?? MOST, replicas.length + 1),
-    firstBroker,
-  });
+    ? assignment[0].map(named)
+    : first(Math.min(factor, MOST));
+  const candidates = first(Math.min(brokers ?? MOST, replicas.length + 1));
   const isSet = (key: "flush.messages" | "flush.ms"): boolean =>
     (given("topics", 0, "config", key) ?? given("cluster", "config", TOPIC_KEYS[key])) !== null;
   const home = (id: string, key: string): number =>
@@ -80,3 +79,18 @@ export function siteOf(overrides: readonly Override[], variant: string | null): 
 
 /** No valid scenario has more replicas or partitions. */
 const MOST = 10_000;
+
+/** A cell keeps the names of its brokers, so the IDs in a file's replicas are translated. */
+function namesOf(
+  overrides: readonly Override[],
+  firstBroker: number,
+): { first(count: number): number[]; named(id: number): number } {
+  const flag = overrideAt(["cluster", "brokerIds"], overrides);
+  const listed =
+    flag === null || flag.from !== undefined ? undefined : (settled(flag).value as number[]);
+  const first = (brokers: number): number[] =>
+    brokerIds({ brokers, firstBroker, brokerIds: listed });
+  const isOfFile = overrideAt(["topics", 0, "replicas"], overrides, "orders")?.from !== undefined;
+  const position = (id: number): number => idsBehindNames(overrides).indexOf(id) + 1;
+  return { first, named: (id) => (isOfFile ? (first(position(id)).at(-1) as number) : id) };
+}

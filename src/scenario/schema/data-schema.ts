@@ -3,6 +3,14 @@ import * as z from "zod";
 import { readSize } from "../../util/bytes.ts";
 import { withUnits } from "./amount-schema.ts";
 
+export const BROKER_IDS = z
+  .array(z.int().min(0).max(2_147_483_647), "expected a list of IDs, such as [1, 3, 4]")
+  .min(1)
+  .optional()
+  .describe(
+    "The brokers' IDs if they are not consecutive, such as `[1, 3, 4]`. Racks and zones are assigned in this order. Any further brokers follow the highest ID",
+  );
+
 export const REPLICAS = z
   .array(
     z.array(z.int().min(0)).min(1),

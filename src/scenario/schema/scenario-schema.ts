@@ -37,7 +37,7 @@ import {
 } from "../steps/steps-schema.ts";
 import { adminSchema, maintenanceSchema } from "./admin-schema.ts";
 import { atomicFilesSchema } from "./atomic-files-schema.ts";
-import { behindSchema, REPLICAS, sizeSchema } from "./data-schema.ts";
+import { BROKER_IDS, behindSchema, REPLICAS, sizeSchema } from "./data-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema, failOnSchema } from "./ending-schema.ts";
 import { generationFields } from "./generation-schema.ts";
@@ -245,7 +245,7 @@ function build(wrap: Wrap, forFile: boolean) {
           brokers: wrap(z.int().min(0).max(300))
             .default(DEFAULT_BROKERS)
             .describe(
-              "The number of brokers. They get consecutive IDs, and the broker with ID 1 is named `b1`. With 0, [ZooKeeper runs alone](zookeeper.md)",
+              "The number of brokers. By default they get consecutive IDs, and the broker with ID 1 is named `b1`. With 0, [ZooKeeper runs alone](zookeeper.md)",
             ),
           firstBroker: z
             .int()
@@ -253,6 +253,7 @@ function build(wrap: Wrap, forFile: boolean) {
             .max(1_000_000)
             .optional()
             .describe("The ID of the first broker. The default is 1"),
+          brokerIds: BROKER_IDS,
           racks: z
             .array(z.string())
             .optional()

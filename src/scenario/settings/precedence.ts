@@ -62,19 +62,14 @@ export function yieldToRelease(
   return overrides.filter(({ key, isDefault }) => key !== "kafka" || !isDefault);
 }
 
-/**
- * The racks and the ensemble that files only imply yield to a scenario's zones and controllers. A shipped
- * scenario keeps the names of its brokers.
- */
+/** The racks and the ensemble that files only imply yield to a scenario's zones and controllers. */
 export function yieldToLayout(
   { zones, cluster }: Fields,
   overrides: readonly Override[],
-  isShipped: boolean,
 ): readonly Override[] {
   const hasControllers = isFields(cluster) && cluster["controllers"] !== undefined;
   const isReplaced = (key: string): boolean =>
     (key === "cluster.racks" && zones !== undefined) ||
-    (key === "cluster.firstBroker" && isShipped) ||
     (key === "cluster.zookeeper" && hasControllers);
   return overrides.filter(({ key, isDefault }) => !(isDefault && isReplaced(key)));
 }

@@ -17,7 +17,7 @@ import { machineOfService } from "../applications/services-schema.ts";
 import { impossibleMember } from "../clients/group-members.ts";
 import { APPLICATION, impossibleStreams } from "../clients/streams.ts";
 import { throughputComplaints } from "../clients/throughput.ts";
-import { brokerIds, reservedIdIn, unknownBroker } from "../cluster/broker-ids.ts";
+import { brokerIds, impossibleIds, reservedIdIn, unknownBroker } from "../cluster/broker-ids.ts";
 import { ALL_BROKERS } from "../cluster/capacity.ts";
 import { diskContradictions } from "../cluster/disks.ts";
 import { existingDataComplaints } from "../cluster/existing-data.ts";
@@ -44,6 +44,8 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
   const load = parseDuration(scenario.duration) ?? 0;
   const tooLong = scenario.nemesis?.dense ? whyTooLong(load, scaleOf(scenario.timeouts)) : null;
   if (tooLong !== null) fail(["duration"], tooLong);
+  const wrongIds = impossibleIds(scenario.cluster);
+  if (wrongIds !== null) fail(["cluster", "brokerIds"], wrongIds);
   const wrongCluster = impossibleControllers(scenario.cluster);
   if (wrongCluster !== null) fail(["cluster", wrongCluster.field], wrongCluster.message);
   const names: string[] = [];
@@ -224,7 +226,9 @@ function impossibleControllers(
     return { field: "voters", message };
   }
   const message = reservedIdIn(cluster);
-  return message === null ? null : { field: "firstBroker", message };
+  return message === null
+    ? null
+    : { field: cluster.brokerIds ? "brokerIds" : "firstBroker", message };
 }
 
 /**
@@ -260,6 +264,14 @@ function impossibleTarget(target: Target, scenario: Scenario): string | null {
       if (names.includes(target.name)) return null;
       if (/^zk\d+$/.test(target.name) && scenario.cluster.zookeeper === 0)
         return `no node "${target.name}", because this cluster runs KRaft. ZooKeeper needs --mode zookeeper, and Kafka 3.9 or earlier`;
+      const [, id] = /^b(\d+)$/.exec(target.name) ?? [];
+      const hasOwnIds = scenario.cluster.brokerIds ?? (scenario.cluster.firstBroker ?? 1) !== 1;
+      if (id !== undefined && hasOwnIds)
+        return `no node "${target.name}" in this scenario. The brokers are ${brokerIds(
+          scenario.cluster,
+        )
+          .map((own) => `b${own}`)
+          .join(", ")}`;
       return `no node "${target.name}" in this scenario.${suggestion(target.name, names)}`;
     }
     case "role": {

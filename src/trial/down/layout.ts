@@ -74,7 +74,7 @@ export function layoutOf(scenario: Scenario): Layout {
     zones: [...new Set(zones?.names)]
       .map((zone) => ({
         target: `zone(${zone})`,
-        nodes: machines.filter((one) => zones && zoneOf(zones, one, cluster.firstBroker) === zone),
+        nodes: machines.filter((one) => zones && zoneOf(zones, one, cluster) === zone),
       }))
       .filter(hasServer),
     session: Math.max(...sessions) * MILLISECOND,

@@ -97,7 +97,7 @@ function spansOfFaults(
 function isolations(partition: string, broker: number, evidence: Evidence): Span[] {
   const { watch, facts, faults, recorder } = evidence;
   const own = brokerName(broker);
-  const brokers = Array.from({ length: facts.brokers }, (_, i) => brokerName(i + 1));
+  const brokers = facts.brokerIds.map(brokerName);
   const clients = recorder.clients.map(({ name }) => name);
   return spansOfFaults(faults, (inForce, at) => {
     const isCut = (node: string, peer: string): boolean =>

@@ -195,7 +195,7 @@ export function isolatedLeader(state: PastState, leader: string, chain: WaitChai
 /** With ZooKeeper, a broker needs a session to be the controller. Returns why none has one, or else null. */
 export function lostControllers(state: PastState): RootCause | null {
   const { watch, facts } = state.recorded;
-  const ids = Array.from({ length: facts.brokers }, (_, i) => i + 1);
+  const ids = facts.brokerIds;
   if (state.isKRaft || ids.some((id) => watch.isRegistered(id, state.at))) return null;
   const brokers = ids.map(brokerName);
   const roots = [

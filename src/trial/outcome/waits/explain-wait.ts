@@ -120,7 +120,7 @@ function transactional(
     (call) => call.client === node && call.from <= at && at < initializationEnd(call, watch),
   );
   const steps = isInitializing ? [wait("producer-id", [node], "was in initTransactions")] : [];
-  const brokers = Array.from({ length: state.recorded.facts.brokers }, (_, i) => brokerName(i + 1));
+  const brokers = state.recorded.facts.brokerIds.map(brokerName);
   if (brokers.every((broker) => state.isStopped(broker)))
     return { waits: steps, root: allRoots(brokers.map((broker) => state.nodeFault(broker))) };
   const client = new WaitingClient(state, node);
