@@ -23,6 +23,7 @@ function listFor(text, { harm = "loss", faults = 1, ...flags } = {}) {
     faults: faultsOf,
     reductions: lists[0].reductions,
     doubts: lists[0].doubts,
+    own: lists[0].own,
   };
 }
 
@@ -61,6 +62,15 @@ test("every trial keeps the cluster, the topics and the actions, and says that i
   for (const trial of trials)
     expect(trial.scenario).toMatchObject({ cluster, topics, admin: scenario.admin });
   expect(reductions.join()).toMatch(/^in .* instead of 1h,at \d+% of the load$/);
+});
+
+test.each([
+  ["failOn: [duplicate]\nfaults: [{ kill: b1, at: 20s, for: 1s }]", true],
+  ["failOn: [loss]\nadmin: [{ at: 20s, elect: preferred }]", true],
+  ["faults: [{ kill: b1, at: 20s, for: 1s }]", false],
+])("a written plan keeps its whole load if a condition is about it: %j", (plan, isWhole) => {
+  const { scenario, own } = listFor(`duration: 1h\n${RACKS}\n${plan}`);
+  expect([own.isWhole, own.scenario.duration === scenario.duration]).toEqual([isWhole, isWhole]);
 });
 
 test("with a capacity, no trial is lighter or shorter", () => {

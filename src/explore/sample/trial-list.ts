@@ -2,6 +2,7 @@
 
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { WrittenInput } from "../../scenario/written-input.ts";
+import { conditionsFor } from "../../trial/failure/requirements.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { isOutage } from "../engine/answer.ts";
 import type { Demand } from "../engine/inquiry.ts";
@@ -64,7 +65,10 @@ export function trialLists(request: FileSampleRequest): TrialList[] {
     own.map((sought) => ({ ...sought, scenario: whole, premise, down })),
   );
   const asked = questions.flat();
-  const fitted = reduced(whole, LARGEST_TRIAL);
+  // A condition that the written plan fails under `trial run` must not hold because of a lighter load.
+  const isGated =
+    conditionsFor(whole, request.failOn).length > 0 && whole.faults.length + whole.admin.length > 0;
+  const fitted = isGated ? { scenario: whole, reductions: [] } : reduced(whole, LARGEST_TRIAL);
   const hasOwn = whole.faults.length + whole.admin.length > 0 || whole.nemesis !== undefined;
   const light = coverScenario(isInvented ? { ...whole, duration: "1s" } : whole);
   const cover = coverOf(light, asked).map(({ fault, ...needs }) =>
