@@ -1,6 +1,6 @@
 /** The types for connections, services and their handlers. The implementation is in `endpoint.ts`. */
 
-import type { Capacity } from "./capacity.ts";
+import type { Capacity, SendLimits } from "./capacity.ts";
 import type { HeldMessage } from "./held-messages.ts";
 import type { Kernel, Task } from "./kernel.ts";
 import type { Link } from "./link.ts";
@@ -34,6 +34,8 @@ export interface Transport {
   stalledSince(): Micros | null;
   /** Closes with a reset, and discards the messages that are waiting for a broken path. */
   abort(): void;
+  /** What limits the messages that this side sends. Null if they have no window. */
+  sendLimits(): SendLimits | null;
 }
 
 /** One process's handle to a connection. */

@@ -11,7 +11,7 @@
  * working while the other is blocked.
  */
 
-import { limitsFor, type TransferPath } from "./capacity.ts";
+import { limitsFor, type SendLimits, sendLimitsOf, type TransferPath } from "./capacity.ts";
 import type {
   CloseReason,
   Connection,
@@ -160,6 +160,10 @@ export class Endpoint
   stalledSince(): Micros | null {
     const isStalled = this.#state === "connecting" || this.#stalled.length > 0;
     return isStalled ? this.#stalled.since : null;
+  }
+
+  sendLimits(): SendLimits | null {
+    return sendLimitsOf(this.#peer === null ? null : this.#peer.#window, this.#network.capacity);
   }
 
   /** The messages that wait for a retransmission, unless their path is gone for good. */

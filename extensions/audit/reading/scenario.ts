@@ -97,6 +97,7 @@ function overridesOfCluster(scenario: Scenario, audited: AuditedScenario): Overr
   };
   return [
     ...overridesAt([], "", fields, audited),
+    ...overridesAt(["cluster", "ephemeral"], "cluster.ephemeral", cluster.ephemeral, audited),
     ...overridesAt(["kafka"], "kafka", isFields(kafka) ? { from: kafka.from } : {}, audited),
     ...topics.flatMap(({ name, partitions, replicationFactor, config: own }, i) => {
       const values = { partitions, replicationFactor, config: own };

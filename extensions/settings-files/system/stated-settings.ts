@@ -7,6 +7,7 @@ import { HARMLESS, type SettingNote } from "../../../src/scenario/settings/read-
 import { USUAL_ZONES, ZONE_NAMES } from "../deployment.ts";
 import { brokersOf } from "../node-settings.ts";
 import { clientOverrides } from "./client-overrides.ts";
+import { storageNotes, storageOverrides } from "./ephemeral-storage.ts";
 import type { Guess } from "./guess.ts";
 import type { Nodes } from "./nodes.ts";
 import { withOlderProducers } from "./older-producers.ts";
@@ -91,10 +92,12 @@ function settingsUnder(
     ...brokerIdsOf(nodes.pools, parts),
     ...ownSettingsOf(parts.differing, nodes.pools, flags),
     ...racksOf(parts, nodes),
+    ...storageOverrides(parts),
     ...parts.topics.described.flatMap((topic) => topicOverrides(topic, parts)),
     ...parts.topics.internal.filter(hasSize).flatMap((topic) => topicOverrides(topic, parts)),
     ...withOlderProducers(clientOverrides(parts, readings, request)),
   ];
+  remarks.notes.push(...storageNotes(parts));
   const overrides = side === "safe" ? all.flatMap((one) => asSafeGuess(one, hasScenario)) : all;
   return { overrides, readings, guesses: unknowns.guesses, remarks };
 }

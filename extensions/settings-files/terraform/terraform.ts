@@ -71,7 +71,11 @@ export function addTerraform(
   const ordered = isAudited ? ranked(candidates, all, contents) : candidates;
   const [cluster, ...others] = ordered;
   if (cluster?.line === 0)
-    contents.remark(null, `the cluster ${cluster.label} is taken from another file in the folder`);
+    contents.remark(
+      null,
+      `the cluster ${cluster.label} is taken from another file in the folder`,
+      "applied",
+    );
   for (const { tree, line } of all.filter(
     (one) => one.line > 0 && one.type === "confluent_kafka_cluster_config",
   )) {
@@ -106,16 +110,19 @@ export function addTerraform(
   warnUnread(all, clusters, contents);
   if (cluster !== undefined || all.some((one) => isUnreadCluster(one, contents)))
     contents.deployment = { ...contents.deployment, hasCluster: true };
+  if (valueFiles.length === 0 && (cluster !== undefined || isPart)) warnUnloadedValues(contents);
+}
+
+function warnUnloadedValues(contents: FileContents): void {
   const unused = contents.neighbors
     .list(".")
     .filter((name) => name.endsWith(".tfvars") && !AUTOMATIC_VALUES.test(name));
-  if (unused.length > 0 && valueFiles.length === 0 && (cluster !== undefined || isPart)) {
-    contents.unknown(
-      ANYTHING,
-      null,
-      `Terraform does not load ${unused.join(" or ")} by itself. To apply one, list it with this file`,
-    );
-  }
+  if (unused.length === 0) return;
+  contents.unknown(
+    ANYTHING,
+    null,
+    `Terraform does not load ${unused.join(" or ")} by itself. To apply one, list it with this file`,
+  );
 }
 
 /** Prefers production, then size. A cluster whose settings cannot be read is the smallest. */
@@ -214,7 +221,10 @@ function warnUnread(
     const hasTopics =
       type === "module" && fieldsOf(tree).some(([name]) => /^(kafka_)?topics$/.test(name));
     const isRead = clusters.some((one) => one.tree === tree);
-    if (line > 0 && (isChart(instance) || hasTopics || (isModule && !isRead))) {
+    const installed = installedValues(instance, contents);
+    for (const file of installed) contents.accountFor(file);
+    const hasUnreadValues = isChart(instance) && installed.length === 0;
+    if (line > 0 && (hasUnreadValues || hasTopics || (isModule && !isRead))) {
       contents.unknown(
         isRead || hasTopics ? MORE_TOPICS : ANYTHING,
         line,
@@ -226,6 +236,15 @@ function warnUnread(
 
 function isChart({ type, tree }: Instance): boolean {
   return type === "helm_release" && /(^|\/)kafka$/.test(textAt(tree, "chart") ?? "");
+}
+
+/** Returns a release's `values` if all of them are files, which are read as sources of their own. */
+function installedValues(instance: Instance, contents: FileContents): readonly string[] {
+  if (!isChart(instance)) return [];
+  const { file, line } = contents.locate(instance.line);
+  const { valueFiles = [] } =
+    contents.context.installations?.find((one) => one.file === file && one.line === line) ?? {};
+  return at(instance.tree, "values")?.items?.length === valueFiles.length ? valueFiles : [];
 }
 
 /** A release that names a file of values is not one, because that file stands for its cluster. */
@@ -254,6 +273,7 @@ function accountFor(instance: Instance, contents: FileContents): void {
     isDisabled ||
     isPassedOn ||
     isStrimzi ||
+    installedValues(instance, contents).length > 0 ||
     isCluster(instance) ||
     TOPIC.test(type) ||
     CONFIGURATION.test(type);
@@ -362,6 +382,7 @@ function accountForUnattached(
     contents.remark(
       line,
       `the cluster has no configuration_info for it, so ${label} is not applied`,
+      "as-in-kafka",
     );
   if (line === 0) return;
   contents.parts.push({ name: `${type}.${label}`, line, status: "irrelevant" });

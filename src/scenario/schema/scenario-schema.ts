@@ -40,6 +40,7 @@ import { atomicFilesSchema } from "./atomic-files-schema.ts";
 import { BROKER_IDS, behindSchema, REPLICAS, sizeSchema } from "./data-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema, failOnSchema } from "./ending-schema.ts";
+import { ephemeralSchema } from "./ephemeral-schema.ts";
 import { generationFields } from "./generation-schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { owedSchema } from "./owed-schema.ts";
@@ -274,6 +275,7 @@ function build(wrap: Wrap, forFile: boolean) {
             .describe("The settings of the ZooKeeper servers"),
           ...REAL_CLUSTER_FIELDS,
           atomicZooKeeperFiles: atomicFilesSchema,
+          ephemeral: ephemeralSchema,
         })
         .prefault({})
         .describe("The servers: the brokers, and either ZooKeeper or KRaft controllers"),
@@ -438,7 +440,12 @@ function build(wrap: Wrap, forFile: boolean) {
               .min(1)
               .optional()
               .describe(
-                "The `group.id` of the consumer group in which these consumers share partitions. Entries of the same group can differ in all other fields",
+                "The `group.id` of the consumer group in which these consumers share partitions. Entries of the same group can differ in all other fields. The default is the `group.id` in `config`",
+              ),
+            assign: wrap(z.boolean())
+              .optional()
+              .describe(
+                "Makes consumers with a `group.id` in `config` call `assign()` instead of `subscribe()`. They then commit offsets for that group without joining it",
               ),
             static: wrap(z.boolean())
               .default(false)

@@ -1,8 +1,9 @@
 /** The one function that decides a result. Commands, files and pages show its decision, and derive none. */
-import type {
-  FailedRequirement,
-  Requirement,
-  UntestedRequirement,
+import {
+  BOOT,
+  type FailedRequirement,
+  type Requirement,
+  type UntestedRequirement,
 } from "../../scenario/requirement.ts";
 import { PATIENCE } from "../conditions/kind.ts";
 import type { Status } from "../status.ts";
@@ -32,6 +33,7 @@ export function testedFigures(
   figures: readonly ConditionFigure[],
   requirements: readonly Requirement[],
 ): ConditionFigure[] {
+  if (requirements.some(({ name }) => name === BOOT)) return [];
   const isUntested = ({ condition }: ConditionFigure): boolean =>
     requirements.some(
       ({ state, name }) => state === "untested" && name === conditionName(condition),

@@ -4,14 +4,17 @@
  */
 
 import type { FetchRequest, FetchResponse } from "../../../protocol/messages/data.ts";
-import type { ProcessContext, Timer } from "../../../sim/index.ts";
+import type { DiskQueue, ProcessContext, Timer } from "../../../sim/index.ts";
 import type { Log } from "../log/log.ts";
 import type { FetchSession, SessionPartition } from "./fetch-session.ts";
 import type { Partition } from "./partition.ts";
 import { findDivergence } from "./truncation.ts";
 import type { DelayedOperation } from "./waiters.ts";
 
-export type FetchRespond = (response: FetchResponse) => void;
+/** The bytes of a response that each disk must read, because they are not in the page cache. */
+export type OldReads = ReadonlyMap<DiskQueue, number>;
+
+export type FetchRespond = (response: FetchResponse, reads?: OldReads) => void;
 
 /** The handler's side of a parked fetch. */
 export interface FetchCompletion {
