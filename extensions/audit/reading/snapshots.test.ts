@@ -1,7 +1,9 @@
 /** Tests how audits and scenarios read the snapshot of a cluster. */
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
+import { brokerIndex } from "../../../src/scenario/cluster/broker-ids.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { untestedSettings } from "../../../src/scenario/settings/setting-requirements.ts";
@@ -50,9 +52,9 @@ test("each replica keeps its broker's rack and role, in an audit's incidents and
     expect([...new Set(audited)]).toEqual([expected.toSorted().join()]);
     const { overrides } = readSettingsFile(textOf(changes), "cluster.json");
     const { cluster, topics } = resolveScenario(file, "1", overrides).scenario;
-    expect(
-      topics[0].replicas[0].map((id) => `${cluster.racks[id - 1]} ${id <= cluster.controllers}`),
-    ).toEqual(expected);
+    expect(topics[0].replicas).toEqual([replicas]);
+    const places = replicas.map((id) => brokerIndex(cluster, id));
+    expect(places.map((i) => `${cluster.racks[i]} ${i < cluster.controllers}`)).toEqual(expected);
   });
   fc.assert(property, { numRuns: 20 });
 });

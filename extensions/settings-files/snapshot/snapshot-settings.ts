@@ -1,5 +1,6 @@
 /** Reads a cluster's snapshot as a settings file. */
 
+import { BROKER_IDS } from "../../../src/scenario/settings/file-brokers.ts";
 import { BROKER_RANGES } from "../../../src/scenario/settings/setting-ranges.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import { plural } from "../../../src/util/numbers.ts";
@@ -27,7 +28,7 @@ const NO_LINE = 0;
 const LEVELS = ["kraft.version", "group.version", "transaction.version"] as const;
 
 /**
- * An audit numbers the brokers by their IDs. In a scenario, those that are also controllers have to come
+ * An audit orders the brokers by their IDs. In a scenario, those that are also controllers have to come
  * first. Throws ScenarioError.
  */
 export function addSnapshot(text: string, isAudit: boolean, contents: FileContents): void {
@@ -42,6 +43,7 @@ export function addSnapshot(text: string, isAudit: boolean, contents: FileConten
   else if (!isUnread(quorum.servers))
     contents.set("cluster.zookeeper", quorum.servers, "zookeeper");
   addNodes(brokers, voters, contents);
+  if (!isAudit) contents.set(BROKER_IDS, brokers.map(({ id }) => id).join(), "brokers");
   addRacks(brokers, snapshot, contents);
   addTopics(brokers, snapshot, isAudit, contents);
   addUnknowns(snapshot, voters, contents);
