@@ -1,7 +1,9 @@
 /** Tests an audit's decision on real files and hand-built trials. */
+
 import { expect, test } from "vitest";
 import { fakeTrial } from "../../src/campaign/testing/fake-trial.ts";
 import { fakeOutcome } from "../../src/trial/outcome/testing/fake-outcome.ts";
+import { logDirsOutput } from "../settings-files/cli/testing/tool-output.ts";
 import { decideAudit } from "./decision.ts";
 import { impactOf } from "./impact.ts";
 import { systemIn } from "./testing/memory-disk.ts";
@@ -100,3 +102,15 @@ test.each([
     expect(decision(SAFE, trial, { failOn, allowKnownBugs }).exitCode).toBe(code);
   },
 );
+
+test.each([
+  ["resync>1m", 5e9, 2],
+  ["under-replicated>1m", 5e9, 2],
+  ["under-replicated>1m", 0, 0],
+  ["loss", 5e9, 0],
+])("%s with a topic of %d bytes exits with %d", (condition, size, exitCode) => {
+  const logs = logDirsOutput([1, 2, 3], [{ name: "a", replicas: [[1, 2, 3]], size: [size] }]);
+  expect(decision({ ...SAFE, "logs.txt": logs }, {}, { failOn: [condition] }).exitCode).toBe(
+    exitCode,
+  );
+});

@@ -1,4 +1,5 @@
 /** Lists what an audit's question requires, and decides its result. */
+
 import { bearingOn, failed, type Requirement, untested } from "../../src/scenario/requirement.ts";
 import { untestedSettings } from "../../src/scenario/settings/setting-requirements.ts";
 import { type FailOn, harmOf, parseFailOn } from "../../src/trial/failure/conditions.ts";
@@ -8,6 +9,7 @@ import { aspectsOfQuestion } from "../../src/trial/gate/question.ts";
 import { STATUSES, type Status } from "../../src/trial/status.ts";
 import { distinctBy } from "../../src/util/group-by.ts";
 import type { Guess } from "../settings-files/system/guess.ts";
+import { fieldOf } from "../settings-files/system/topics.ts";
 import { shortName } from "../settings-files/system/unknowns.ts";
 import type { Audit } from "./audit.ts";
 import { gateOf } from "./gate.ts";
@@ -86,6 +88,23 @@ function requirementsOf(condition: string, audit: Audit, question: Question): Re
       }),
     ),
     ...unconfirmed.map((reason) => untested(needed, { reason, remedy: "raise --seeds" })),
+    ...uncopiedData(parsed, audit).map((why) => untested(needed, why)),
+  ];
+}
+
+/** The incidents start with empty topics, so a broker is back in sync sooner than with its data. */
+function uncopiedData(condition: FailOn, { system }: Audit): { reason: string; remedy: string }[] {
+  const isOfCopies =
+    condition.of === "resync" ||
+    (condition.of === "health" &&
+      ["under-replicated", "under-min-isr"].includes(condition.measure));
+  const sized = system.topics
+    .flatMap(({ origins }) => origins)
+    .find((origin) => fieldOf(origin) === "size" && /[1-9]/.test(origin.value));
+  if (!isOfCopies || sized === undefined) return [];
+  const reason = `the incidents start with empty topics, so no broker copies the data in ${sized.from}`;
+  return [
+    { reason, remedy: "pass the same files to trial run, with a scenario that has a capacity" },
   ];
 }
 

@@ -146,7 +146,7 @@ function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remar
   if (topics.described.some(({ origins }) => origins.some(({ key }) => key.endsWith("].size"))))
     remarks.warn(
       "the incidents start with empty topics. To use their sizes, pass the same files to a scenario with --config",
-      "outside",
+      "required-elsewhere",
     );
   const isGuessed = [...producers, ...consumers].some(({ isGuess }) => isGuess);
   for (const { source, library } of isGuessed ? readings : []) {

@@ -2,7 +2,7 @@
 
 import * as z from "zod";
 import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
-import { HARMLESS, warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { harmless, warningNote } from "../../../src/scenario/settings/read-settings.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import type { FileContents } from "../contents.ts";
 import { listed } from "../text/listed.ts";
@@ -111,7 +111,10 @@ function noteOtherDiskUse(
   contents: FileContents,
 ): void {
   const note = (text: string, remedy: string): void => {
-    const written = warningNote("file", `${contents.file}: ${text}`, { ...HARMLESS, remedy });
+    const written = warningNote("file", `${contents.file}: ${text}`, {
+      ...harmless("required-elsewhere"),
+      remedy,
+    });
     contents.notes.push({ ...written, isOfDiskUse: true });
   };
   const others = replicas.filter((replica) => !placed.has(replica) && replica.size > 0);

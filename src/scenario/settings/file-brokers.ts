@@ -97,7 +97,7 @@ export function fitBrokers(root: Contents, overrides: readonly Override[], fitti
   const numbers = new Map(theirs.map((id, i) => [id, ours[i] as number]));
   const renamed = [...numbers].flatMap(([id, to]) => (id === to ? [] : `broker ${id} is b${to}`));
   if (renamed.length > 0)
-    notes.push(remark("brokerIds", `in this scenario, ${renamed.join(", ")}`));
+    notes.push(remark("brokerIds", `in this scenario, ${renamed.join(", ")}`, "applied"));
   for (const topic of placed) {
     const { name, replicas = [] } = topic;
     const absent = replicas.flat().find((id) => !numbers.has(id));

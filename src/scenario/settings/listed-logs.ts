@@ -31,7 +31,9 @@ export function yieldToTopics(
     if (field !== "size" && (isShipped || !isOfLogs || String(own) === value)) return true;
     const isFlagged = flags.some((flag) => [field, key, `topics[*].${field}`].includes(flag.key));
     if (!COUNTS.includes(field))
-      notes.push(remark(field, `the scenario's ${field} of ${topic} overrides the one in ${from}`));
+      notes.push(
+        remark(field, `the scenario's ${field} of ${topic} overrides the one in ${from}`, "chosen"),
+      );
     else if (!isFlagged) {
       const warning = `the scenario gives ${topic} ${field}: ${JSON.stringify(own)}, but ${from} shows ${value}`;
       const remedy = `Correct the scenario, or add --set "${key}=N" to ask about another count`;

@@ -39,7 +39,7 @@ function ofStorage({ cluster: { ephemeral = "none" }, rollout }: Scenario): Sett
 
 function ofDiskUse({ scenario, notes = [] }: ResolvedScenario): SettingNote[] {
   const ofFiles = notes.filter(({ isOfDiskUse, warning }) => isOfDiskUse && warning !== undefined);
-  const unlike = ofFiles.map(({ bearsOn: _, ...note }) => note);
+  const unlike = ofFiles.map(({ bearsOn: _, whyHarmless: __, ...note }) => note);
   if (!hasDiskLimit(scenario, "size")) return hasDiskLimit(scenario, "rate") ? unlike : [];
   const names = [
     ...notes.flatMap((note) => (note.isOfDiskUse && !ofFiles.includes(note) ? note.name : [])),
