@@ -11,11 +11,11 @@ import { storageNotes, storageOverrides } from "./ephemeral-storage.ts";
 import type { Guess } from "./guess.ts";
 import type { Nodes } from "./nodes.ts";
 import { withOlderProducers } from "./older-producers.ts";
-import { firstBrokerOf, ownSettingsOf } from "./own-brokers.ts";
+import { brokerIdsOf, ownSettingsOf } from "./own-brokers.ts";
 import { type Parts, partsOf } from "./parts.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { Remarks } from "./remarks.ts";
-import type { DescribedTopic } from "./topics.ts";
+import { type DescribedTopic, hasSize } from "./topics.ts";
 import { isOfSize, shortName, UNSAFE_READING, withReadings } from "./unknowns.ts";
 import { lacksFactor, takesDefaultFactor, usualValues } from "./usual-values.ts";
 
@@ -89,11 +89,12 @@ function settingsUnder(
     ...(hasScenario
       ? beneathScenario(ofCluster, stated, nodes, parts)
       : [...usualOf(parts), ...ofCluster]),
-    ...firstBrokerOf(nodes.pools, remarks),
+    ...brokerIdsOf(nodes.pools, parts),
     ...ownSettingsOf(parts.differing, nodes.pools, flags),
     ...racksOf(parts, nodes),
     ...storageOverrides(parts),
     ...parts.topics.described.flatMap((topic) => topicOverrides(topic, parts)),
+    ...parts.topics.internal.filter(hasSize).flatMap((topic) => topicOverrides(topic, parts)),
     ...withOlderProducers(clientOverrides(parts, readings, request)),
   ];
   remarks.notes.push(...storageNotes(parts));

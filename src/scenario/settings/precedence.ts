@@ -62,38 +62,16 @@ export function yieldToRelease(
   return overrides.filter(({ key, isDefault }) => key !== "kafka" || !isDefault);
 }
 
-/**
- * The racks and the ensemble that files only imply yield to a scenario's zones and controllers. A shipped
- * scenario keeps the names of its brokers.
- */
+/** The racks and the ensemble that files only imply yield to a scenario's zones and controllers. */
 export function yieldToLayout(
   { zones, cluster }: Fields,
   overrides: readonly Override[],
-  isShipped: boolean,
 ): readonly Override[] {
   const hasControllers = isFields(cluster) && cluster["controllers"] !== undefined;
   const isReplaced = (key: string): boolean =>
     (key === "cluster.racks" && zones !== undefined) ||
-    (key === "cluster.firstBroker" && isShipped) ||
     (key === "cluster.zookeeper" && hasControllers);
   return overrides.filter(({ key, isDefault }) => !(isDefault && isReplaced(key)));
-}
-
-/** A file has the size that a topic had. One in the scenario is the size that the user asks about. */
-export function yieldToSizes(
-  { topics }: Fields,
-  overrides: readonly Override[],
-  notes: SettingNote[],
-): readonly Override[] {
-  const sized = (Array.isArray(topics) ? topics : [])
-    .filter((topic): topic is Fields => isFields(topic) && topic["size"] !== undefined)
-    .map(({ name }) => String(name));
-  return overrides.filter(({ key, from }) => {
-    const topic = sized.find((name) => key === `topics[${name}].size`);
-    if (topic === undefined || from === undefined) return true;
-    notes.push(remark("size", `the scenario's size of ${topic} overrides the one in ${from}`));
-    return false;
-  });
 }
 
 /** A file's list of voters implies a static quorum, which yields to a scenario that changes its voters. */
