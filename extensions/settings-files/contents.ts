@@ -250,7 +250,7 @@ export class FileContents {
   }
 
   /** Records what Kafka does in the same way, or what cannot change the answer of a scenario. */
-  remark(line: number | null, text: string, why?: WhyHarmless, name = "file"): void {
+  remark(line: number | null, text: string, why: WhyHarmless, name = "file"): void {
     this.warn(line, text, name, harmless(why));
   }
 

@@ -137,7 +137,11 @@ export function resolveScenario(
       throw error;
     // If the settings themselves are wrong, the file's own trial throws too.
     const reason = `${error.field}: ${error.problems[0]?.message}`;
-    const note = remark("focus", `the focus ${focused.rounds?.name} does not apply: ${reason}`);
+    const note = remark(
+      "focus",
+      `the focus ${focused.rounds?.name} does not apply: ${reason}`,
+      "outside",
+    );
     const unfocused = [...overrides, { key: "focus", value: "none" }];
     return resolveScenario(file, seed, unfocused, [...notes, note], variant);
   }

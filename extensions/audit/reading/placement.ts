@@ -122,7 +122,7 @@ function warnOfMissingRacks(
   remarks: Remarks,
 ): void {
   if (new Set(brokers.map(({ from }) => from)).size === 1) return;
-  remarks.warn(SOME_RACKS_WARNING);
+  remarks.warn(SOME_RACKS_WARNING, "required-elsewhere");
   if (racks === undefined) remarks.guess({ key: "cluster.racks", isUnsafe: false });
 }
 

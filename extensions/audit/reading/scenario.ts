@@ -74,7 +74,7 @@ export function readingsOfScenario(audited: AuditedScenario, files: Readings | n
 function notesOnDisks(scenario: Scenario): SettingNote[] {
   const text = "the limits of the disks are left out, because an audit has its own load";
   const isLimited = hasDiskLimit(scenario, "size") || hasDiskLimit(scenario, "rate");
-  return isLimited ? [remark("capacity", text)] : [];
+  return isLimited ? [remark("capacity", text, "outside")] : [];
 }
 
 function overridesOfCluster(scenario: Scenario, audited: AuditedScenario): Override[] {

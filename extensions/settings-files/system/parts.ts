@@ -78,6 +78,7 @@ function agreed(
       const reach = keepsDiffering ? "there" : "to all nodes in this audit";
       remarks.warn(
         `${setting}=${winner.value} is not set in ${lacking.join(", ")}, so Kafka's default of 1 applies ${reach}`,
+        "as-in-kafka",
       );
       return { key, value: "1", from: lacking[0], name: "Kafka's default" };
     }
@@ -88,7 +89,7 @@ function agreed(
       const text = `${setting}=${winner.value} is not set in ${from}, but is applied to all brokers`;
       if (areSeparate || BROKER_SETTINGS.keys.includes(key))
         remarks.doubt(text, `set ${setting} in the file of every broker`, from, false);
-      else remarks.warn(text);
+      else remarks.warn(text, "applied");
     }
     return winner;
   });
@@ -108,7 +109,10 @@ export function warnOfDisagreements(overrides: readonly Override[], remarks: Rem
   for (const { key, value, from, name = key } of explicit) {
     const winner = last.get(key) as Override;
     if (winner.value === value || winner.from === from || key.endsWith("log.dirs")) continue;
-    remarks.warn(`${name}=${value} in ${from} is overridden: ${winner.from} has ${winner.value}`);
+    remarks.warn(
+      `${name}=${value} in ${from} is overridden: ${winner.from} has ${winner.value}`,
+      "chosen",
+    );
   }
 }
 

@@ -42,7 +42,7 @@ export class Remarks {
   }
 
   /** Records something that cannot change an answer, or whose effect a guess stands for. */
-  warn(text: string, why?: WhyHarmless): void {
+  warn(text: string, why: WhyHarmless): void {
     this.notes.push(remark("file", text, why));
   }
 }

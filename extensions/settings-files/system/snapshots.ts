@@ -59,6 +59,6 @@ function withoutCluster(reading: Reading, snapshot: Reading): Reading {
   return {
     ...emptied(reading),
     ...{ overrides, deployment, syntax, library: reading.library },
-    notes: [...(isOfSnapshot(reading) ? [] : notes), remark("file", replaced)],
+    notes: [...(isOfSnapshot(reading) ? [] : notes), remark("file", replaced, "chosen")],
   };
 }

@@ -3,7 +3,7 @@
 import { COPIES } from "../../../src/advice/settings.ts";
 import type { Ambiguity, SettingsFilesRequest } from "../../../src/campaign/given-settings.ts";
 import { ASSUMED, type Override } from "../../../src/scenario/overrides.ts";
-import { HARMLESS, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
+import { harmless, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { USUAL_ZONES, ZONE_NAMES } from "../deployment.ts";
 import { brokersOf } from "../node-settings.ts";
 import { clientOverrides } from "./client-overrides.ts";
@@ -194,7 +194,7 @@ function narrowing(guesses: readonly Guess[]): (note: SettingNote) => SettingNot
     if (unknown === undefined) return note;
     const keys = unknown.keys.filter((key) => open.has(key) || isOfSize(key));
     const matters = unknown.keys.length === 0 ? !unknown.onlyRefers : keys.length > 0;
-    if (!matters) return { ...note, ...HARMLESS };
+    if (!matters) return { ...note, ...harmless("outside") };
     const onlyInTrials = keys.length === 0 ? unknown.onlyIf !== undefined : keys.every(isOfSize);
     return { ...note, unknown: { ...unknown, keys, ...(onlyInTrials && { onlyInTrials }) } };
   };

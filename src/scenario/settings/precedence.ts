@@ -10,7 +10,7 @@ import { applyOverrides, type Override, overrideAt, settled } from "../overrides
 import { serverFiles } from "../rollout/files.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { BROKER_SETTINGS } from "../schema/setting-schema.ts";
-import { HARMLESS, mistake, remark, type SettingNote, warningNote } from "./read-settings.ts";
+import { harmless, mistake, remark, type SettingNote, warningNote } from "./read-settings.ts";
 
 const MIN_ISR = "min.insync.replicas";
 const FACTOR = "default.replication.factor";
@@ -180,7 +180,7 @@ export function fitTopics(
       factor = brokers;
       fitted = { ...topic, replicationFactor: factor };
       const warning = `${name} has replication factor ${factor}, because ${sized} has no more brokers`;
-      notes.push(remark("replicationFactor", warning));
+      notes.push(remark("replicationFactor", warning, "not-stated"));
     }
     const isTooStrict = isFields(config) && Number(config[MIN_ISR]) > factor;
     if (!isShipped || !isTooStrict || isGiven("config", MIN_ISR)) return fitted;
@@ -244,7 +244,7 @@ export function hiddenSettings(
     const hide = (overriddenBy: "topic" | "broker", holder: string, name: string, own: unknown) => {
       if (own === undefined || String(own) === value || isDefault) return;
       const warning = `${key}=${value} in ${from} is overridden: ${holder} has ${name}=${own}`;
-      notes.push({ ...remark(key, warning), overriddenBy });
+      notes.push({ ...remark(key, warning, "as-in-kafka"), overriddenBy });
     };
     const topicKey = topicKeyOf(key);
     topics.forEach((topic, i) => {
@@ -273,7 +273,7 @@ export function hiddenSettings(
     const own = topic.config[MIN_ISR] ?? cluster.config[MIN_ISR] ?? 1;
     if (own === 1 || topicOverride(overrides, i, topic, ["config", MIN_ISR]) !== null) return;
     const warning = `the scenario gives ${topic.name} ${MIN_ISR}=${own}, but ${file} does not set it, and Kafka's default is 1`;
-    notes.push(remark(MIN_ISR, warning));
+    notes.push(remark(MIN_ISR, warning, "chosen"));
   });
   return notes;
 }
@@ -298,7 +298,11 @@ export function withCommitPolicies(
     if (isGiven("config", key) && !isGiven("commit")) return { ...member, commit: "auto" as const };
     const warning = `${key}=true is overridden: group ${member.group} has commit: ${member.commit}`;
     notes.push(
-      warningNote(key, warning, isGiven("commit") ? HARMLESS : mistake("Remove one of them")),
+      warningNote(
+        key,
+        warning,
+        isGiven("commit") ? harmless("chosen") : mistake("Remove one of them"),
+      ),
     );
     return member;
   });

@@ -89,10 +89,8 @@ export interface Consequence {
 }
 
 /** The consequence of what Kafka does in the same way, or what cannot change any answer. */
-export const HARMLESS: Consequence = { bearsOn: [] };
-
-export function harmless(whyHarmless: WhyHarmless | undefined): Consequence {
-  return { bearsOn: [], ...(whyHarmless && { whyHarmless }) };
+export function harmless(whyHarmless: WhyHarmless): Consequence {
+  return { bearsOn: [], whyHarmless };
 }
 
 export function mistake(remedy: string): Consequence {
@@ -134,7 +132,7 @@ export function warningNote(name: string, warning: string, consequence?: Consequ
 }
 
 /** A note that only `--verbose` and an audit show. */
-export function remark(name: string, text: string, why?: WhyHarmless): SettingNote {
+export function remark(name: string, text: string, why: WhyHarmless): SettingNote {
   return warningNote(name, text, harmless(why));
 }
 

@@ -6,7 +6,12 @@ import { coordinatorLoadNotes } from "../../scenario/cluster/internal-data.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { bearingOf } from "../../scenario/settings/names/bearing.ts";
 import { changesDiskUse } from "../../scenario/settings/names/disk-settings.ts";
-import { remark, type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
+import {
+  remark,
+  type SettingNote,
+  type WhyHarmless,
+  warningNote,
+} from "../../scenario/settings/read-settings.ts";
 import { unusedFeatureLevels } from "../assemble/feature-levels.ts";
 import { expiringSessions } from "../settle/blocking-settings.ts";
 import { ignoredReconfigurations, UNUSED_BY_PRODUCERS } from "./warnings.ts";
@@ -14,19 +19,20 @@ import { ignoredReconfigurations, UNUSED_BY_PRODUCERS } from "./warnings.ts";
 /** `real` is a release or a folder of jars, and undefined for the model. */
 export function notesOfTrial(resolved: ResolvedScenario, real: string | undefined): SettingNote[] {
   const { scenario } = resolved;
-  const remarks = [
-    ...expiringSessions(scenario),
-    ...ignoredReconfigurations(scenario),
-    ...exaggeratedLoss(resolved),
-    ...(real === undefined ? [] : unscaledReconnects(scenario)),
-  ];
+  const remarks = (why: WhyHarmless, texts: readonly string[]): SettingNote[] =>
+    texts.map((text) => remark("scenario", text, why));
   return [
     ...ofStorage(scenario),
     ...ofProducers(scenario),
     ...ofDiskUse(resolved),
     ...coordinatorLoadNotes(scenario),
     ...unusedFeatureLevels(resolved, real),
-    ...remarks.map((text) => remark("scenario", text)),
+    ...remarks("as-in-kafka", [
+      ...expiringSessions(scenario),
+      ...ignoredReconfigurations(scenario),
+    ]),
+    ...remarks("only-adds-harm", exaggeratedLoss(resolved)),
+    ...remarks("only-adds-harm", real === undefined ? [] : unscaledReconnects(scenario)),
   ];
 }
 
