@@ -1,15 +1,19 @@
-/** Migrates a stored scenario that lacks the `feature.*` settings which its Kafka release now has. */
+/** Migrates a stored scenario that lacks settings which its Kafka release now has. */
 import { reliesOnInFlightFallback } from "../../model/clients/producer/producer-config.ts";
 import { releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { javaDefaults } from "../../scenario/validation/setting-conflicts.ts";
 
 const ADDED_FEATURES: readonly string[] = [
+  "feature.epochsSyncLater",
   "feature.fetchBeyondEndReturns",
+  "feature.flushesIdleLogs",
   "feature.quotaKeepsOverlap",
   "feature.roundRobinSkipsNone",
   "feature.snapshotSyncsLater",
   "feature.sticksByBytes",
+  "feature.syncsIndexFiles",
+  "num.recovery.threads.per.data.dir",
 ];
 const REJECTS = "feature.rejectsManyInFlight";
 

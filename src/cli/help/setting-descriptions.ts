@@ -90,6 +90,8 @@ const BROKERS = {
   "replica.high.watermark.checkpoint.interval.ms":
     "how often a broker checkpoints its high watermarks, which it loads after a restart",
   "log.dirs": "a comma-separated list of log directories, usually one per disk",
+  "num.recovery.threads.per.data.dir":
+    "the number of threads that load the logs of one log directory at startup, and close them at shutdown",
   "log.dir.failure.timeout.ms":
     "a broker shuts down if it cannot report a failed log directory to the controller within this time",
   "log.segment.bytes": "the maximum size of a log segment; retention deletes whole segments",

@@ -88,6 +88,7 @@ export const BROKER_DEFAULTS = {
   "replica.high.watermark.checkpoint.interval.ms": 5_000,
   /** Comma-separated names. Each directory fails independently. */
   "log.dirs": "logs",
+  "num.recovery.threads.per.data.dir": 1,
   /**
    * KRaft: a broker exits if it cannot report a failed disk to the controller within this time
    * [BRK-14].
@@ -191,6 +192,10 @@ export const BROKER_DEFAULTS = {
   "feature.quotaKeepsOverlap": true,
   /** Since 3.7 (KAFKA-15046): an append that rolls a segment does not wait for the producer snapshot's sync. */
   "feature.snapshotSyncsLater": true,
+  /** Since 3.8 (KAFKA-16541): loading a log does not wait for the sync of its leader epoch checkpoint. */
+  "feature.epochsSyncLater": true,
+  /** Since 3.2 (KAFKA-13603): a shutdown flushes each log's active segment, even if it has no new record. */
+  "feature.flushesIdleLogs": true,
   /** Since 3.9.1 and 4.0.1 (KAFKA-18991): a fetch response from an older leader epoch is ignored [REP-91]. */
   "feature.fetchAnswersFenced": true,
   /**
@@ -242,6 +247,8 @@ export const BROKER_DEFAULTS = {
   "feature.announcesToSilent": false,
   /** Since 4.3: brokers try other voters only when a request to the quorum leader fails [KRA-22]. */
   "feature.observersKeepLeader": false,
+  /** Since 4.4: a flush syncs a segment's index files, and closing the segment does not sync it again. */
+  "feature.syncsIndexFiles": false,
   /**
    * Not in any release: a leader that missed an epoch resets its followers' log end offsets, like a
    * new leader [C-1h].

@@ -50,6 +50,7 @@ const BEFORE_3_8 = {
     ...BEFORE_3_9.broker,
     "feature.fetchBeyondEndReturns": false,
     "feature.quotaKeepsOverlap": false,
+    "feature.epochsSyncLater": false,
   },
 } as const;
 
@@ -87,6 +88,11 @@ const BEFORE_3_3 = {
   producer: { ...BEFORE_3_6.producer, "feature.sticksByBytes": false },
 } as const;
 
+const BEFORE_3_2 = {
+  ...BEFORE_3_3,
+  broker: { ...BEFORE_3_3.broker, "feature.flushesIdleLogs": false },
+} as const;
+
 const REBOOTSTRAP = {
   "metadata.recovery.strategy": "rebootstrap",
   "metadata.recovery.rebootstrap.trigger.ms": 300_000,
@@ -102,6 +108,7 @@ const SINCE_4_0 = {
     "feature.coordinatorRuntime": true,
     // KIP-1030
     "log.message.timestamp.after.max.ms": 3_600_000,
+    "num.recovery.threads.per.data.dir": 2,
   },
   producer: { "linger.ms": 5, "feature.rejectsManyInFlight": true, ...REBOOTSTRAP },
   consumer: REBOOTSTRAP,
@@ -147,9 +154,14 @@ const SINCE_4_3 = {
   },
 } as const;
 
+const SINCE_4_4 = {
+  ...SINCE_4_3,
+  broker: { ...SINCE_4_3.broker, "feature.syncsIndexFiles": true },
+} as const;
+
 /** The releases that the model has, newest first. */
 export const KAFKA_RELEASES: readonly KafkaRelease[] = [
-  { name: "4.4", patch: "4.4.0", modes: KRAFT, ...SINCE_4_3 },
+  { name: "4.4", patch: "4.4.0", modes: KRAFT, ...SINCE_4_4 },
   { name: "4.3", patch: "4.3.1", modes: KRAFT, ...SINCE_4_3 },
   { name: "4.2", patch: "4.2.0", modes: KRAFT, ...SINCE_4_2 },
   { name: "4.1", patch: "4.1.0", modes: KRAFT, ...IN_4_1 },
@@ -169,7 +181,7 @@ export const KAFKA_RELEASES: readonly KafkaRelease[] = [
     patch: "2.8.2",
     modes: ZOOKEEPER,
     levels: {},
-    broker: BEFORE_3_3.broker,
+    broker: BEFORE_3_2.broker,
     producer: { ...BEFORE_3_3.producer, acks: "1", "enable.idempotence": false },
     consumer: {
       ...BEFORE_3_7.consumer,
@@ -187,8 +199,8 @@ const IMITATED_RELEASES: readonly KafkaRelease[] = [
   { name: "3.4", patch: "3.4.1", imitates: "3.6", modes: ZOOKEEPER, ...BEFORE_3_6 },
   { name: "3.3", patch: "3.3.2", imitates: "3.6", modes: ZOOKEEPER, ...BEFORE_3_6 },
   { name: "3.2", patch: "3.2.3", imitates: "2.8", modes: ZOOKEEPER, ...BEFORE_3_3 },
-  { name: "3.1", patch: "3.1.2", imitates: "2.8", modes: ZOOKEEPER, ...BEFORE_3_3 },
-  { name: "3.0", patch: "3.0.2", imitates: "2.8", modes: ZOOKEEPER, ...BEFORE_3_3 },
+  { name: "3.1", patch: "3.1.2", imitates: "2.8", modes: ZOOKEEPER, ...BEFORE_3_2 },
+  { name: "3.0", patch: "3.0.2", imitates: "2.8", modes: ZOOKEEPER, ...BEFORE_3_2 },
 ];
 
 /** Every minor release that a trial can run on. */

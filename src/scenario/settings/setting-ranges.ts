@@ -67,6 +67,7 @@ export const BROKER_RANGES: Ranges<BrokerConfig> = {
   "replica.socket.receive.buffer.bytes": int(-1), // unchecked
   "socket.send.buffer.bytes": int(-1), // unchecked
   "socket.receive.buffer.bytes": int(-1), // unchecked
+  "num.recovery.threads.per.data.dir": int(1),
   "num.replica.fetchers": int(1), // checked only on a dynamic update
   "leader.replication.throttled.rate": long(1), // Kafka also accepts 0
   "follower.replication.throttled.rate": long(1), // Kafka also accepts 0

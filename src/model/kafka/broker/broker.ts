@@ -2,7 +2,6 @@
 
 import type { ProcessContext } from "../../../sim/index.ts";
 import {
-  awaitStartupSyncs,
   Completion,
   DiskThreads,
   type Flow,
@@ -166,15 +165,15 @@ class Broker implements Process {
 
   /** `LogManager.open` has done the work, and this takes the time. */
   *#recover(logs: LogManager): Flow<void> {
-    if (logs.clean) return;
     this.#isRecovering = true;
-    const files = scannedFiles(logs.directories);
-    const free = { broker: this.#options.id, bytes: bytesWithoutRate(files) };
-    if (free.bytes > 0)
-      this.#context.observeStep<RecoveredWithoutRate>({ kind: "RecoveredWithoutRate", ...free });
-    yield* recoverFiles(this.#context, diskReadsOf(files)).wait();
-    // Each recovered log gets a new producer snapshot.
-    yield* awaitStartupSyncs(this.#context, logs.logs.length);
+    if (!logs.clean) {
+      const files = scannedFiles(logs.directories);
+      const free = { broker: this.#options.id, bytes: bytesWithoutRate(files) };
+      if (free.bytes > 0)
+        this.#context.observeStep<RecoveredWithoutRate>({ kind: "RecoveredWithoutRate", ...free });
+      yield* recoverFiles(this.#context, diskReadsOf(files)).wait();
+    }
+    yield* logs.awaitLoading();
     this.#isRecovering = false;
   }
 
@@ -291,15 +290,14 @@ class Broker implements Process {
     yield* this.#storage.untilUnblocked();
     this.#stopped = true;
     this.#step({ kind: "BrokerClosing", broker: this.#options.id });
-    // Kafka closes its sockets before its logs, which only a slow disk lets clients notice.
-    if (this.#context.disk.addedSyncDelay(this.#context.kernel.now) > 0) this.#closeSockets();
+    this.#control.stopServing();
+    this.#closeSockets();
     this.#groups.shutdown();
     this.#transactions.shutdown();
     const flushed = new Completion<void>();
     this.#dataPlane.shutdown(() => flushed.resolve());
     yield* flushed.wait();
-    const closing = this.#control.close(() => this.#exit());
-    if (closing !== null) yield* closing;
+    yield* this.#control.close(() => this.#exit());
     this.#exit();
   }
 

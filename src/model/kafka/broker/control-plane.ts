@@ -96,6 +96,8 @@ export interface ControlPlane {
   stopping(): void;
   /** Hands over leadership before the broker stops, where possible. */
   leave(): Flow<void>;
-  /** The broker's last action, or null if there is none. Calls `ended` if it takes too long. */
-  close(ended: () => void): Flow<void> | null;
+  /** The broker no longer processes requests, and is about to close its logs. */
+  stopServing(): void;
+  /** The broker's last action. Calls `ended` if it takes too long. */
+  close(ended: () => void): Flow<void>;
 }

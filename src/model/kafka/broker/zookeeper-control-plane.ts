@@ -205,8 +205,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
         // False while a previous incarnation's registration has not expired [ZK-11].
         if (yield* this.#registration.register()) break;
         // A broker that cannot register shuts down in order, which syncs its logs.
-        const { disk } = this.#context;
-        if (!disk.lying) disk.writeBack();
+        yield* this.#parts.logs.closeLogs();
       } catch (error) {
         if (!(error instanceof ZooKeeperFailure)) throw error;
       }
@@ -295,6 +294,9 @@ export class ZooKeeperControlPlane implements ControlPlane {
       yield* this.#context.sleep(config["controlled.shutdown.retry.backoff.ms"] * MILLISECOND);
     }
   }
+
+  /** The session and the controller outlast the logs. */
+  stopServing(): void {}
 
   /** If ZooKeeper is unreachable, the session is left to expire. */
   *close(ended: () => void): Flow<void> {

@@ -101,6 +101,18 @@ export const LOG = {
   /** True if appends wait until the producer snapshot of a new segment is synced [LOG-21]. */
   rollAwaitsSnapshot: (): boolean => false,
 
+  /** True if loading a log waits until its leader epoch checkpoint is rewritten. */
+  loadAwaitsEpochs: (): boolean => false,
+
+  /** True if a shutdown flushes even a log that has no record above its recovery point. */
+  flushesIdleLog: (): boolean => true,
+
+  /** How many index files a segment's flush syncs, besides its transaction index. */
+  indexSyncs: (): number => 0,
+
+  /** A shutdown closes every segment of a log, even the oldest. */
+  syncsToCloseSegment: (): number => 1,
+
   /** The recovery point does not move until the flush completes [LOG-25]. */
   recoveryPointDuringFlush: (recoveryPoint: number, _flushing: number): number => recoveryPoint,
 

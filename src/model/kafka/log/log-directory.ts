@@ -203,12 +203,12 @@ export class LogDirectory implements LogHome {
   }
 
   /**
-   * Writes the snapshots, checkpoints and clean shutdown marker. All logs must be flushed [LOG-26].
+   * Writes the checkpoints and the clean shutdown marker. All logs must be closed [LOG-26].
    * Throws DiskError.
    */
   close(brokerEpoch: number): void {
-    for (const log of this.logs) log.producers.takeSnapshot(log.logEndOffset);
-    this.checkpointAll();
+    this.checkpointRecoveryPoints();
+    this.checkpointLogStarts();
     this.#disk.cell<CleanMarker>(this.#cleanMarker).write({ brokerEpoch });
     // The marker makes the next start treat the whole log as flushed.
     for (const log of this.logs) reportRecoveryPoint(log, log.logEndOffset);

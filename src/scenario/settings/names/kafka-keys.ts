@@ -94,7 +94,7 @@ export const WITHOUT_EFFECT = {
     log.segment.bytes.per.topic log.segment.delete.delay.ms max.decompressed.message.bytes
     max.request.partition.size.limit
     metadata.max.retention.bytes metadata.max.retention.ms metric.reporters node.id num.io.threads
-    num.network.threads num.recovery.threads.per.data.dir num.replica.alter.log.dirs.threads
+    num.network.threads num.replica.alter.log.dirs.threads
     offsets.commit.required.acks offsets.load.buffer.size offsets.topic.compression.codec port
     principal.builder.class process.roles producer.purgatory.purge.interval.requests
     queued.max.request.bytes queued.max.requests replica.lag.max.messages

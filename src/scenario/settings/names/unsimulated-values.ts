@@ -40,7 +40,7 @@ const TABLE: readonly (readonly [owners: readonly SettingOwner[], rule: Rule, na
   [
     ["broker"],
     int(1n),
-    `num.network.threads num.io.threads background.threads num.recovery.threads.per.data.dir
+    `num.network.threads num.io.threads background.threads
     queued.max.requests socket.request.max.bytes socket.listen.backlog.size metrics.num.samples
     quota.window.num quota.window.size.seconds controller.quota.window.num
     controller.quota.window.size.seconds alter.log.dirs.replication.quota.window.num
