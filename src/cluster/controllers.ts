@@ -39,7 +39,7 @@ export class Controllers {
     });
     this.#firstVoters = all.slice(0, voters).map(({ id }) => id);
     this.#quorum = count === 0 ? null : { clusterId: "cluster", voters: all };
-    if (count > 0) supervise(world);
+    supervise(world);
     this.nodes = this.#combined
       ? []
       : all.map(({ id }) =>

@@ -1,7 +1,7 @@
 /**
  * Restarts processes that halt on their own, as a process supervisor would. KRaft controllers and
- * brokers halt when their state contradicts the quorum's. [KRA-5] A process that a fault ended
- * stays down.
+ * brokers halt when their state contradicts the quorum's [KRA-5], and a broker halts if it cannot reach
+ * ZooKeeper at startup. A process that a fault ended stays down.
  */
 import { SECOND, type World } from "../sim/index.ts";
 
@@ -12,7 +12,7 @@ export function supervise(world: World): void {
     const node = world.node(id);
     const { incarnation } = node;
     world.at(at + PAUSE, () => {
-      if (node.powered && node.incarnation === incarnation) world.start(node);
+      if (node.powered && !node.staysDown && node.incarnation === incarnation) world.start(node);
     });
   });
 }

@@ -11,6 +11,8 @@ type ClientKey = keyof ProducerConfig | keyof ConsumerConfig | keyof AdminConfig
 const BROKERS = {
   "zookeeper.session.timeout.ms":
     "a broker's session expires after this long without contact with ZooKeeper, and its partitions get new leaders",
+  "zookeeper.connection.timeout.ms":
+    "a broker that starts exits if it cannot connect to ZooKeeper within this time; unless it is set, it equals the session timeout",
   "zookeeper.max.in.flight.requests":
     "the maximum number of requests that a controller has in flight to ZooKeeper",
   "controller.quorum.election.timeout.ms":

@@ -33,6 +33,8 @@ export const RACK_AWARE_SELECTOR = "org.apache.kafka.common.replica.RackAwareRep
 
 export const BROKER_DEFAULTS = {
   "zookeeper.session.timeout.ms": 18_000,
+  /** Unless it is set, `brokerConfig` gives it the value of the session timeout. */
+  "zookeeper.connection.timeout.ms": 18_000,
   "zookeeper.max.in.flight.requests": 10,
   /** KRaft only, like all `controller.quorum`, `metadata` and `broker.session` keys [KRA-7]. */
   "controller.quorum.election.timeout.ms": 1_000,
@@ -309,7 +311,12 @@ export type TopicOverrides = { readonly [key: string]: string };
 
 /** 3.9's defaults with `overrides` on top. */
 export function brokerConfig(overrides: Partial<BrokerConfig> = {}): BrokerConfig {
-  return { ...(BROKER_DEFAULTS as BrokerConfig), ...overrides };
+  const config = { ...(BROKER_DEFAULTS as BrokerConfig), ...overrides };
+  const connection = "zookeeper.connection.timeout.ms";
+  return {
+    ...config,
+    [connection]: overrides[connection] ?? config["zookeeper.session.timeout.ms"],
+  };
 }
 
 /** Parses a setting into the type of `like`. */

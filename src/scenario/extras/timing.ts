@@ -75,7 +75,12 @@ export const TIMING: Extras = {
     description: "Other limits on ZooKeeper's elections, synchronization, sessions and requests",
     applies: ({ isKRaft, isOpenEnded }) => !isKRaft && isOpenEnded,
     add(trial) {
-      trial.setBrokers(trial.some<BrokerConfig>({ "zookeeper.max.in.flight.requests": [1, 2] }));
+      trial.setBrokers(
+        trial.some<BrokerConfig>({
+          "zookeeper.max.in.flight.requests": [1, 2],
+          "zookeeper.connection.timeout.ms": [3_000, 30_000],
+        }),
+      );
       trial.setZooKeeper({
         ...trial.some<ZooKeeperConfig>({
           initLimit: [5, 15],

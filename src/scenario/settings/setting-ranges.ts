@@ -29,6 +29,7 @@ const ratio: Range = { whole: false, least: 0, most: 1 };
 
 export const BROKER_RANGES: Ranges<BrokerConfig> = {
   "zookeeper.session.timeout.ms": int(1), // unchecked
+  "zookeeper.connection.timeout.ms": int(1), // unchecked
   "zookeeper.max.in.flight.requests": int(1),
   "controller.quorum.election.timeout.ms": int(1), // unchecked
   "kraft.version": { whole: true, least: 0, most: 1 },

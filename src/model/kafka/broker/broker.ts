@@ -155,6 +155,8 @@ class Broker implements Process {
       dataPlaneFailed(home);
       if (!logs.offline) control.directoryFailed(home);
     };
+    // With ZooKeeper, a recovery that is due waits only for the connection.
+    this.#isRecovering = this.#options.quorum === undefined && !logs.clean;
     // With KRaft this waits for the metadata, which tells the stray logs from the others.
     if (this.#options.quorum === undefined && !logs.loadDuplicates(() => false)) return;
     this.#context.spawn(

@@ -10,7 +10,6 @@ import {
   type Flow,
   MILLISECOND,
   type ProcessContext,
-  SECOND,
 } from "../../../sim/index.ts";
 import type { RequestFrame } from "../../protocol/frame.ts";
 import { ZkCode } from "../../zookeeper/txn.ts";
@@ -18,6 +17,7 @@ import { SYNCS_PER_CHECKPOINT } from "../checkpoint-syncs.ts";
 import type { IsrChanger } from "../contracts.ts";
 import { Controller } from "../controller/controller.ts";
 import type { KafkaObservation } from "../observations.ts";
+import { nextRestart, type Restart } from "../restart-pauses.ts";
 import { ZooKeeperAccess } from "../zookeeper/access.ts";
 import { ZooKeeperFailure } from "../zookeeper/failures.ts";
 import { CLUSTER_ID, LOG_DIR_EVENT_PREFIX, LOG_DIR_EVENTS } from "../zookeeper/paths.ts";
@@ -40,10 +40,6 @@ import type { ClusterIdMismatch } from "./rejection-steps.ts";
 import { ConfigChangeListener } from "./topic-configs.ts";
 import { TopicCreator } from "./topic-creation.ts";
 import { ZooKeeperApis } from "./zookeeper-apis.ts";
-
-/** The restart backoff of a crash-looping container. */
-const FIRST_RESTART_PAUSE = SECOND;
-const LONGEST_RESTART_PAUSE = 60 * SECOND;
 
 export class ZooKeeperControlPlane implements ControlPlane {
   readonly #context: ProcessContext;
@@ -187,12 +183,13 @@ export class ZooKeeperControlPlane implements ControlPlane {
   // --- start ------------------------------------------------------------------------------------
 
   /**
-   * Loads the logs, registers and then serves requests [REP-103]. A real broker that fails
-   * here exits and its supervisor restarts it with a growing backoff, so the model retries.
+   * Connects, loads the logs, registers and then serves requests [REP-103]. A real broker that fails to
+   * register exits and its supervisor restarts it with a growing backoff, so the model retries.
    */
   *start(serve: () => void): Flow<void> {
+    yield* this.#connect();
     yield* this.#parts.recoverLogs();
-    let pause = FIRST_RESTART_PAUSE;
+    let restart: Restart | undefined;
     while (!this.#stopping) {
       try {
         yield* this.#store.createPersistentPaths();
@@ -209,12 +206,27 @@ export class ZooKeeperControlPlane implements ControlPlane {
       } catch (error) {
         if (!(error instanceof ZooKeeperFailure)) throw error;
       }
-      yield* this.#context.sleep(pause);
-      pause = Math.min(2 * pause, LONGEST_RESTART_PAUSE);
+      restart = nextRestart(this.#context.now(), restart);
+      yield* this.#context.sleep(restart.at - this.#context.now());
     }
     if (this.#stopping) return;
     serve();
     this.#controller.start();
+  }
+
+  /** Ends the process unless it gets its first session in time. Later ones are awaited without a limit. */
+  *#connect(): Flow<void> {
+    const { context, config, logs } = this.#parts;
+    const timeout = context.timer(() => {
+      if (this.#stopping) return;
+      logs.keepCleanMarkers();
+      const reason = "it could not connect to ZooKeeper within zookeeper.connection.timeout.ms";
+      this.#observe({ kind: "QuorumNodeHalted", name: context.name, reason });
+      context.exit();
+    });
+    timeout.set(config["zookeeper.connection.timeout.ms"] * MILLISECOND);
+    yield* this.#access.awaitConnection();
+    timeout.cancel();
   }
 
   /** Compares ZooKeeper's cluster id with the one this disk belongs to [ZK-7]. */

@@ -36,7 +36,7 @@ function syncsToStop(broker) {
 
 function syncsToLoad(broker) {
   const { context, manager } = broker;
-  let run;
+  let run = null;
   context.after(0, () => {
     run = context.spawn("load", manager.awaitLoading());
   });

@@ -153,7 +153,7 @@ export class ZooKeeperAccess {
     for (;;) {
       const response = yield* this.#once(request);
       if (response.code !== ZkCode.CONNECTIONLOSS) return response;
-      if (yield* this.#reconnected()) continue;
+      if (yield* this.awaitConnection()) continue;
       if (!this.carriesOver || this.#closed) return { ...BLANK, code: ZkCode.SESSIONEXPIRED };
       yield* this.#context.sleep(SECOND);
     }
@@ -182,7 +182,7 @@ export class ZooKeeperAccess {
           responses[index] = yield* this.request(requests[index] as ZkRequest);
         return responses;
       }
-      if (!(yield* this.#reconnected())) {
+      if (!(yield* this.awaitConnection())) {
         for (const index of lost) responses[index] = { ...BLANK, code: ZkCode.SESSIONEXPIRED };
         return responses;
       }
@@ -190,7 +190,8 @@ export class ZooKeeperAccess {
     }
   }
 
-  *#reconnected(): Flow<boolean> {
+  /** As `whenConnected`, for a wait that holds up the broker. */
+  *awaitConnection(): Flow<boolean> {
     this.#reportWait(false);
     const state = yield* this.#session.whenConnected();
     this.#reportWait(true);

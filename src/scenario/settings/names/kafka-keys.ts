@@ -100,7 +100,7 @@ export const WITHOUT_EFFECT = {
     queued.max.request.bytes queued.max.requests replica.lag.max.messages
     reserved.broker.max.id server.max.startup.time.ms
     super.users transaction.state.log.load.buffer.size transaction.two.phase.commit.enable
-    zookeeper.clientCnxnSocket zookeeper.connect zookeeper.connection.timeout.ms
+    zookeeper.clientCnxnSocket zookeeper.connect
     zookeeper.metadata.migration.enable zookeeper.metadata.migration.min.batch.size
     zookeeper.set.acl zookeeper.sync.time.ms
   `),

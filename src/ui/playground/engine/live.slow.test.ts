@@ -78,6 +78,14 @@ it.each(["kill", "pause"])(
   },
 );
 
+it("shows a broker that exits because it started without ZooKeeper", () => {
+  const { after, last } = cluster({ mode: "zookeeper" });
+  last(1, "kill zk1 zk2", "kill b3");
+  const lives = after(25, "start b3").map((frame) => frame.lives.b3);
+  expect(lives.filter((life, i) => life !== lives[i - 1]).slice(-3)).toEqual(["up", "down", "up"]);
+  expect(last(60, "start zk1 zk2").registered).toContain(3);
+});
+
 it.each(["abc", "0"])("keeps min.insync.replicas after the invalid value %s", (value) => {
   const { last } = cluster();
   last(15, "kill b2 b3");
