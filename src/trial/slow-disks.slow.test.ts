@@ -80,7 +80,7 @@ faults:
 
 test("clients do not wait for a former leader that is closing its logs", () => {
   const topics = `[{ name: orders, replicas: [${Array(6).fill("[1, 2, 3]")}] }]`;
-  const faults = "{ slow-disk: b1, by: 1s, at: 1s }, { stop: b1, at: 2s, for: 16s }";
+  const faults = "{ slow-disk: b1, by: 400ms, at: 1s }, { stop: b1, at: 2s, for: 16s }";
   const fields = `duration: 20s\ntopics: ${topics}\nproducers: [{ rate: 50 }]\nfaults: [${faults}]`;
   const { outage, times } = run(fields, "BrokerStopped");
   expect(times[0]).toBeGreaterThan(12);

@@ -61,13 +61,13 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   /** Before 3.7 a roll synced the producer snapshot while it held the log's lock (KAFKA-15046). */
   "feature.snapshotSyncsLater": { log: { rollAwaitsSnapshot: () => true } },
 
-  /** Before 3.8 loading a log synced its leader epoch checkpoint, even after a clean shutdown (KAFKA-16541). */
+  /** Before 3.8 every load of a log synced its leader epoch checkpoint (KAFKA-16541). */
   "feature.epochsSyncLater": { log: { loadAwaitsEpochs: () => true } },
 
   /** Before 3.2 a shutdown flushed only the logs with records above their recovery point (KAFKA-13603). */
   "feature.flushesIdleLogs": { log: { flushesIdleLog: () => false } },
 
-  /** Since 4.4 a flush syncs the files of the offset and time indexes, and closing a segment syncs nothing. */
+  /** Since 4.4 a flush syncs the index files, and closing a segment syncs nothing. */
   "feature.syncsIndexFiles": { log: { indexSyncs: () => 2, syncsToCloseSegment: () => 0 } },
 
   /** Before 3.9.1 a fetch response from an older leader epoch was applied (KAFKA-18991). */

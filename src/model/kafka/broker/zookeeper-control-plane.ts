@@ -183,11 +183,14 @@ export class ZooKeeperControlPlane implements ControlPlane {
   // --- start ------------------------------------------------------------------------------------
 
   /**
-   * Connects, loads the logs, registers and then serves requests [REP-103]. A real broker that fails to
+   * Loads the logs, registers and then serves requests [REP-103]. A real broker that fails to
    * register exits and its supervisor restarts it with a growing backoff, so the model retries.
    */
   *start(serve: () => void): Flow<void> {
-    yield* this.#connect();
+    const { logs } = this.#parts;
+    this.#context.spawn("connection timeout", this.#exitUnlessConnected());
+    // Kafka recovers its logs only once it is connected.
+    if (!logs.clean && logs.logs.length > 0) yield* this.#access.awaitConnection();
     yield* this.#parts.recoverLogs();
     let restart: Restart | undefined;
     while (!this.#stopping) {
@@ -198,11 +201,11 @@ export class ZooKeeperControlPlane implements ControlPlane {
           this.#context.exit();
           return;
         }
-        yield* this.#configChanges.start(new Set(this.#parts.logs.logs.map(({ topic }) => topic)));
+        yield* this.#configChanges.start(new Set(logs.logs.map(({ topic }) => topic)));
         // False while a previous incarnation's registration has not expired [ZK-11].
         if (yield* this.#registration.register()) break;
         // A broker that cannot register shuts down in order, which syncs its logs.
-        yield* this.#parts.logs.closeLogs();
+        yield* logs.closeLogs();
       } catch (error) {
         if (!(error instanceof ZooKeeperFailure)) throw error;
       }
@@ -215,7 +218,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
   }
 
   /** Ends the process unless it gets its first session in time. Later ones are awaited without a limit. */
-  *#connect(): Flow<void> {
+  *#exitUnlessConnected(): Flow<void> {
     const { context, config, logs } = this.#parts;
     const timeout = context.timer(() => {
       if (this.#stopping) return;
@@ -225,7 +228,7 @@ export class ZooKeeperControlPlane implements ControlPlane {
       context.exit();
     });
     timeout.set(config["zookeeper.connection.timeout.ms"] * MILLISECOND);
-    yield* this.#access.awaitConnection();
+    yield* this.#access.whenConnected();
     timeout.cancel();
   }
 
