@@ -29,6 +29,7 @@ const ratio: Range = { whole: false, least: 0, most: 1 };
 
 export const BROKER_RANGES: Ranges<BrokerConfig> = {
   "zookeeper.session.timeout.ms": int(1), // unchecked
+  "zookeeper.connection.timeout.ms": int(1), // unchecked
   "zookeeper.max.in.flight.requests": int(1),
   "controller.quorum.election.timeout.ms": int(1), // unchecked
   "kraft.version": { whole: true, least: 0, most: 1 },
@@ -68,6 +69,7 @@ export const BROKER_RANGES: Ranges<BrokerConfig> = {
   "num.network.threads": int(1),
   "socket.send.buffer.bytes": int(-1), // unchecked
   "socket.receive.buffer.bytes": int(-1), // unchecked
+  "num.recovery.threads.per.data.dir": int(1),
   "num.replica.fetchers": int(1), // checked only on a dynamic update
   "leader.replication.throttled.rate": long(1), // Kafka also accepts 0
   "follower.replication.throttled.rate": long(1), // Kafka also accepts 0
