@@ -1,7 +1,9 @@
 /** Tests an audit's decision on real files and hand-built trials. */
+
 import { expect, test } from "vitest";
 import { fakeTrial } from "../../src/campaign/testing/fake-trial.ts";
 import { fakeOutcome } from "../../src/trial/outcome/testing/fake-outcome.ts";
+import { logDirsOutput } from "../settings-files/cli/testing/tool-output.ts";
 import { decideAudit } from "./decision.ts";
 import { impactOf } from "./impact.ts";
 import { systemIn } from "./testing/memory-disk.ts";
@@ -102,19 +104,24 @@ test.each([
 );
 
 test.each([
+  ["resync>1m", 5e9, 2],
+  ["under-replicated>1m", 5e9, 2],
+  ["under-replicated>1m", 0, 0],
+  ["loss", 5e9, 0],
+])("%s with a topic of %d bytes exits with %d", (condition, size, exitCode) => {
+  const logs = logDirsOutput([1, 2, 3], [{ name: "a", replicas: [[1, 2, 3]], size: [size] }]);
+  expect(decision({ ...SAFE, "logs.txt": logs }, {}, { failOn: [condition] }).exitCode).toBe(
+    exitCode,
+  );
+});
+
+test.each([
   [2, 0],
   [3, 2],
 ])("with sizes and a minimum ISR of %i, a limit on outages exits with %i", (minimum, code) => {
-  const partitions = [{ partition: "orders-0", size: 5e11, offsetLag: 0, isFuture: false }];
-  const logDirs = [{ logDir: "/data", error: null, partitions }];
-  const sizes = { version: 1, brokers: [1, 2, 3].map((id) => ({ broker: id, logDirs })) };
-  const brokers = [1, 2, 3].map((id) => [
-    `${id}.properties`,
-    broker(id, `min.insync.replicas=${minimum}`),
-  ]);
-  const files = { ...Object.fromEntries(brokers), "log-dirs.json": JSON.stringify(sizes) };
-  const codes = ["loss", "under-replicated>1h", "unavailable>1h"].map(
-    (condition) => decision(files, {}, { failOn: [condition] }).exitCode,
-  );
-  expect(codes).toEqual([0, 2, code]);
+  const logs = logDirsOutput([1, 2, 3], [{ name: "a", replicas: [[1, 2, 3]], size: [5e11] }]);
+  const own = `min.insync.replicas=${minimum}`;
+  const brokers = Object.fromEntries([1, 2, 3].map((id) => [`${id}.properties`, broker(id, own)]));
+  const files = { ...brokers, "logs.txt": logs };
+  expect(decision(files, {}, { failOn: ["unavailable>1h"] }).exitCode).toBe(code);
 });

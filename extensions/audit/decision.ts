@@ -1,6 +1,8 @@
 /** Lists what an audit's question requires, and decides its result. */
+
 import { bearingOn, failed, type Requirement, untested } from "../../src/scenario/requirement.ts";
 import { untestedSettings } from "../../src/scenario/settings/setting-requirements.ts";
+import { timesCopies } from "../../src/trial/conditions/missing-rate.ts";
 import { type FailOn, harmOf, parseFailOn } from "../../src/trial/failure/conditions.ts";
 import { type Decision, decide } from "../../src/trial/gate/decide.ts";
 import { undividedCondition } from "../../src/trial/gate/known-bugs.ts";
@@ -8,12 +10,13 @@ import { aspectsOfQuestion } from "../../src/trial/gate/question.ts";
 import { STATUSES, type Status } from "../../src/trial/status.ts";
 import { distinctBy } from "../../src/util/group-by.ts";
 import type { Guess } from "../settings-files/system/guess.ts";
+import { fieldOf } from "../settings-files/system/topics.ts";
 import { shortName } from "../settings-files/system/unknowns.ts";
 import type { Audit } from "./audit.ts";
 import { gateOf } from "./gate.ts";
 import { lossesToBugs, withBugsAllowed } from "./known-bugs.ts";
 import { confirmationOf } from "./screens/audit-exposure.ts";
-import { placeOf } from "./system.ts";
+import { minIsrOf, placeOf, type Topic } from "./system.ts";
 import type { Impacts } from "./trials.ts";
 
 /** What the command line asks of an audit. Without a condition, it only reports what it found. */
@@ -86,6 +89,23 @@ function requirementsOf(condition: string, audit: Audit, question: Question): Re
       }),
     ),
     ...unconfirmed.map((reason) => untested(needed, { reason, remedy: "raise --seeds" })),
+    ...uncopiedData(parsed, audit).map((why) => untested(needed, why)),
+  ];
+}
+
+/** The incidents start with empty topics, so a broker is back in sync sooner than with its data. */
+function uncopiedData(condition: FailOn, { system }: Audit): { reason: string; remedy: string }[] {
+  // Clients wait for a copy only if their topic needs every replica.
+  const waits = (topic: Topic): boolean =>
+    harmOf(condition) === "outage" && topic.replicationFactor <= minIsrOf(topic, system);
+  const sized = system.topics
+    .filter((topic) => timesCopies(condition) || waits(topic))
+    .flatMap(({ origins }) => origins)
+    .find((origin) => fieldOf(origin) === "size" && /[1-9]/.test(origin.value));
+  if (sized === undefined) return [];
+  const reason = `the incidents start with empty topics, so no broker copies the data in ${sized.from}`;
+  return [
+    { reason, remedy: "pass the same files to trial run, with a scenario that has a capacity" },
   ];
 }
 

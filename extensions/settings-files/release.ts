@@ -32,7 +32,7 @@ export function releaseOf(
     );
   }
   const mode = isKRaft && has("mode") === undefined ? [{ key: "mode", value: "kraft", from }] : [];
-  return [...mode, { key: "kafka", value, from }];
+  return [...mode, { key: "kafka", value, from, ...(value !== minor && { named: minor }) }];
 }
 
 function ordinal(version: string): number {

@@ -43,7 +43,6 @@ import {
 } from "../../settings-files/system/usual-values.ts";
 import { hasTransactions, type System, transactionLogOf } from "../system.ts";
 import { LOAD_START } from "../timing.ts";
-import { emptyTopicsNote } from "./existing-data.ts";
 import { withMachines } from "./machines.ts";
 import { nodeFilesOf, placeNodes } from "./placement.ts";
 import { topicsOf } from "./topics.ts";
@@ -73,8 +72,6 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
       from,
     );
   }
-  if (topics.described.some(({ origins }) => origins.some(({ key }) => key.endsWith("].size"))))
-    remarks.notes.push(emptyTopicsNote(scenario));
   warnOfDoubts(parts, readings, remarks);
   const origins = [
     ...ofCluster,
@@ -145,7 +142,12 @@ function isPerBroker(pools: Reading["pools"], readings: readonly Reading[]): boo
 }
 
 function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remarks): void {
-  const { producers, consumers, deployment } = parts;
+  const { topics, producers, consumers, deployment } = parts;
+  if (topics.described.some(({ origins }) => origins.some(({ key }) => key.endsWith("].size"))))
+    remarks.warn(
+      "the incidents start with empty topics. To use their sizes, pass the same files to a scenario with --config",
+      "required-elsewhere",
+    );
   const isGuessed = [...producers, ...consumers].some(({ isGuess }) => isGuess);
   for (const { source, library } of isGuessed ? readings : []) {
     if (library?.isGuess !== true) continue;

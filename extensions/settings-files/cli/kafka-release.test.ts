@@ -79,6 +79,20 @@ test("a settings file selects Kafka 4 unless it indicates an older release", () 
   expect(cluster("inter.broker.protocol.version=3.9-IV0")).toBe("3.9");
 });
 
+test.each([
+  ["2.8", { acks: "1", "enable.idempotence": false, "retry.backoff.max.ms": 100 }],
+  ["3.6", { "retry.backoff.max.ms": 100 }],
+  ["3.8", {}],
+])("KRaft on %s runs as 3.9, with its own defaults for clients", (version, config) => {
+  const text = `kind: Kafka
+metadata: { name: k, annotations: { strimzi.io/kraft: enabled } }
+spec: { kafka: { version: ${version}.0, replicas: 3 } }`;
+  const { overrides } = readSettingsFile(text, "kafka.yaml");
+  const { kafka, producers } = resolve("producers: [{}]", overrides);
+  expect([kafka, producers[0].config]).toEqual(["3.9", config]);
+  expect(resolve("producers: [{}]", [...overrides, ...on("3.9")]).producers[0].config).toEqual({});
+});
+
 test("older releases use their own client defaults", () => {
   const { producers, cluster } = resolve("producers: [{ rate: 1 }]", on("2.8"));
   expect(producers[0]?.config).toMatchObject({ acks: "1", "enable.idempotence": false });

@@ -68,7 +68,7 @@ test.each([
 });
 
 test.each([
-  ["unavailable>1m", { throughput: "2MB/s" }],
+  ["unavailable>1m", { throughput: "2MB/s", config: { "batch.size": 500_000 } }],
   ["p99>1m", { rate: 10, padding: "100KB" }],
 ])("%s is untested if TCP could not carry the load under loss", async (condition, producer) => {
   const loss = { loss: "b1", rate: "5%", at: "1s", for: "2s" };

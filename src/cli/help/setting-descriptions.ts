@@ -11,6 +11,8 @@ type ClientKey = keyof ProducerConfig | keyof ConsumerConfig | keyof AdminConfig
 const BROKERS = {
   "zookeeper.session.timeout.ms":
     "a broker's session expires after this long without contact with ZooKeeper, and its partitions get new leaders",
+  "zookeeper.connection.timeout.ms":
+    "a broker that starts exits if it cannot connect to ZooKeeper within this time; unless it is set, it equals the session timeout",
   "zookeeper.max.in.flight.requests":
     "the maximum number of requests that a controller has in flight to ZooKeeper",
   "controller.quorum.election.timeout.ms":
@@ -92,6 +94,8 @@ const BROKERS = {
   "replica.high.watermark.checkpoint.interval.ms":
     "how often a broker checkpoints its high watermarks, which it loads after a restart",
   "log.dirs": "a comma-separated list of log directories, usually one per disk",
+  "num.recovery.threads.per.data.dir":
+    "the number of threads that load the logs of one log directory at startup, and close them at shutdown",
   "log.dir.failure.timeout.ms":
     "a broker shuts down if it cannot report a failed log directory to the controller within this time",
   "log.segment.bytes": "the maximum size of a log segment; retention deletes whole segments",

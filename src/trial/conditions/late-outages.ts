@@ -4,9 +4,9 @@ import { OUTAGE_FROM } from "../../observe/spans.ts";
 import { topicsWrittenBy } from "../../scenario/clients/record-size.ts";
 import { SECOND } from "../../sim/index.ts";
 import { sum } from "../../util/numbers.ts";
-import type { FailOn, Lack, Trial } from "./kind.ts";
 import { topicOfKey } from "../outcome/records/topic-incarnations.ts";
 import { briefly } from "../phrases.ts";
+import type { FailOn, Lack, Trial } from "./kind.ts";
 
 /** Finds an outage that might have exceeded the limit if small records had met it sooner. */
 export function lateOutage(condition: FailOn, { scenario, outcome }: Trial): Lack | null {

@@ -52,3 +52,9 @@ export function keptIn(
 export function missingRateForClients(condition: FailOn, limit: Micros, trial: Trial): Lack | null {
   return missingRate(trial, limit, keptIn(["offline", "underMinIsr"], condition, trial));
 }
+
+/** True for a condition whose figure grows with the time that a broker needs to copy its replicas. */
+export function timesCopies(condition: FailOn): boolean {
+  if (condition.of !== "health") return condition.of === "resync";
+  return condition.measure === "under-replicated" || condition.measure === "under-min-isr";
+}
