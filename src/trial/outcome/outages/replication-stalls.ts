@@ -84,6 +84,14 @@ export class ReplicationStalls {
       pending.highWatermark = o.to;
       pending.since = o.to < o.logEndOffset ? at : -1;
     });
+    // A leader that has lost its uncommitted records waits for no follower, even if it leads again.
+    observers.on("LogLoaded", (o, _node, at) => {
+      const partition = view.partition(o.topic, o.partition);
+      const pending = this.#pending.get(partition);
+      if (pending?.leader !== o.broker || o.logEndOffset > pending.highWatermark) return;
+      this.#record(partition, pending, at);
+      pending.since = -1;
+    });
     view.onState((partition, _before, { at }) => {
       const pending = this.#of(partition);
       this.#record(partition, pending, at);
