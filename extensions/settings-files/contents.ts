@@ -5,16 +5,16 @@ import { ScenarioError } from "../../src/scenario/scenario-error.ts";
 import {
   type Consequence,
   formatPlace,
-  HARMLESS,
+  harmless,
   type SettingNote,
+  type WhyHarmless,
   warningNote,
 } from "../../src/scenario/settings/read-settings.ts";
 import {
   type Deployment,
-  EPHEMERAL_WARNING,
+  EPHEMERAL_QUORUM,
   RACKS_NOTE,
   RACKS_WARNING,
-  STORAGE_NOTE,
   USUAL_ZONES,
 } from "./deployment.ts";
 import type { Installation } from "./kubernetes/installations.ts";
@@ -214,6 +214,12 @@ export class FileContents {
     return this.#files.find((one) => one.file === file)?.before ?? this.append(file, text);
   }
 
+  /** Accounts for all lines of an included file that is also read on its own. */
+  accountFor(file: string): void {
+    for (let line = 1; line <= this.#rows.length; line++)
+      if (this.locate(line).file === pathFrom("", file)) this.accounted.add(line);
+  }
+
   /** Returns the text of a line. */
   row(line: number): string {
     return this.#rows[line - 1] ?? "";
@@ -244,8 +250,8 @@ export class FileContents {
   }
 
   /** Records what Kafka does in the same way, or what cannot change the answer of a scenario. */
-  remark(line: number | null, text: string, name = "file"): void {
-    this.warn(line, text, name, HARMLESS);
+  remark(line: number | null, text: string, why: WhyHarmless, name = "file"): void {
+    this.warn(line, text, name, harmless(why));
   }
 
   /** Throws ScenarioError, or reports the line if the file's mistakes are not rejected. */
@@ -329,7 +335,11 @@ export class FileContents {
   setEphemeral(line: number): void {
     const files = new Set(this.deployment.ephemeralIn).add(this.locate(line).file);
     this.deployment = { ...this.deployment, isEphemeral: true, ephemeralIn: [...files] };
-    this.remark(line, EPHEMERAL_WARNING, STORAGE_NOTE);
+    this.accounted.add(line);
+  }
+
+  setPersistent(): void {
+    this.deployment = { ...this.deployment, hasPersistentLogs: true };
   }
 
   /** Records that the logs are written to `folder`, and not to the volume at `volume`. */
@@ -340,33 +350,40 @@ export class FileContents {
     this.remark(
       line,
       `Kafka writes its logs to ${folder}, which is outside the volume at ${volume}`,
+      "applied",
     );
   }
 
-  /** Records a doubt about the storage. Only an audit replaces containers, so only it shows these. */
+  /** Records a doubt about storage that is taken as persistent. */
   doubtStorage(line: number, text: string): void {
     const place = this.locate(line);
     this.deployment = { storageDoubt: `${place.file}:${place.line}: ${text}`, ...this.deployment };
   }
 
-  warnEphemeralQuorum(line: number): void {
+  /** A scenario gets the storage too, but an audit's incidents keep the quorum's disks. */
+  setEphemeralQuorum(line: number): void {
+    this.deployment = { ...this.deployment, isQuorumEphemeral: true };
     this.unknown(
       { ...MORE_PARTS, remedy: "give the quorum persistent storage" },
       line,
-      "the quorum's ephemeral storage is not simulated",
+      EPHEMERAL_QUORUM,
       "file",
-      HARMLESS,
+      harmless("required-elsewhere"),
     );
   }
 
   /** Records that the platform assigns the racks. */
   setRackAware(line: number, nodeLabel?: string): void {
     if (nodeLabel === "kubernetes.io/hostname") {
-      this.remark(line, "each machine is a rack of its own, so Kafka does not know the zones");
+      this.remark(
+        line,
+        "each machine is a rack of its own, so Kafka does not know the zones",
+        "applied",
+      );
       return;
     }
     this.deployment = { ...this.deployment, zones: USUAL_ZONES };
-    this.remark(line, RACKS_WARNING, RACKS_NOTE);
+    this.remark(line, RACKS_WARNING, "not-stated", RACKS_NOTE);
   }
 
   setGrace(seconds: string | undefined): void {

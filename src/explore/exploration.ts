@@ -52,6 +52,7 @@ import { JobTracker } from "./running/job-tracker.ts";
 import { MemoryLimit } from "./running/memory-limit.ts";
 import { POLL_MS, Threads } from "./running/threads.ts";
 import { SampleParts } from "./sample/sample-parts.ts";
+import { unsearchedStorage } from "./storage.ts";
 
 export interface ExplorationRequest
   extends ScenarioRequest,
@@ -225,8 +226,13 @@ export class Exploration {
 
   /** Worst first. Call it after `run` has ended. Throws VariantError. */
   answers(): AnyAnswer[] {
-    const { resolved, allowKnownBugs } = this.#plan;
-    const notes = [...(resolved.notes ?? []), ...notesOfTrial(resolved, undefined)];
+    const { resolved, allowKnownBugs, also } = this.#plan;
+    const cutsPower = also.some((damage) => damage !== "none");
+    const notes = [
+      ...(resolved.notes ?? []).filter(({ onlyAfter }) => cutsPower || onlyAfter !== "power-loss"),
+      ...notesOfTrial(resolved, undefined),
+      ...unsearchedStorage(this.#plan),
+    ];
     const warnings = notes.flatMap(({ isOfCost, warning }) => (isOfCost ? (warning ?? []) : []));
     // The unknown values are among the scenario's doubts, and their notes say why.
     const unknowns = notes.flatMap(({ unknown, warning }) => (unknown ? (warning ?? []) : []));

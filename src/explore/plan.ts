@@ -1,8 +1,12 @@
 /** From a user's scenario and options to the inquiries that answer them. */
+
 import type { Extension } from "../campaign/extension.ts";
 import { parseSource, type ScenarioSource } from "../campaign/library.ts";
 import { type PreparedRequest, prepare, type TrialRequest } from "../campaign/trial-request.ts";
 import { VARIANT_FILES } from "../campaign/variants/variant-files.ts";
+import { isInternal } from "../model/protocol/internal-topics.ts";
+import { brokerIndex } from "../scenario/cluster/broker-ids.ts";
+import type { Fields } from "../scenario/fields.ts";
 import { ASSUMED, type Override } from "../scenario/overrides.ts";
 import type { ResolvedScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
@@ -178,7 +182,7 @@ export function scenarioOf(
       ? parseScenarioFile(DEFAULT_SCENARIO, DEFAULT_SOURCE.file)
       : parseSource(source, extensions);
   const described = withDescribedParts(written.value, overrides);
-  const value = source === null ? { topics: [INVENTED_TOPIC], ...described } : described;
+  const value = source === null ? withClientTopic(described) : described;
   const request = { source: source ?? DEFAULT_SOURCE, notes, extensions };
   const prepareWith = (all: readonly Override[]): PreparedRequest =>
     prepare({ ...request, overrides: all }, { ...written, value });
@@ -210,6 +214,12 @@ export function scenarioOf(
   };
 }
 
+function withClientTopic(fields: Fields): Fields {
+  const topics = (fields["topics"] ?? []) as { readonly name: string }[];
+  const isLacking = topics.every(({ name }) => isInternal(name));
+  return isLacking ? { ...fields, topics: [INVENTED_TOPIC, ...topics] } : fields;
+}
+
 /** Brokers that the user never asked for would need trials, and with racks allow other placements. */
 function fewestBrokers({ scenario }: ResolvedScenario): Override[] {
   const { cluster, topics, faults, admin, zones } = scenario;
@@ -217,13 +227,14 @@ function fewestBrokers({ scenario }: ResolvedScenario): Override[] {
   if (cluster.racks === undefined && namesBrokers) return [];
   const needed = topics.flatMap(
     ({ replicas, replicationFactor }) =>
-      replicas?.flat().map((id) => id - (cluster.firstBroker ?? 1) + 1) ?? replicationFactor,
+      replicas?.flat().map((id) => brokerIndex(cluster, id) + 1) ?? replicationFactor,
   );
   const internal = Object.entries(cluster.config).flatMap(([key, value]) =>
     key.endsWith("replication.factor") ? Number(value) : [],
   );
   const count = Math.max(
     cluster.racks?.length ?? 3,
+    cluster.brokerIds?.length ?? 0,
     cluster.combined ? (cluster.controllers ?? 0) : 0,
     ...needed,
     ...internal,

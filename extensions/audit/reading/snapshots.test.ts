@@ -1,9 +1,12 @@
 /** Tests how audits and scenarios read the snapshot of a cluster. */
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
+import { brokerIndex } from "../../../src/scenario/cluster/broker-ids.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
+import { untestedSettings } from "../../../src/scenario/settings/setting-requirements.ts";
 import { readSettingsFile } from "../../settings-files/settings-file.ts";
 import { type Snapshot, snapshotText } from "../../settings-files/snapshot/snapshot.ts";
 import { applyChanges, CHANGES } from "../changes.ts";
@@ -49,9 +52,9 @@ test("each replica keeps its broker's rack and role, in an audit's incidents and
     expect([...new Set(audited)]).toEqual([expected.toSorted().join()]);
     const { overrides } = readSettingsFile(textOf(changes), "cluster.json");
     const { cluster, topics } = resolveScenario(file, "1", overrides).scenario;
-    expect(
-      topics[0].replicas[0].map((id) => `${cluster.racks[id - 1]} ${id <= cluster.controllers}`),
-    ).toEqual(expected);
+    expect(topics[0].replicas).toEqual([replicas]);
+    const places = replicas.map((id) => brokerIndex(cluster, id));
+    expect(places.map((i) => `${cluster.racks[i]} ${i < cluster.controllers}`)).toEqual(expected);
   });
   fc.assert(property, { numRuns: 20 });
 });
@@ -154,4 +157,17 @@ test("with good racks, the advice moves exactly the crowded topics and voters, a
     },
   );
   fc.assert(property, { numRuns: 20 });
+});
+
+test("a higher minimum on one broker leaves a scenario's outages untested, but not an audit's", () => {
+  const brokers = BROKERS.map((one, i) => ({
+    ...one,
+    config: { ...config, [MIN_ISR]: `${i || 1}` },
+  }));
+  const text = textOf({ brokers });
+  const about = (notes) =>
+    untestedSettings(notes).filter(({ reason }) => reason.includes("lowest"));
+  const [{ bearsOn }] = about(readSettingsFile(text, "cluster.json").notes);
+  expect([bearsOn.includes("outage"), bearsOn.includes("loss")]).toEqual([true, false]);
+  expect(about(systemIn({ "cluster.json": text }).notes)).toEqual([]);
 });

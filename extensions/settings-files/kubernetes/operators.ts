@@ -91,6 +91,7 @@ export function addOperatorResources(all: readonly Tree[], contents: FileContent
     contents.remark(
       foreign.line,
       `${nameOf(foreign)} ${subject} left out, because the label strimzi.io/cluster is not ${name}`,
+      "as-in-kafka",
     );
   }
   const isOwn = (one: Tree): boolean =>
@@ -270,13 +271,15 @@ export function addStorage(
   if (computed !== undefined) contents.warnComputed(computed.line, "the type of storage", ANYTHING);
   const [volatile, lost] = [volumes.find(isVolatile), quorum.flatMap(volumesOf).find(isVolatile)];
   if (volatile !== undefined) contents.setEphemeral(at(volatile, "type")?.line ?? volatile.line);
+  if (volumes.some((one) => textAt(one, "type") === "persistent-claim")) contents.setPersistent();
   if (volatile !== undefined && !volumes.every(isVolatile)) {
     contents.remark(
       volatile.line,
       "only some volumes are ephemeral, but an audit treats all of them that way",
+      "only-adds-harm",
     );
   }
-  if (lost !== undefined) contents.warnEphemeralQuorum(at(lost, "type")?.line ?? lost.line);
+  if (lost !== undefined) contents.setEphemeralQuorum(at(lost, "type")?.line ?? lost.line);
   const own = volumesOf(brokers[0]);
   if (own.length < 2) return;
   const folders = own.map((_, i) => `/var/lib/kafka/data-${i}`).join(",");

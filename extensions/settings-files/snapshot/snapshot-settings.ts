@@ -1,5 +1,6 @@
 /** Reads a cluster's snapshot as a settings file. */
 
+import { BROKER_IDS } from "../../../src/scenario/settings/file-brokers.ts";
 import { BROKER_RANGES } from "../../../src/scenario/settings/setting-ranges.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import { plural } from "../../../src/util/numbers.ts";
@@ -27,7 +28,7 @@ const NO_LINE = 0;
 const LEVELS = ["kraft.version", "group.version", "transaction.version"] as const;
 
 /**
- * An audit numbers the brokers by their IDs. In a scenario, those that are also controllers have to come
+ * An audit orders the brokers by their IDs. In a scenario, those that are also controllers have to come
  * first. Throws ScenarioError.
  */
 export function addSnapshot(text: string, isAudit: boolean, contents: FileContents): void {
@@ -42,6 +43,7 @@ export function addSnapshot(text: string, isAudit: boolean, contents: FileConten
   else if (!isUnread(quorum.servers))
     contents.set("cluster.zookeeper", quorum.servers, "zookeeper");
   addNodes(brokers, voters, contents);
+  if (!isAudit) contents.set(BROKER_IDS, brokers.map(({ id }) => id).join(), "brokers");
   addRacks(brokers, snapshot, contents);
   addTopics(brokers, snapshot, isAudit, contents);
   addUnknowns(snapshot, voters, contents);
@@ -165,7 +167,6 @@ function addTopics(
   isAudit: boolean,
   contents: FileContents,
 ): void {
-  const positions = new Map(brokers.map(({ id }, i) => [id, i + 1]));
   const down = new Set(
     brokers.flatMap(({ id, config }) => (config.unknown === DOWN.unknown ? id : [])),
   );
@@ -184,8 +185,7 @@ function addTopics(
       continue;
     }
     set("replicationFactor", factor);
-    if (sizes.length === 1)
-      set("replicas", JSON.stringify(replicas.map((ids) => ids.map((id) => positions.get(id)))));
+    if (sizes.length === 1) set("replicas", JSON.stringify(replicas));
     else if (!isAudit) {
       const text = `not every partition of ${topic} has ${plural(factor, "replica")}. Only an audit takes that into account`;
       contents.warn(null, text);

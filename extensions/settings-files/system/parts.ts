@@ -9,6 +9,7 @@ import { prevailing } from "../node-settings.ts";
 import { BROKER_SETTINGS } from "../unknown.ts";
 import { filesOf, isCluster, isOfZooKeeper } from "./choice.ts";
 import { clientsIn, type DescribedClient, overridesOf } from "./clients.ts";
+import { withListedLogs } from "./listed-logs.ts";
 import { addUpNodes, impliedRelease, type Nodes } from "./nodes.ts";
 import type { Reading } from "./readings.ts";
 import type { Remarks } from "./remarks.ts";
@@ -77,6 +78,7 @@ function agreed(
       const reach = keepsDiffering ? "there" : "to all nodes in this audit";
       remarks.warn(
         `${setting}=${winner.value} is not set in ${lacking.join(", ")}, so Kafka's default of 1 applies ${reach}`,
+        "as-in-kafka",
       );
       return { key, value: "1", from: lacking[0], name: "Kafka's default" };
     }
@@ -87,7 +89,7 @@ function agreed(
       const text = `${setting}=${winner.value} is not set in ${from}, but is applied to all brokers`;
       if (areSeparate || BROKER_SETTINGS.keys.includes(key))
         remarks.doubt(text, `set ${setting} in the file of every broker`, from, false);
-      else remarks.warn(text);
+      else remarks.warn(text, "applied");
     }
     return winner;
   });
@@ -107,7 +109,10 @@ export function warnOfDisagreements(overrides: readonly Override[], remarks: Rem
   for (const { key, value, from, name = key } of explicit) {
     const winner = last.get(key) as Override;
     if (winner.value === value || winner.from === from || key.endsWith("log.dirs")) continue;
-    remarks.warn(`${name}=${value} in ${from} is overridden: ${winner.from} has ${winner.value}`);
+    remarks.warn(
+      `${name}=${value} in ${from} is overridden: ${winner.from} has ${winner.value}`,
+      "chosen",
+    );
   }
 }
 
@@ -134,7 +139,7 @@ function deploymentsAmong(readings: readonly Reading[]): Reading[] {
 }
 
 export function partsOf(
-  readings: readonly Reading[],
+  written: readonly Reading[],
   given: Given,
   remarks: Remarks,
 ): {
@@ -143,6 +148,7 @@ export function partsOf(
   ofCluster: Override[];
   stated: Override[];
 } {
+  const readings = withListedLogs(written, remarks);
   const from = [...new Set(readings.map(({ source }) => source.files[0].file))].join(", ");
   const topics = addUpTopics(readings, given.overrides);
   const factors = [...readings.flatMap(({ overrides }) => overrides), ...given.overrides]

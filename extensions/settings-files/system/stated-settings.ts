@@ -3,18 +3,19 @@
 import { COPIES } from "../../../src/advice/settings.ts";
 import type { Ambiguity, SettingsFilesRequest } from "../../../src/campaign/given-settings.ts";
 import { ASSUMED, type Override } from "../../../src/scenario/overrides.ts";
-import { HARMLESS, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
+import { harmless, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { USUAL_ZONES, ZONE_NAMES } from "../deployment.ts";
 import { brokersOf } from "../node-settings.ts";
 import { clientOverrides } from "./client-overrides.ts";
+import { storageNotes, storageOverrides } from "./ephemeral-storage.ts";
 import type { Guess } from "./guess.ts";
 import type { Nodes } from "./nodes.ts";
 import { withOlderProducers } from "./older-producers.ts";
-import { firstBrokerOf, ownSettingsOf } from "./own-brokers.ts";
+import { brokerIdsOf, ownSettingsOf } from "./own-brokers.ts";
 import { type Parts, partsOf } from "./parts.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { Remarks } from "./remarks.ts";
-import type { DescribedTopic } from "./topics.ts";
+import { type DescribedTopic, hasSize } from "./topics.ts";
 import { isOfSize, shortName, UNSAFE_READING, withReadings } from "./unknowns.ts";
 import { lacksFactor, takesDefaultFactor, usualValues } from "./usual-values.ts";
 
@@ -88,12 +89,15 @@ function settingsUnder(
     ...(hasScenario
       ? beneathScenario(ofCluster, stated, nodes, parts)
       : [...usualOf(parts), ...ofCluster]),
-    ...firstBrokerOf(nodes.pools, remarks),
+    ...brokerIdsOf(nodes.pools, parts),
     ...ownSettingsOf(parts.differing, nodes.pools, flags),
     ...racksOf(parts, nodes),
+    ...storageOverrides(parts),
     ...parts.topics.described.flatMap((topic) => topicOverrides(topic, parts)),
+    ...parts.topics.internal.filter(hasSize).flatMap((topic) => topicOverrides(topic, parts)),
     ...withOlderProducers(clientOverrides(parts, readings, request)),
   ];
+  remarks.notes.push(...storageNotes(parts));
   const overrides = side === "safe" ? all.flatMap((one) => asSafeGuess(one, hasScenario)) : all;
   return { overrides, readings, guesses: unknowns.guesses, remarks };
 }
@@ -190,7 +194,7 @@ function narrowing(guesses: readonly Guess[]): (note: SettingNote) => SettingNot
     if (unknown === undefined) return note;
     const keys = unknown.keys.filter((key) => open.has(key) || isOfSize(key));
     const matters = unknown.keys.length === 0 ? !unknown.onlyRefers : keys.length > 0;
-    if (!matters) return { ...note, ...HARMLESS };
+    if (!matters) return { ...note, ...harmless("outside") };
     const onlyInTrials = keys.length === 0 ? unknown.onlyIf !== undefined : keys.every(isOfSize);
     return { ...note, unknown: { ...unknown, keys, ...(onlyInTrials && { onlyInTrials }) } };
   };

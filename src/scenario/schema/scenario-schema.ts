@@ -37,9 +37,10 @@ import {
 } from "../steps/steps-schema.ts";
 import { adminSchema, maintenanceSchema } from "./admin-schema.ts";
 import { atomicFilesSchema } from "./atomic-files-schema.ts";
-import { behindSchema, REPLICAS, sizeSchema } from "./data-schema.ts";
+import { BROKER_IDS, behindSchema, REPLICAS, sizeSchema } from "./data-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema, failOnSchema } from "./ending-schema.ts";
+import { ephemeralSchema } from "./ephemeral-schema.ts";
 import { generationFields } from "./generation-schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { owedSchema } from "./owed-schema.ts";
@@ -245,7 +246,7 @@ function build(wrap: Wrap, forFile: boolean) {
           brokers: wrap(z.int().min(0).max(300))
             .default(DEFAULT_BROKERS)
             .describe(
-              "The number of brokers. They get consecutive IDs, and the broker with ID 1 is named `b1`. With 0, [ZooKeeper runs alone](zookeeper.md)",
+              "The number of brokers. By default they get consecutive IDs, and the broker with ID 1 is named `b1`. With 0, [ZooKeeper runs alone](zookeeper.md)",
             ),
           firstBroker: z
             .int()
@@ -253,6 +254,7 @@ function build(wrap: Wrap, forFile: boolean) {
             .max(1_000_000)
             .optional()
             .describe("The ID of the first broker. The default is 1"),
+          brokerIds: BROKER_IDS,
           racks: z
             .array(z.string())
             .optional()
@@ -273,6 +275,7 @@ function build(wrap: Wrap, forFile: boolean) {
             .describe("The settings of the ZooKeeper servers"),
           ...REAL_CLUSTER_FIELDS,
           atomicZooKeeperFiles: atomicFilesSchema,
+          ephemeral: ephemeralSchema,
         })
         .prefault({})
         .describe("The servers: the brokers, and either ZooKeeper or KRaft controllers"),
@@ -437,7 +440,12 @@ function build(wrap: Wrap, forFile: boolean) {
               .min(1)
               .optional()
               .describe(
-                "The `group.id` of the consumer group in which these consumers share partitions. Entries of the same group can differ in all other fields",
+                "The `group.id` of the consumer group in which these consumers share partitions. Entries of the same group can differ in all other fields. The default is the `group.id` in `config`",
+              ),
+            assign: wrap(z.boolean())
+              .optional()
+              .describe(
+                "Makes consumers with a `group.id` in `config` call `assign()` instead of `subscribe()`. They then commit offsets for that group without joining it",
               ),
             static: wrap(z.boolean())
               .default(false)

@@ -10,7 +10,7 @@ import { applyOverrides, type Override, overrideAt, settled } from "../overrides
 import { serverFiles } from "../rollout/files.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { BROKER_SETTINGS } from "../schema/setting-schema.ts";
-import { HARMLESS, mistake, remark, type SettingNote, warningNote } from "./read-settings.ts";
+import { harmless, mistake, remark, type SettingNote, warningNote } from "./read-settings.ts";
 
 const MIN_ISR = "min.insync.replicas";
 const FACTOR = "default.replication.factor";
@@ -62,38 +62,16 @@ export function yieldToRelease(
   return overrides.filter(({ key, isDefault }) => key !== "kafka" || !isDefault);
 }
 
-/**
- * The racks and the ensemble that files only imply yield to a scenario's zones and controllers. A shipped
- * scenario keeps the names of its brokers.
- */
+/** The racks and the ensemble that files only imply yield to a scenario's zones and controllers. */
 export function yieldToLayout(
   { zones, cluster }: Fields,
   overrides: readonly Override[],
-  isShipped: boolean,
 ): readonly Override[] {
   const hasControllers = isFields(cluster) && cluster["controllers"] !== undefined;
   const isReplaced = (key: string): boolean =>
     (key === "cluster.racks" && zones !== undefined) ||
-    (key === "cluster.firstBroker" && isShipped) ||
     (key === "cluster.zookeeper" && hasControllers);
   return overrides.filter(({ key, isDefault }) => !(isDefault && isReplaced(key)));
-}
-
-/** A file has the size that a topic had. One in the scenario is the size that the user asks about. */
-export function yieldToSizes(
-  { topics }: Fields,
-  overrides: readonly Override[],
-  notes: SettingNote[],
-): readonly Override[] {
-  const sized = (Array.isArray(topics) ? topics : [])
-    .filter((topic): topic is Fields => isFields(topic) && topic["size"] !== undefined)
-    .map(({ name }) => String(name));
-  return overrides.filter(({ key, from }) => {
-    const topic = sized.find((name) => key === `topics[${name}].size`);
-    if (topic === undefined || from === undefined) return true;
-    notes.push(remark("size", `the scenario's size of ${topic} overrides the one in ${from}`));
-    return false;
-  });
 }
 
 /** A file's list of voters implies a static quorum, which yields to a scenario that changes its voters. */
@@ -202,7 +180,7 @@ export function fitTopics(
       factor = brokers;
       fitted = { ...topic, replicationFactor: factor };
       const warning = `${name} has replication factor ${factor}, because ${sized} has no more brokers`;
-      notes.push(remark("replicationFactor", warning));
+      notes.push(remark("replicationFactor", warning, "not-stated"));
     }
     const isTooStrict = isFields(config) && Number(config[MIN_ISR]) > factor;
     if (!isShipped || !isTooStrict || isGiven("config", MIN_ISR)) return fitted;
@@ -266,7 +244,7 @@ export function hiddenSettings(
     const hide = (overriddenBy: "topic" | "broker", holder: string, name: string, own: unknown) => {
       if (own === undefined || String(own) === value || isDefault) return;
       const warning = `${key}=${value} in ${from} is overridden: ${holder} has ${name}=${own}`;
-      notes.push({ ...remark(key, warning), overriddenBy });
+      notes.push({ ...remark(key, warning, "as-in-kafka"), overriddenBy });
     };
     const topicKey = topicKeyOf(key);
     topics.forEach((topic, i) => {
@@ -295,7 +273,7 @@ export function hiddenSettings(
     const own = topic.config[MIN_ISR] ?? cluster.config[MIN_ISR] ?? 1;
     if (own === 1 || topicOverride(overrides, i, topic, ["config", MIN_ISR]) !== null) return;
     const warning = `the scenario gives ${topic.name} ${MIN_ISR}=${own}, but ${file} does not set it, and Kafka's default is 1`;
-    notes.push(remark(MIN_ISR, warning));
+    notes.push(remark(MIN_ISR, warning, "chosen"));
   });
   return notes;
 }
@@ -320,7 +298,11 @@ export function withCommitPolicies(
     if (isGiven("config", key) && !isGiven("commit")) return { ...member, commit: "auto" as const };
     const warning = `${key}=true is overridden: group ${member.group} has commit: ${member.commit}`;
     notes.push(
-      warningNote(key, warning, isGiven("commit") ? HARMLESS : mistake("Remove one of them")),
+      warningNote(
+        key,
+        warning,
+        isGiven("commit") ? harmless("chosen") : mistake("Remove one of them"),
+      ),
     );
     return member;
   });

@@ -74,7 +74,7 @@ export function layoutOf(scenario: Scenario): Layout {
     zones: [...new Set(zones?.names)]
       .map((zone) => ({
         target: `zone(${zone})`,
-        nodes: machines.filter((one) => zones && zoneOf(zones, one, cluster.firstBroker) === zone),
+        nodes: machines.filter((one) => zones && zoneOf(zones, one, cluster) === zone),
       }))
       .filter(hasServer),
     session: Math.max(...sessions) * MILLISECOND,
@@ -100,4 +100,13 @@ export function domainsOf({ brokers, racks, zones }: Layout, unit: Unit): readon
 /** One domain for each node. */
 export function singly(nodes: readonly string[]): Domain[] {
   return nodes.map((name) => ({ target: name, nodes: [name] }));
+}
+
+/** The servers that lose their disk when their pod is replaced. */
+export function ephemeralServersOf(scenario: Scenario): string[] {
+  const { ephemeral } = scenario.cluster;
+  return [
+    ...(ephemeral === "brokers" || ephemeral === "all" ? brokersOf(scenario) : []),
+    ...(ephemeral === "quorum" || ephemeral === "all" ? quorumServersOf(scenario) : []),
+  ];
 }
