@@ -28,7 +28,12 @@ export function startingFromDisk(factory: ProcessFactory): ProcessFactory {
 /** A scan asks for a tenth of a second's worth at a time, so it stops with its process. */
 const READS_PER_SECOND = 10;
 
-function scan(context: ProcessContext, queue: DiskQueue, bytes: number): Completion<void> {
+/** Reads this many bytes that miss the page cache. */
+export function scanDisk(
+  context: ProcessContext,
+  queue: DiskQueue,
+  bytes: number,
+): Completion<void> {
   const scanned = new Completion<void>();
   const readOn = (left: number): void => {
     const part = Math.min(left, Math.ceil(queue.bytesPerSecond / READS_PER_SECOND));
@@ -39,20 +44,19 @@ function scan(context: ProcessContext, queue: DiskQueue, bytes: number): Complet
   return scanned;
 }
 
-/**
- * Starts the recovery after an unclean stop. It takes no time unless a fault slows it down, or `reads` has
- * bytes for disks with a rate, which read at the same time.
- */
+/** The work of reading files from disks with a rate, which has already started. */
+export interface RecoveryReads {
+  readonly bytes: number;
+  readonly ends: readonly Completion<void>[];
+}
+
+/** Starts the recovery after an unclean stop. It takes no time unless a fault slows it down, or it has reads. */
 export function recoverFiles(
   context: ProcessContext,
-  reads: ReadonlyMap<DiskQueue, number> = new Map(),
+  { bytes, ends }: RecoveryReads = { bytes: 0, ends: [] },
 ): Completion<void> {
   const recovered = new Completion<void>();
-  const delays = [
-    ...[...context.disk.recoveryDelays].map((start) => start()),
-    ...[...reads].map(([queue, bytes]) => scan(context, queue, bytes)),
-  ];
-  const bytes = [...reads.values()].reduce((sum, own) => sum + own, 0);
+  const delays = [...[...context.disk.recoveryDelays].map((start) => start()), ...ends];
   if (delays.length === 0) recovered.resolve();
   else context.observe({ kind: "NodeRecovering", ...(bytes > 0 && { bytes }) });
   let left = delays.length;

@@ -32,7 +32,14 @@ export {
   type DiskTask,
   reportBacklog,
 } from "./disk-wait-steps.ts";
-export { DiskThreads, recoverFiles, startingFromDisk, whenDiskResponds } from "./disk-waits.ts";
+export {
+  DiskThreads,
+  type RecoveryReads,
+  recoverFiles,
+  scanDisk,
+  startingFromDisk,
+  whenDiskResponds,
+} from "./disk-waits.ts";
 export { EventQueue } from "./event-queue.ts";
 export { Fingerprint } from "./fingerprint.ts";
 export { Completion, type Flow, FlowRun } from "./flow.ts";

@@ -48,6 +48,26 @@ test("the page cache survives a kill, but not a power loss", () => {
   expect(secondsOf(run([down("power-off", "15s")], load))).toBe(3);
 });
 
+test.each([
+  [1, 4],
+  [2, 2],
+  [8, 2],
+])("%i threads validate two logs of 1 GB on a fast disk in %i seconds", (threads, seconds) => {
+  const result = run([down("kill")], {
+    cluster: { controllers: 1, config: { "num.recovery.threads.per.data.dir": threads } },
+    topic: {
+      ...EXISTING,
+      size: "2GB",
+      replicas: [
+        [1, 2],
+        [1, 2],
+      ],
+    },
+    capacity: { brokers: { disk: { rate: "5GB/s" } } },
+  });
+  expect(secondsOf(result)).toBe(seconds);
+});
+
 test("a recovery that is killed starts over, and leaves the disk no work", () => {
   expect(secondsOf(run([down("kill"), { kill: "b2", at: "12s", for: "100ms" }]))).toBe(13);
 });

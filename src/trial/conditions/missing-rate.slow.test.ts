@@ -72,3 +72,22 @@ test("a move leaves no partition under-replicated, so it needs no rate for that"
   const admin = [{ at: "1s", reassign: "orders-0", to: [1, 3] }];
   expect(run(null, { admin })("under-replicated>1s")).toBe("tested");
 });
+
+test("a disk limits a copy only if the copy waits for it", () => {
+  const withDisk = (broker, disk, config) =>
+    run("wipe-disk", { capacity: { [broker]: { disk } }, config })("resync>15s");
+  expect(withDisk("b1", { rate: "50MB/s" })).toBe("tested");
+  expect(withDisk("b2", { rate: "50MB/s", cache: "1GB" })).toBe("tested");
+  expect(withDisk("b2", { rate: "50MB/s" }, { "flush.messages": 1 })).toBe("tested");
+  expect(withDisk("b2", { rate: "50MB/s" })).toMatch(/b2 copied 200 MB.*{ in:/);
+});
+
+test("a fault or action on a timetable needs the rate of the work that it would overtake", () => {
+  const first = { kill: "b2", at: "1s", for: "5s" };
+  const second = { kill: "b3", at: "7500ms", for: "1s" };
+  const loss = (fields) => run(null, { faults: [first], ...fields })("loss");
+  expect(loss({ faults: [first, second] })).toMatch(/b2 recovered 200 MB.*before "kill b3"/);
+  expect(loss({ admin: [{ at: "7500ms", reassign: "other-0", to: [3, 1] }] })).toMatch(/reassign/);
+  expect(loss({ faults: [first, { ...second, at: "10s" }] })).toBe("tested");
+  expect(loss({ faults: [first, { ...second, when: "in sync" }] })).toBe("tested");
+});

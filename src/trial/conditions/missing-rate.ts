@@ -1,13 +1,13 @@
-/** A limit on a time is not tested if that time includes a copy or a recovery that no rate limited. */
+/** A condition is not tested if it depends on the time of a copy or a recovery that no rate limited. */
 import { type Micros, SECOND } from "../../sim/index.ts";
 import { formatSize } from "../../util/format-size.ts";
 import { groupBy } from "../../util/group-by.ts";
+import { MODEST_BYTES_PER_SECOND } from "../outcome/health/modest-pace.ts";
 import type { UnlimitedWork } from "../outcome/health/unlimited-work.ts";
 import type { FailOn, Lack, Trial } from "./kind.ts";
 
 /** Work is negligible if it would take less than this share of the limit on a modest machine. */
 const NEGLIGIBLE_SHARE = 1 / 10;
-const MODEST_BYTES_PER_SECOND = 100_000_000;
 
 const NETWORK = "in: 1Gbit/s, out: 1Gbit/s";
 const DISK = "disk: { rate: 250MB/s }";
@@ -24,7 +24,23 @@ export function missingRate(
   const found = [...sums.values()].find(
     (works) => works.reduce((sum, { bytes }) => sum + bytes, 0) >= negligible,
   );
-  if (found === undefined) return null;
+  return found === undefined ? null : lackOf(found);
+}
+
+/** With a rate, the fault or action would have met another state, which any condition may depend on. */
+export function overtakenCopy({ outcome: { unlimitedWork = [] } }: Trial): Lack | null {
+  const found = unlimitedWork.filter(({ overtakenBy }) => overtakenBy !== undefined);
+  const [first, ...others] = found;
+  if (first === undefined) return null;
+  const { reason, remedy } = lackOf([first, ...others]);
+  const rate = formatSize(MODEST_BYTES_PER_SECOND);
+  return {
+    reason: `${reason}. At ${rate}/s, it would not have finished before ${first.overtakenBy}`,
+    remedy,
+  };
+}
+
+function lackOf(found: readonly [UnlimitedWork, ...UnlimitedWork[]]): Lack {
   const [{ broker, kind, bytes }] = found;
   const size = formatSize(bytes);
   const rates = new Set(found.map((work) => (work.kind === "recovery" ? DISK : NETWORK)));
@@ -48,9 +64,9 @@ export function keptIn(
     states.some((state) => topics[state].some((topic) => !isTopic || topic === scope));
 }
 
-/** Clients wait for a partition that is offline or under its minimum. */
+/** Clients wait for a partition that is offline, under its minimum or stalled. */
 export function missingRateForClients(condition: FailOn, limit: Micros, trial: Trial): Lack | null {
-  return missingRate(trial, limit, keptIn(["offline", "underMinIsr"], condition, trial));
+  return missingRate(trial, limit, keptIn(["offline", "underMinIsr", "stalled"], condition, trial));
 }
 
 /** True for a condition whose figure grows with the time that a broker needs to copy its replicas. */

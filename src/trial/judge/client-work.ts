@@ -82,12 +82,12 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   };
 }
 
-function writtenFaultsOf({ options }: Assembly): readonly Fault[] {
+export function writtenFaultsOf({ options }: Assembly): readonly Fault[] {
   if (options.plan == null) return plannedFaults(options.scenario).map(({ entry }) => entry);
   return options.isPlanWritten ? options.plan.faults : [];
 }
 
-function areWritten({ options, scenario }: Assembly): boolean {
+export function areWritten({ options, scenario }: Assembly): boolean {
   if (options.plan == null) return plannedActions(options.scenario).length > 0;
   return options.isPlanWritten === true && scenario.admin.length > 0;
 }

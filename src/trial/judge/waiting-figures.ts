@@ -3,6 +3,7 @@ import type { Micros } from "../../sim/index.ts";
 import type { Assembly } from "../assembly.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import { endlessCopyOf, isEndlessForbidden } from "./endless-copy.ts";
+import { planSteps } from "./plan-steps.ts";
 import { procedureTimes } from "./procedure-times.ts";
 import { stuckProcedures } from "./unfinished-procedures.ts";
 
@@ -29,7 +30,7 @@ export function waitingFigures(parts: Assembly, end: Micros): Pick<Outcome, Figu
   ];
   const times = procedureTimes(parts);
   const cutPlan = cutPlanOf(parts);
-  const unlimitedWork = unlimited.summary();
+  const unlimitedWork = unlimited.summary(() => planSteps(parts, load));
   return {
     ...(resync && { resync }),
     ...(unlimitedWork.length > 0 && { unlimitedWork }),

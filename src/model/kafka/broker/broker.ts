@@ -23,9 +23,8 @@ import type { DutyStep } from "../duty-steps.ts";
 import { LogManager } from "../log/log-manager.ts";
 import {
   bytesWithoutRate,
-  diskReadsOf,
   type RecoveredWithoutRate,
-  scannedFiles,
+  startRecoveryReads,
 } from "../log/recovery-reads.ts";
 import { InterBrokerChannel } from "../network/broker-channel.ts";
 import { setSocketBuffers } from "../network/socket-buffers.ts";
@@ -170,11 +169,12 @@ class Broker implements Process {
   *#recover(logs: LogManager): Flow<void> {
     this.#isRecovering = true;
     if (!logs.clean) {
-      const files = scannedFiles(logs.directories);
-      const free = { broker: this.#options.id, bytes: bytesWithoutRate(files) };
+      const free = { broker: this.#options.id, bytes: bytesWithoutRate(logs.directories) };
       if (free.bytes > 0)
         this.#context.observeStep<RecoveredWithoutRate>({ kind: "RecoveredWithoutRate", ...free });
-      yield* recoverFiles(this.#context, diskReadsOf(files)).wait();
+      const threads = this.#options.config["num.recovery.threads.per.data.dir"];
+      const reads = startRecoveryReads(this.#context, logs.directories, threads);
+      yield* recoverFiles(this.#context, reads).wait();
     }
     yield* logs.awaitLoading();
     this.#isRecovering = false;

@@ -8,6 +8,7 @@
 import {
   type DiskQueue,
   MILLISECOND,
+  type Micros,
   type ProcessContext,
   SyncingThread,
 } from "../../../sim/index.ts";
@@ -18,6 +19,14 @@ import type { LogSegment } from "./segment.ts";
 export interface Flushable {
   readonly segments: readonly LogSegment[];
   readonly logEndOffset: number;
+}
+
+/** A step of a broker whose latest append has to wait for the rate of its disk. */
+export interface AppendBlocked {
+  readonly kind: "AppendBlocked";
+  /** How long it waits at least. */
+  readonly time: Micros;
+  readonly bytesPerSecond: number;
 }
 
 export class LogFlusher {
@@ -88,6 +97,12 @@ export class LogFlusher {
   /** Calls `done` once the syncs and the writeback that the latest append has to wait for have ended. */
   finishAppend(done: () => void): void {
     const [queue, position] = [this.#queue, this.#position];
+    if (queue !== null && (this.due || this.awaitsWriteback))
+      this.#context.observeStep<AppendBlocked>({
+        kind: "AppendBlocked",
+        time: queue.timeToWrite(position, this.due),
+        bytesPerSecond: queue.bytesPerSecond,
+      });
     if (queue === null) this.#finishSyncs(done);
     else if (!this.#awaitsSync) queue.awaitWriteback(this.#context, position, done);
     else this.#finishSyncs(() => queue.awaitWriteback(this.#context, position, done));

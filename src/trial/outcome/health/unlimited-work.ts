@@ -3,10 +3,11 @@ import type { ClusterView, PartitionView } from "../../../observe/state/cluster-
 import type { HealthWatch } from "../../../observe/state/health.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import { capacityOf } from "../../../scenario/cluster/capacity.ts";
-import { diskLimitsOf } from "../../../scenario/cluster/disks.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { PortDirection, SimNode, World } from "../../../sim/index.ts";
-import { getOrCreate } from "../../../util/maps.ts";
+import { getOrCreate, listOf } from "../../../util/maps.ts";
+import type { ReplicationStalls } from "../outages/replication-stalls.ts";
+import { overtakenWork, type PlanStep, Stretch } from "./modest-pace.ts";
 
 /** Work of one broker that would take longer on a real machine, because the scenario gives no rate for it. */
 export interface UnlimitedWork {
@@ -17,10 +18,19 @@ export interface UnlimitedWork {
   readonly bytes: number;
   /** True if the broker had restarted. */
   readonly isAfterRestart: boolean;
-  /** The topics with a partition that was in each of these states until the work was done. */
+  /**
+   * The topics with a partition that was in each of these states until the work was done. A partition is
+   * `stalled` if its leader could not commit records that this broker lacked meanwhile.
+   */
   readonly topics: {
-    readonly [State in "underReplicated" | "underMinIsr" | "offline"]: readonly string[];
+    readonly [State in
+      | "underReplicated"
+      | "underMinIsr"
+      | "offline"
+      | "stalled"]: readonly string[];
   };
+  /** The first written fault or action that began while the work would still have run at 100 MB/s. */
+  readonly overtakenBy?: string;
 }
 
 /** Less takes under a millisecond on any machine. */
@@ -28,8 +38,7 @@ const FEWEST_BYTES = 100_000;
 
 type State = keyof UnlimitedWork["topics"];
 
-interface Tally extends Omit<UnlimitedWork, "bytes" | "topics"> {
-  bytes: number;
+interface Tally extends Omit<UnlimitedWork, "bytes" | "topics" | "overtakenBy"> {
   readonly topics: { readonly [Name in State]: Set<string> };
 }
 
@@ -39,11 +48,16 @@ interface Sources {
   readonly scenario: Scenario;
   /** Its measurements end when the trial itself restarts brokers to check them. */
   readonly health: Pick<HealthWatch, "measured">;
+  readonly stalls: Pick<ReplicationStalls, "of">;
 }
 
 export class UnlimitedWorkWatch {
   readonly #sources: Sources;
   readonly #tallies = new Map<string, Tally>();
+  /** By node ID, oldest first. */
+  readonly #stretches = new Map<number, Stretch<Tally>[]>();
+  /** By broker and partition: the batches up to this offset are not in the broker's page cache. */
+  readonly #oldUpTo = new Map<string, number>();
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -51,15 +65,28 @@ export class UnlimitedWorkWatch {
     world.observers.on(
       "LogAppended",
       ({ asLeader, broker, topic, partition: index, batch }, id) => {
+        const node = world.node(id);
+        const { baseOffset } = batch;
+        if (this.#isOld(node.name, topic, index, baseOffset))
+          this.#oldUpTo.delete(replicaKey(node.name, topic, index));
         const partition = asLeader ? undefined : view.topics.get(topic)?.[index];
         if (partition?.state == null) return;
-        if (batch.existing === undefined && partition.state.isr.includes(broker)) return;
-        const node = world.node(id);
-        if (this.#isCopyLimited(node, broker, partition, partition.state.leader)) return;
+        const { isr, leader } = partition.state;
+        if (batch.existing === undefined && isr.includes(broker)) return;
+        if (this.#isOld(brokerName(leader), topic, index, baseOffset)) return;
+        if (this.#isCopyLimited(node, broker, partition, leader)) return;
         const kind = partition.assignment?.addingReplicas.includes(broker) ? "move" : "copy";
         this.#count(node, broker, kind, batch.sizeInBytes, [partition]);
       },
     );
+    world.observers.onStep("OldRecordsRead", ({ topic, partition, offset }, id) => {
+      const key = replicaKey(world.node(id).name, topic, partition);
+      this.#oldUpTo.set(key, Math.max(offset, this.#oldUpTo.get(key) ?? 0));
+    });
+    world.observers.onStep("AppendBlocked", ({ time, bytesPerSecond }, id) => {
+      const stretch = this.#stretches.get(id)?.at(-1);
+      if (stretch?.to === world.now) stretch.awaitDisk(time, bytesPerSecond);
+    });
     world.observers.onStep("RecoveredWithoutRate", ({ broker, bytes }, id) => {
       const own = [...view.topics.values()]
         .flat()
@@ -68,19 +95,53 @@ export class UnlimitedWorkWatch {
     });
   }
 
-  /** Returns the largest first. */
-  summary(): UnlimitedWork[] {
-    return [...this.#tallies.values()]
-      .filter(({ bytes }) => bytes >= FEWEST_BYTES)
-      .sort((a, b) => b.bytes - a.bytes)
-      .map(({ topics: { underReplicated, underMinIsr, offline }, ...work }) => ({
-        ...work,
-        topics: {
-          underReplicated: [...underReplicated],
-          underMinIsr: [...underMinIsr],
-          offline: [...offline],
-        },
-      }));
+  /** Returns the largest first. `steps` returns those of the user's plan. */
+  summary(steps: () => readonly PlanStep[]): UnlimitedWork[] {
+    const stretches = [...this.#stretches.values()].flat();
+    const totals = new Map<Tally, number>();
+    for (const [tally, bytes] of stretches.flatMap((stretch) => stretch.unlimitedParts()))
+      totals.set(tally, (totals.get(tally) ?? 0) + bytes);
+    const large = [...totals].filter(([, bytes]) => bytes >= FEWEST_BYTES);
+    if (large.length === 0) return [];
+    this.#noteStalls();
+    const overtaken = overtakenWork(stretches, steps());
+    return large
+      .sort(([, a], [, b]) => b - a)
+      .map(([tally, bytes]) => {
+        const { underReplicated, underMinIsr, offline, stalled } = tally.topics;
+        const overtakenBy = overtaken.get(tally);
+        return {
+          ...tally,
+          bytes: Math.round(bytes),
+          topics: {
+            underReplicated: [...underReplicated],
+            underMinIsr: [...underMinIsr],
+            offline: [...offline],
+            stalled: [...stalled],
+          },
+          ...(overtakenBy !== undefined && { overtakenBy }),
+        };
+      });
+  }
+
+  /** A leader also waits for a replica outside the ISR, and for one whose fetcher is busy with another partition. */
+  #noteStalls(): void {
+    const { world, view, stalls } = this.#sources;
+    for (const { name, topic } of [...view.topics.values()].flat())
+      for (const { from, to, behind } of stalls.of(name)) {
+        const during = behind
+          .flatMap(
+            (broker) => this.#stretches.get(world.nodeNamed(brokerName(broker))?.id ?? -1) ?? [],
+          )
+          .filter((stretch) => stretch.from <= to && from < stretch.to);
+        for (const [tally] of during.flatMap((stretch) => stretch.unlimitedParts()))
+          tally.topics.stalled.add(topic);
+      }
+  }
+
+  #isOld(broker: string, topic: string, partition: number, offset: number): boolean {
+    if (this.#oldUpTo.size === 0) return false;
+    return offset <= (this.#oldUpTo.get(replicaKey(broker, topic, partition)) ?? -1);
   }
 
   #isCopyLimited(
@@ -105,7 +166,6 @@ export class UnlimitedWorkWatch {
     const { world, scenario } = this.#sources;
     return (
       capacityOf(scenario.capacity ?? {}, node, direction) !== undefined ||
-      Number.isFinite(diskLimitsOf(scenario, node.name)?.rate) ||
       Number.isFinite(world.network.capacity?.port(node.id, direction).bytesPerSecond)
     );
   }
@@ -117,21 +177,23 @@ export class UnlimitedWorkWatch {
     bytes: number,
     partitions: readonly PartitionView[],
   ): void {
-    const { view, health } = this.#sources;
+    const { world, view, health } = this.#sources;
     if (health.measured({ from: 0, to: Infinity }).to < Infinity) return;
     const isAfterRestart = node.incarnation > 1;
     const tally = getOrCreate(this.#tallies, `${broker} ${kind} ${isAfterRestart}`, () => ({
       broker: node.name,
       kind,
-      bytes: 0,
       isAfterRestart,
       topics: {
         underReplicated: new Set<string>(),
         underMinIsr: new Set<string>(),
         offline: new Set<string>(),
+        stalled: new Set<string>(),
       },
     }));
-    tally.bytes += bytes;
+    const stretches = listOf(this.#stretches, node.id);
+    if (!stretches.at(-1)?.lastsUntil(world.now)) stretches.push(new Stretch(world.now));
+    stretches.at(-1)?.add(tally, bytes, world.now);
     for (const { topic, state } of partitions) {
       const others = state?.isr.filter((id) => id !== broker).length ?? 0;
       if (others === 0) tally.topics.offline.add(topic);
@@ -140,4 +202,8 @@ export class UnlimitedWorkWatch {
       if (others > 0 && kind !== "move") tally.topics.underReplicated.add(topic);
     }
   }
+}
+
+function replicaKey(broker: string, topic: string, partition: number): string {
+  return `${broker} ${topic}-${partition}`;
 }
