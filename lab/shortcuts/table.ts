@@ -2,6 +2,7 @@
 import { CUT_PLAN } from "./cut-plan.ts";
 import { EXISTING_DATA } from "./existing-data.ts";
 import { LIGHTER_TRIALS } from "./lighter-trials.ts";
+import { MISSING_RATES } from "./missing-rates.ts";
 import { SETTINGS_FILES } from "./settings-files.ts";
 import type { Shortcut } from "./shortcut.ts";
 import { THROUGHPUT } from "./throughput.ts";
@@ -12,4 +13,5 @@ export const SHORTCUTS: readonly Shortcut[] = [
   SETTINGS_FILES,
   CUT_PLAN,
   LIGHTER_TRIALS,
+  MISSING_RATES,
 ];

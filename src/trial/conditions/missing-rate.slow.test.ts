@@ -73,6 +73,16 @@ test("a move leaves no partition under-replicated, so it needs no rate for that"
   expect(run(null, { admin })("under-replicated>1s")).toBe("tested");
 });
 
+test("sends that wait for a copy outside the ISR could fail, or be written twice", () => {
+  const cluster = { controllers: 1, config: { "replica.lag.time.max.ms": 30_000 } };
+  const sending = (config) => run("wipe-disk", { cluster, producers: [{ rate: 10, config }] });
+  const idempotent = sending({});
+  for (const condition of ["unavailable>10s", "failed-send"])
+    expect(idempotent(condition)).toMatch(/b2 copied 200 MB/);
+  expect(idempotent("duplicate")).toBe("tested");
+  expect(sending({ "enable.idempotence": false })("duplicate")).toMatch(/b2 copied 200 MB/);
+});
+
 test("a disk limits a copy only if the copy waits for it", () => {
   const withDisk = (broker, disk, config) =>
     run("wipe-disk", { capacity: { [broker]: { disk } }, config })("resync>15s");

@@ -1,5 +1,8 @@
 /** A condition is not tested if it depends on the time of a copy or a recovery that no rate limited. */
-import { type Micros, SECOND } from "../../sim/index.ts";
+import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
+import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
+import { isIdempotent } from "../../scenario/facts.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { formatSize } from "../../util/format-size.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { MODEST_BYTES_PER_SECOND } from "../outcome/health/modest-pace.ts";
@@ -67,6 +70,20 @@ export function keptIn(
 /** Clients wait for a partition that is offline, under its minimum or stalled. */
 export function missingRateForClients(condition: FailOn, limit: Micros, trial: Trial): Lack | null {
   return missingRate(trial, limit, keptIn(["offline", "underMinIsr", "stalled"], condition, trial));
+}
+
+/** A send that waits for too long fails, and a retry without idempotence is written again. */
+export function missingRateForSends(condition: FailOn, trial: Trial): Lack | null {
+  const { scenario } = trial;
+  const defaults = { ...PRODUCER_DEFAULTS, ...clientDefaults(scenario, false).producer };
+  const own = scenario.producers.map(({ config }) => ({ ...defaults, ...config }));
+  const limits = (own.length > 0 ? own : [defaults]).map((config) => {
+    const request = config["request.timeout.ms"];
+    if (condition.of === "duplicate")
+      return isIdempotent(config) || config.retries === 0 ? Infinity : request;
+    return Math.min(config["delivery.timeout.ms"], (config.retries + 1) * request);
+  });
+  return missingRateForClients(condition, Math.min(...limits) * MILLISECOND, trial);
 }
 
 /** True for a condition whose figure grows with the time that a broker needs to copy its replicas. */
