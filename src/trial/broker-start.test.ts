@@ -1,4 +1,4 @@
-/** What a broker does between the start of its process and its registration, as real Kafka 3.9.2 does it. */
+/** What a broker does before its registration and while it stops, as real Kafka 3.9.2 does it. */
 import { describe, expect, it } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
@@ -76,3 +76,38 @@ it("a KRaft broker follows its leader while the controller rejects its registrat
   expect(registered.second).toBeGreaterThanOrEqual(3);
   expect(of("LogAppended").filter(({ at }) => at < registered.at).length).toBeGreaterThan(3);
 });
+
+it.each(["3.9", "4.4"])(
+  "a KRaft broker of %s that shuts down stops fetching outside the ISR",
+  (kafka) => {
+    const text = JSON.stringify({
+      kafka,
+      mode: "kraft",
+      duration: "8s",
+      topics: [
+        {
+          name: "orders",
+          replicas: [
+            [1, 2, 3],
+            [2, 1, 3],
+          ],
+        },
+      ],
+      producers: [{ rate: 40, keys: 0 }],
+      consumers: [],
+      faults: [{ stop: "b2", at: "1s", for: "6s" }],
+    });
+    const trial = new Trial({
+      scenario: resolveScenario(parseScenarioFile(text, "s.yaml"), "1"),
+      seed: "1",
+    });
+    const last = {};
+    trial.world.observers.onAny(({ kind }, node, at) => {
+      if (node === trial.world.nodeNamed("b2").id && last.NodeExited === undefined) last[kind] = at;
+    });
+    trial.run();
+    expect(last.NodeExited - last.NodeStopping).toBeGreaterThan(1.5 * SECOND);
+    // The metadata can take half a second to reach it.
+    expect(last.LogAppended - last.NodeStopping).toBeLessThan(0.6 * SECOND);
+  },
+);

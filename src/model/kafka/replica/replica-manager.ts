@@ -154,6 +154,9 @@ export class ReplicaManager implements DataPlane {
     for (const { topic, topicId, state, isUnregistered = false } of roles) {
       const known = this.#table.get(topic, state.partitionIndex);
       if (!isUnregistered && state.leader === this.#options.brokerId) known?.registered();
+      // During a controlled shutdown, a replica outside the ISR stops fetching [BRK-13].
+      if (this.#shuttingDown && known && !state.isr.includes(this.#options.brokerId))
+        this.#fetchers.remove(known);
       if (this.logDirOffline || known?.offline || known?.refresh(state)) continue;
       const partition = known ?? this.#host(topic, topicId, state);
       if (partition === null) continue;
