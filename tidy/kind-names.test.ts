@@ -18,7 +18,7 @@ const NAMESAKES = [
   { at: /./, as: /^(row\??\.kind|sought\.kind|incident)$/ },
   // How a crash point ends the process, and which step of a race loses data.
   { at: /mixed-plans\.ts$/, as: /^(fault\["by"\]|step\.kinds)$/ },
-  { at: /allowed-faults\.ts$/, as: /^fault\.by$/ },
+  { at: /declared-effects\.ts$/, as: /^fault\.by$/ },
   // The grid looks up how long to write each of its own faults.
   { at: /overlaps\/cell-scenario\.ts$/, as: /^kind$/ },
 ];

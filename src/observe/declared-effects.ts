@@ -118,6 +118,6 @@ export function slowsSyncs({ node, disk }: DeclaredEffects): boolean {
 /** True if the node returns in a new pod. A process that only crashes is restarted in the same one. */
 export function replacesPod(effects: DeclaredEffects, fault: HasKind): boolean {
   const { node, disk } = effects;
-  if (node?.diesAtDiskStep) return "by" in fault && fault.by === "power-off";
+  if (node?.diesAtDiskStep) return "by" in fault && fault.by !== "kill";
   return node?.shutdown === "graceful" || disk?.loses === "unsynced";
 }

@@ -217,7 +217,7 @@ describe("a folder", () => {
       "log4j.properties",
     ]);
     expect(system.warnings).toMatch(
-      /broken.yaml:1.*reads prod\/compose.yaml, and not dev\/compose.yaml/s,
+      /broken.yaml:1.*in prod\/compose.yaml is used, and not dev\/compose.yaml/s,
     );
   });
 

@@ -1,7 +1,7 @@
 /** Decides whether the faults of an ordinary trial are within a question. Their targets are node names. */
 
 import { effectsOf, type Fault, KINDS } from "../../faults/plan.ts";
-import { pauses } from "../../observe/declared-effects.ts";
+import { pauses, replacesPod } from "../../observe/declared-effects.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { STEP_KINDS, type StepKind } from "../../scenario/steps/steps.ts";
 import { brokersOf, quorumServersOf } from "../../trial/down/layout.ts";
@@ -107,7 +107,7 @@ function isCrash(fault: Fault): boolean {
 function damageOfFault(fault: Fault): Damage | null {
   const { node, disk } = effectsOf(fault);
   if (disk?.loses !== undefined) return disk.loses === "everything" ? "wipe-disk" : "power-off";
-  if (node?.diesAtDiskStep) return "by" in fault && fault.by === "kill" ? "none" : "power-off";
+  if (node?.diesAtDiskStep) return replacesPod(effectsOf(fault), fault) ? "power-off" : "none";
   return KINDS[fault.kind].losesData ? null : "none";
 }
 

@@ -26,6 +26,7 @@ function limitDisks(trial: Host): void {
   };
   const disk = { ...(size && { size }), ...speed };
   scenario.capacity = { ...scenario.capacity, [broker]: { ...scenario.capacity?.[broker], disk } };
+  if (hasRate) trial.setBrokers(trial.some({ "num.network.threads": [1, 8] }));
   if (hasRate && trial.oneIn(2)) {
     const bytesPerSecond = trial.pick(200, 2_000);
     const fault = { capacity: broker, of: "disk", bytesPerSecond, for: trial.span(500, 3_000) };
