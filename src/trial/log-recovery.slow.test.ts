@@ -52,6 +52,13 @@ test("a recovery that is killed starts over, and leaves the disk no work", () =>
   expect(secondsOf(run([down("kill"), { kill: "b2", at: "12s", for: "100ms" }]))).toBe(13);
 });
 
+test("a recovery is blamed on a shutdown only if the end of its fault cut that short", () => {
+  const slow = { "slow-disk": "b2", at: "4s", for: "5s", by: "3s" };
+  const rowOf = (...faults) => formatResync(run([slow, down("stop"), ...faults]).outcome.resync);
+  expect(rowOf()).toMatch(/shutdown was cut short .*"for" or num.recovery.threads.per.data.dir/);
+  expect(rowOf({ kill: "b2", at: "6s", for: "1s" })).toMatch(/to recover its logs \(lower/);
+});
+
 test("a recovery may outlast converge, and is inconclusive after ten minutes", () => {
   const at = (rate) => ({ converge: "20s", duration: "10s", capacity: { b2: { disk: { rate } } } });
   expect(run([down("kill")], at("1MB/s")).status).toBe("passed");

@@ -13,9 +13,12 @@ export function exceededResync(resync: Resync | undefined, limit: Micros): strin
 }
 
 /** Recovery reads the active segments whole, so smaller ones shorten it. */
-function formatRecovery({ recovery = 0 }: Resync): string {
+function formatRecovery({ recovery = 0, isShutdownCutShort }: Resync): string {
   if (recovery < SECOND) return "";
-  return `, including ${briefly(recovery)} to recover its logs (lower segment.bytes or segment.ms)`;
+  const advice = isShutdownCutShort
+    ? `after its shutdown was cut short (raise the fault's "for" or num.recovery.threads.per.data.dir, or lower segment.bytes)`
+    : "(lower segment.bytes or segment.ms)";
+  return `, including ${briefly(recovery)} to recover its logs ${advice}`;
 }
 
 export function formatResync(resync: Resync): string {
