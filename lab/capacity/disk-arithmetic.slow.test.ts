@@ -28,7 +28,7 @@ it.each(seeds(2, 20))("a copy takes the time that the slowest disk needs (seed %
   expectNear("copying", actions[0].to - actions[0].from, seconds);
 });
 
-it.each(seeds(1, 20))(
+it.each(seeds([1, 2, 3], 20))(
   "a recovery reads the active segments at the disks' rate (seed %i)",
   (seed) => {
     const { fields, seconds } = recovering(seed);

@@ -74,31 +74,46 @@ export function copying(seed: number): Prediction {
   return { fields, seconds };
 }
 
+/** A partition's size and that of its active segment, both in segments. */
+const SHAPES: readonly ((random: RandomStream) => readonly [number, number])[] = [
+  (random) => [random.between(1, 4) + random.between(20, 80) / 100, 0.5],
+  (random) => {
+    const size = random.between(20, 90) / 100;
+    return [size, size];
+  },
+  (random) => [random.between(1, 4), 0.5],
+  (random) => [random.between(1, 4) + 0.001, 0.5],
+];
+
 /**
  * b2 stops uncleanly, and reads the active segment of each partition. The partitions are spread evenly over
- * its disks, which read at the same time. The data spans less than `segment.ms`, so only its size ends a
- * segment.
+ * its disks, which read at the same time. The data spans at most `segment.ms`, so only its size ends a
+ * segment. A late stop follows a write to each partition and a checkpoint of the recovery points, so it
+ * would miss a segment that rolled at once.
  */
 export function recovering(seed: number): Prediction {
   const random = streamOf(seed);
   const disks = random.between(1, 3);
   const partitions = disks * random.between(1, 4);
-  const segment = random.between(100, 1_000) * 1_000_000;
-  const active = (segment * random.between(20, 80)) / 100;
-  const size = partitions * (active + segment * random.between(0, 3));
+  const segment = random.between(100, 1_000) * 2 ** 20;
+  const [whole, active] = (SHAPES[seed % SHAPES.length] as (typeof SHAPES)[number])(random);
+  const size = partitions * Math.round(whole * segment);
   const seconds = random.between(20, 90);
-  const rate = Math.round((active * partitions) / disks / seconds);
+  const rate = Math.round((active * segment * partitions) / disks / seconds);
   const directories = Array.from({ length: disks }, (_, i) => `data${i}`).join();
-  const config = { "segment.bytes": segment, "retention.ms": 86_400_000 };
+  const retention = seed % 5 === 0 && { "retention.ms": random.between(1, 6) * 86_400_000 };
+  const at = seed % 7 === 0 ? 2 : random.between(100, 130);
   const fields = {
     ...random.pick(RELEASES),
-    duration: "30s",
+    duration: `${at + 28}s`,
     cluster: { config: { "log.dirs": directories } },
-    topics: [{ name: "orders", partitions, size, config }],
-    producers: [{ rate: 1 }],
+    topics: [
+      { name: "orders", partitions, size, config: { "segment.bytes": segment, ...retention } },
+    ],
+    producers: [{ rate: 2, keys: 0 }],
     consumers: [],
     capacity: { b2: { disk: { rate } } },
-    faults: [{ [random.pick(["kill", "power-off"])]: "b2", at: "2s", for: "25s" }],
+    faults: [{ [random.pick(["kill", "power-off"])]: "b2", at: `${at}s`, for: "25s" }],
   };
   return { fields, seconds };
 }

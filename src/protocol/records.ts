@@ -79,6 +79,8 @@ export interface ExistingData {
   readonly newest: number;
   /** The time over which the timestamps are spread. */
   readonly spanMs: number;
+  /** The base offset of the active segment. */
+  readonly activeFrom: number;
 }
 
 /** A batch that has not been compacted. */

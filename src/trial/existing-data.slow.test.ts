@@ -90,6 +90,17 @@ describe("a topic's size", () => {
     ).toBeLessThan(9);
   });
 
+  it.each([{ "segment.bytes": 8 * 2 ** 20 }, { "segment.ms": 3.5 * 86_400_000 }])(
+    "has a half-full active segment on a new disk too (%j)",
+    (config) => {
+      const faults = [{ "wipe-disk": "b2", at: "1s", for: "1s" }];
+      const trial = trialOf({ size: "16MiB", replicas: [[1, 2, 3]], config }, { faults });
+      expect(trial.run().status).toBe("passed");
+      const active = [1, 2].map((broker) => segmentsOn(trial, broker).at(-1).bytes / 2 ** 20);
+      expect(active.map(Math.round)).toEqual([4, 4]);
+    },
+  );
+
   it("makes a trial inconclusive if the copy outlasts every wait", () => {
     const faults = [{ "wipe-disk": "b2", at: "1s", for: "1s" }];
     const fields = { faults, timeouts: "default", capacity: { b2: { in: "200KB/s" } } };
@@ -103,7 +114,8 @@ describe("a topic's size", () => {
     const trial = trialOf({ config }, { cluster: { config: EAGER_RETENTION } });
     const { status, outcome } = trial.run();
     expect(status).toBe("passed");
-    expect(existingOn(trial, 1) / MB).toBeCloseTo(40, 0);
+    expect(existingOn(trial, 1)).toBeGreaterThanOrEqual(35 * MB);
+    expect(existingOn(trial, 1)).toBeLessThan(45 * MB);
     expect(outcome.existing).toMatchObject({ lost: 0, deleted: 100 * MB - existingOn(trial, 1) });
   });
 

@@ -18,8 +18,29 @@ describe("a topic's size", () => {
   it("has segments that span at most segment.ms", () => {
     const scenario = resolved("size: 16MiB, config: { retention.ms: 8000, segment.ms: 1000 }");
     expect(layoutsOf(scenario, scenario.topics[0])).toMatchObject([
-      { batchesPerSegment: 1_024 / 8 },
+      { batchesPerSegment: 1_024 / 8, activeFrom: 1_024 - 64 },
     ]);
+  });
+
+  const DAY = 86_400_000;
+
+  it.each([
+    ["size: 1GB", 61_036, 3.5 * DAY],
+    [`size: 16MiB, config: { retention.ms: ${DAY} }`, 1_024, DAY],
+    ["size: 16MiB, config: { cleanup.policy: compact }", 1_024, 3.5 * DAY],
+    ["size: 1073000000", 32_746, 7 * DAY],
+    ["size: 1GiB", 32_768, 7 * DAY],
+    ["size: 2049MiB", 32_768, 7 * DAY],
+    [`size: 16MiB, config: { retention.ms: ${14 * DAY} }`, 256, 14 * DAY],
+    [
+      `size: 14MiB, config: { cleanup.policy: compact, max.compaction.lag.ms: ${DAY} }`,
+      64,
+      7 * DAY,
+    ],
+  ])("has an active segment that is not about to roll with %s", (topic, active, span) => {
+    const scenario = resolved(topic);
+    const [{ bytes, batchBytes, activeFrom, spanMs }] = layoutsOf(scenario, scenario.topics[0]);
+    expect([Math.ceil(bytes / batchBytes) - activeFrom, spanMs]).toEqual([active, span]);
   });
 
   it.each([

@@ -6,6 +6,7 @@ import {
   NO_LIMIT,
   topicConfig,
 } from "../../model/kafka/config.ts";
+import { maxSegmentMs } from "../../model/kafka/log/segment.ts";
 import { isInternal } from "../../model/protocol/internal-topics.ts";
 import { formatSize } from "../../util/format-size.ts";
 import { grouped, sum } from "../../util/numbers.ts";
@@ -23,6 +24,8 @@ const BATCH_BYTES = 16_384;
 const WEEK_MS = 7 * 86_400_000;
 /** Clocks must be able to start this long after 1970. */
 const LONGEST_SPAN_MS = 3_650 * 86_400_000;
+/** A segment with a larger share of `segment.bytes` is about to roll. */
+const NEARLY_FULL = 0.95;
 /** A segment takes about 2 KB of memory. */
 const MOST_SEGMENTS = 500_000;
 
@@ -31,6 +34,8 @@ export interface Layout {
   readonly bytes: number;
   readonly batchBytes: number;
   readonly spanMs: number;
+  /** The base offset of the active segment. */
+  readonly activeFrom: number;
   readonly batchesPerSegment: number;
 }
 
@@ -52,7 +57,12 @@ export function hasExistingData({ topics }: Pick<Scenario, "topics">): boolean {
   return topics.some((topic) => totalSizeOf(topic) > 0);
 }
 
-/** Returns the layout of each partition. That of a tiny topic may have no bytes. */
+/**
+ * Returns the layout of each partition. That of a tiny topic may have no bytes.
+ *
+ * A recovery reads the active segment, so that must not happen to be empty or about to roll. It has all the
+ * data if that fits. Otherwise it is halfway to its roll, as on an average broker.
+ */
 export function layoutsOf({ cluster, timeouts }: Scenario, topic: Topic): Layout[] {
   const settings = { ...TIMEOUTS[timeouts].broker, ...cluster.config } as Partial<BrokerConfig>;
   const config = topicConfig(brokerConfig(settings), stringify(topic.config));
@@ -62,10 +72,19 @@ export function layoutsOf({ cluster, timeouts }: Scenario, topic: Topic): Layout
   const expires =
     config["cleanup.policy"].includes("delete") && 0 <= retention && retention < NO_LIMIT;
   const spanMs = expires ? Math.min(retention, LONGEST_SPAN_MS) : WEEK_MS;
+  const rollMs = maxSegmentMs(config);
   return partitionSizesOf(topic).map((bytes) => {
-    const byAge = Math.ceil(bytes / batchBytes) * (config["segment.ms"] / Math.max(spanMs, 1));
-    const batchesPerSegment = Math.max(1, Math.floor(Math.min(segmentBytes / batchBytes, byAge)));
-    return { bytes, batchBytes, spanMs, batchesPerSegment };
+    const batches = Math.ceil(bytes / batchBytes);
+    const batchesWithin = (ms: number): number => {
+      const byAge = batches * (ms / Math.max(spanMs, 1));
+      return Math.max(1, Math.floor(Math.min(segmentBytes / batchBytes, byAge)));
+    };
+    const shared = { bytes, batchBytes, batchesPerSegment: batchesWithin(config["segment.ms"]) };
+    // Retention goes by a segment's newest timestamp, so a shorter span does not affect it.
+    if (bytes <= NEARLY_FULL * segmentBytes && spanMs <= rollMs)
+      return { ...shared, spanMs: Math.min(spanMs, Math.floor(rollMs / 2)), activeFrom: 0 };
+    const activeFrom = Math.max(0, batches - Math.ceil(batchesWithin(rollMs) / 2));
+    return { ...shared, spanMs, activeFrom };
   });
 }
 
@@ -105,8 +124,9 @@ export function existingDataComplaints(scenario: Scenario): Complaint[] {
       fail(`expected a size for each of ${partitions} partitions, found ${size.length}`);
     if (totalSizeOf(topic) === 0) continue;
     const before = segments;
-    for (const { bytes, batchBytes, batchesPerSegment } of layoutsOf(scenario, topic))
-      segments += topic.replicationFactor * Math.ceil(bytes / batchBytes / batchesPerSegment);
+    for (const { bytes, activeFrom, batchesPerSegment } of layoutsOf(scenario, topic))
+      if (bytes > 0)
+        segments += topic.replicationFactor * (Math.ceil(activeFrom / batchesPerSegment) + 1);
     if (realPart !== null) fail(whyOnlyInModel(realPart));
     else if (before <= MOST_SEGMENTS && segments > MOST_SEGMENTS)
       fail(

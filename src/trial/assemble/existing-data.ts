@@ -31,10 +31,10 @@ export function existingDataParticipants(parts: TrialParts, hasOutsiders: boolea
     const layout = unassigned.get(name);
     if (layout === undefined || assignment === null) return;
     unassigned.delete(name);
-    const { bytes, batchBytes, spanMs, batchesPerSegment } = layout;
+    const { bytes, batchBytes, spanMs, activeFrom, batchesPerSegment } = layout;
     const newest = world.startDate + Math.floor(world.now / MILLISECOND);
     // Kafka takes a negative timestamp for a missing one.
-    const data = { bytes, batchBytes, newest, spanMs: Math.min(spanMs, newest) };
+    const data = { bytes, batchBytes, newest, spanMs: Math.min(spanMs, newest), activeFrom };
     const names = assignment.replicas.map(brokerName);
     for (const { disk } of brokers.filter((node) => names.includes(node.name)))
       stageExistingData(disk, name, { data, batchesPerSegment });

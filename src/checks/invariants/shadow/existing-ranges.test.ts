@@ -5,7 +5,7 @@ import { newBatch, stampBatch } from "../../../protocol/records.ts";
 import { sized } from "../../../util/testing/samples.ts";
 import { ReplicaLog } from "./replica-log.ts";
 
-const DATA = { bytes: 4_000, batchBytes: 100, newest: 1_000, spanMs: 1_000 };
+const DATA = { bytes: 4_000, batchBytes: 100, newest: 1_000, spanMs: 1_000, activeFrom: 0 };
 
 /** A log that has copied existing data in steps, lost its end, and got two records of its own. */
 const histories = fc.record({

@@ -22,6 +22,13 @@ export function stageExistingData(disk: Disk, partition: string, staged: StagedD
   disk.cell<StagedData>(STAGING_DIRECTORY + partition).stage(staged);
 }
 
+/** The segments before the active one are full, except for the oldest, which has the remainder. */
+function baseOffsetsOf({ data, batchesPerSegment }: StagedData): number[] {
+  const bases: number[] = [];
+  for (let base = data.activeFrom; base > 0; base -= batchesPerSegment) bases.push(base);
+  return [0, ...bases.reverse()];
+}
+
 /** Writes the staged data of a partition as synced segments. Returns all of it, or null if there is none. */
 export function writeExistingSegments(
   disk: Disk,
@@ -32,11 +39,12 @@ export function writeExistingSegments(
   const staged = disk.exists(path) ? disk.cell<StagedData>(path).read() : null;
   if (staged === null) return null;
   disk.remove(path);
-  const { data, batchesPerSegment } = staged;
+  const { data } = staged;
   const end = existingEnd(data);
   let hash = 0;
-  for (let from = 0; from < end; from += batchesPerSegment) {
-    const range = existingRange(data, from, Math.min(from + batchesPerSegment, end));
+  const bases = baseOffsetsOf(staged);
+  for (const [i, from] of bases.entries()) {
+    const range = existingRange(data, from, bases[i + 1] ?? end);
     const { file } = LogSegment.create(disk, directory, from, hash);
     // This is not a write of the broker, so it is neither cached nor waiting for writeback.
     file.splice(0, 0, [range], ({ sizeInBytes }) => sizeInBytes);

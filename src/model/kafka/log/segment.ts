@@ -44,6 +44,12 @@ export function segmentOffsets(disk: Disk, directory: string): number[] {
   return offsets.sort((a, b) => a - b);
 }
 
+/** The age at which the active segment rolls [LOG-20]. */
+export function maxSegmentMs(config: TopicConfig): number {
+  const lag = isCompacted(config) ? config["max.compaction.lag.ms"] : NO_LIMIT;
+  return Math.min(config["segment.ms"], lag);
+}
+
 export class LogSegment {
   readonly baseOffset: number;
   readonly file: AppendFile<TracedBatch>;
@@ -147,8 +153,9 @@ export class LogSegment {
   mustRollFor(batch: RecordBatch, config: TopicConfig): boolean {
     if (this.length === 0) return false;
     if (this.bytes > config["segment.bytes"] - batch.sizeInBytes) return true;
-    const lag = isCompacted(config) ? config["max.compaction.lag.ms"] : NO_LIMIT;
-    return batch.maxTimestamp - this.firstTimestamp > Math.min(config["segment.ms"], lag);
+    // A real log starts with a whole segment, so its copy rolls where it did. Existing data may not.
+    if (batch.existing?.activeFrom === batch.baseOffset) return true;
+    return batch.maxTimestamp - this.firstTimestamp > maxSegmentMs(config);
   }
 
   /** Writes to the page cache. On DiskError nothing changes. */
