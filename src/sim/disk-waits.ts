@@ -50,7 +50,7 @@ export interface RecoveryReads {
   readonly ends: readonly Completion<void>[];
 }
 
-/** Starts the recovery after an unclean stop. It takes no time unless a fault slows it down, or it has reads. */
+/** Starts the recovery after an unclean stop. Only its reads and faults make it take time. */
 export function recoverFiles(
   context: ProcessContext,
   { bytes, ends }: RecoveryReads = { bytes: 0, ends: [] },

@@ -20,7 +20,7 @@ import type { LogDirectory } from "./log-directory.ts";
 import { onRecoveryThreads } from "./recovery-threads.ts";
 import type { LogSegment } from "./segment.ts";
 
-/** How fast one thread validates batches and rebuilds the indexes. docs/reference/capacity.md has the method. */
+/** How fast one thread validates batches and rebuilds the indexes, as measured on Kafka 3.9.2. */
 const VALIDATED_BYTES_PER_SECOND = 500_000_000;
 
 /** A step of a broker whose recovery has read bytes in no time, because their disks have no rate. */

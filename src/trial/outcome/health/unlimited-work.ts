@@ -48,7 +48,7 @@ interface Sources {
   readonly scenario: Scenario;
   /** Its measurements end when the trial itself restarts brokers to check them. */
   readonly health: Pick<HealthWatch, "measured">;
-  readonly stalls: Pick<ReplicationStalls, "of">;
+  readonly watch: { readonly stalls: ReplicationStalls };
 }
 
 export class UnlimitedWorkWatch {
@@ -124,11 +124,11 @@ export class UnlimitedWorkWatch {
       });
   }
 
-  /** A leader also waits for a replica outside the ISR, and for one whose fetcher is busy with another partition. */
+  /** A leader also waits for a replica outside the ISR, or whose fetcher is busy with another partition. */
   #noteStalls(): void {
-    const { world, view, stalls } = this.#sources;
+    const { world, view, watch } = this.#sources;
     for (const { name, topic } of [...view.topics.values()].flat())
-      for (const { from, to, behind } of stalls.of(name)) {
+      for (const { from, to, behind } of watch.stalls.of(name)) {
         const during = behind
           .flatMap(
             (broker) => this.#stretches.get(world.nodeNamed(brokerName(broker))?.id ?? -1) ?? [],
