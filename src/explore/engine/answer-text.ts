@@ -74,6 +74,8 @@ export function doubtText(doubt: Doubt): string {
       return "no write reaches every server even without a fault";
     case "no-lost-disks":
       return "the search of a quorum loses no disk";
+    case "unrun-fields":
+      return `neither the search nor its trials run the scenario's ${doubt.fields.join(", ")}`;
     case "client-library":
       return "the search has only the model's producer, and not a real client library";
   }

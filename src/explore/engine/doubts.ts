@@ -60,6 +60,7 @@ export type Doubt =
       readonly remedy: string;
     }
   | { readonly kind: "uncalled-decisions"; readonly decisions: readonly string[] }
+  | { readonly kind: "unrun-fields"; readonly fields: readonly string[] }
   | { readonly kind: "brokers-differ"; readonly settings: readonly string[] }
   /** Without `settings`, the file has a part that could change any. */
   | { readonly kind: "unknown-values"; readonly settings: readonly string[]; readonly file: string }

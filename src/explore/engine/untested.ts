@@ -29,6 +29,7 @@ const KINDS: { readonly [Kind in Doubt["kind"]]?: Needed["kind"] } = {
   "unknown-values": "setting",
   "larger-quorum": "setting",
   "client-library": "setting",
+  "unrun-fields": "setting",
 };
 
 export function untestedOf(doubts: readonly Doubt[]): UntestedRequirement[] {
@@ -103,6 +104,8 @@ function remedyOf(doubt: Doubt): string {
       return "Correct the setting or the decision of your variant that blocks the writes";
     case "no-lost-disks":
       return "Remove --also wipe-disk";
+    case "unrun-fields":
+      return `Remove ${listPhrase(doubt.fields)} to search the cluster alone, or test the whole scenario with trial campaign`;
     case "client-library":
       return "Remove clients from the scenario, or test the library with trial campaign";
   }

@@ -22,6 +22,19 @@ export function replacedFieldsNote(scenario: Scenario): string | false {
   );
 }
 
+/** The fields that neither a search nor its ordinary trials run. */
+export function unrunFields({ apps, checks, services, producers, rollout }: Scenario): string[] {
+  const has = {
+    apps: apps.length > 0,
+    checks: checks.length > 0,
+    services: services.length > 0,
+    keySchema: producers.some(({ keySchema }) => keySchema !== undefined),
+    valueSchema: producers.some(({ valueSchema }) => valueSchema !== undefined),
+    rollout: rollout !== undefined,
+  };
+  return Object.entries(has).flatMap(([field, isWritten]) => (isWritten ? field : []));
+}
+
 function isPresent(value: Scenario[(typeof REPLACED_FIELDS)[number]]): boolean {
   return Array.isArray(value) ? value.length > 0 : value !== undefined;
 }

@@ -8,7 +8,7 @@ import type { Harm } from "../engine/answer.ts";
 import { bugsOfCluster } from "../engine/bugs-beyond.ts";
 import type { Doubt } from "../engine/doubts.ts";
 import { unknownValues } from "../engine/unknown-values.ts";
-import { changedKeys, replacedFieldsNote } from "../engine/unused-input.ts";
+import { changedKeys, replacedFieldsNote, unrunFields } from "../engine/unused-input.ts";
 import { ownReplicasOf } from "./broker-names.ts";
 
 import { SEARCHED_ON_BROKERS } from "./configurations.ts";
@@ -230,5 +230,7 @@ export function scenarioDoubts({ scenario, notes = [] }: ResolvedScenario): Doub
   if (differing.length > 0) doubts.push({ kind: "brokers-differ", settings: differing });
   doubts.push(...unknownValues(notes, scenario.topics.length > 1));
   if (scenario.clients !== undefined) doubts.push({ kind: "client-library" });
+  const fields = unrunFields(scenario);
+  if (fields.length > 0) doubts.push({ kind: "unrun-fields", fields });
   return doubts;
 }
