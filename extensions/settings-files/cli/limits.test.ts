@@ -100,3 +100,15 @@ test.each([30, 40])("an outage of one of %i partitions may have begun earlier", 
   expect(await gate("unavailable>9s", fields)).toMatch(/may have begun/);
   expect(await gate("unavailable>20s", fields)).toBe(0);
 });
+
+test.each([
+  ["metadata.log.dir=/b/", "/b", "loss", /Kafka halts/],
+  ["", "/a", "unavailable>1m", /Kafka halts/],
+  ["metadata.log.dir=/b", "/a", "loss", /^0$/],
+  ["metadata.log.dir=/c", "/a", "unavailable>1m", /^0$/],
+])("with KRaft and %j, %s fails under %s", async (line, directory, condition, result) => {
+  const files = { "s.properties": `node.id=1\nprocess.roles=broker\nlog.dirs=/a,/b\n${line}` };
+  const fields = { duration: undefined, ...under({ "io-error": "b1", directory }) };
+  fields.faults.push({ "fast-restart": "b1", at: "4s" });
+  expect(String(await gate(condition, fields, files))).toMatch(result);
+});

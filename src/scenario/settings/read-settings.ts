@@ -44,6 +44,8 @@ export interface SettingNote extends Consequence {
   readonly isOfDiskUse?: true;
   /** True if it makes a producer compress its batches. */
   readonly compresses?: true;
+  /** Its value, if it is `metadata.log.dir`. */
+  readonly metadataDirectory?: string;
 }
 
 /** Why a note cannot turn a failing condition into a pass. A note to which none applies is a requirement. */
@@ -257,7 +259,12 @@ function unsimulatedNote(
       /^compression\.(type|codec)$/.test(setting) &&
       String(value).trim().toLowerCase() !== "none";
     const key = CHOOSES[setting] ?? null;
-    return { ...unsimulatedSetting(name, value), key, ...(compresses && { compresses }) };
+    return {
+      ...unsimulatedSetting(name, value),
+      key,
+      ...(compresses && { compresses }),
+      ...(setting === "metadata.log.dir" && { metadataDirectory: String(value).trim() }),
+    };
   }
   const reason = `it is simulated only for ${owners.join(" and ")}`;
   const text = `${name} has no effect as a ${place} setting: ${reason}`;

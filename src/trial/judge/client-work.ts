@@ -82,7 +82,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   };
 }
 
-function writtenFaultsOf({ options }: Assembly): readonly Fault[] {
+export function writtenFaultsOf({ options }: Assembly): readonly Fault[] {
   if (options.plan == null) return plannedFaults(options.scenario).map(({ entry }) => entry);
   return options.isPlanWritten ? options.plan.faults : [];
 }

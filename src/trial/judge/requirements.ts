@@ -11,6 +11,7 @@ import type { Outcome } from "../outcome/outcome.ts";
 import type { Contribution } from "../participant.ts";
 import { compressionNotes } from "./compression.ts";
 import { earlyClocks } from "./early-clocks.ts";
+import { reachedLimits } from "./limits/reached-limits.ts";
 import { notesOfTrial } from "./settings.ts";
 import { faultsAndActions } from "./written-faults.ts";
 
@@ -28,6 +29,7 @@ export function requirementsOfTrial(
     ...untestedSettings([
       ...notes,
       ...compressionNotes(options.scenario),
+      ...reachedLimits(parts, outcome),
       ...notesOfTrial(options.scenario, cluster.real),
     ]),
     ...(cluster.rollout?.untested ?? []),
