@@ -77,7 +77,7 @@ import { addLogDirsDescription, isLogDirsDescription } from "./topics/log-dirs.t
 import { addTopicDescription } from "./topics/topic-description.ts";
 import { sectionOf, unknownSetting } from "./unknown.ts";
 import { addYaml, treesOf } from "./yaml-settings.ts";
-import { addZooKeeperConfig, requireWholeNumbers } from "./zookeeper-config.ts";
+import { addZooKeeperConfig, doubtTemporaryData, requireWholeNumbers } from "./zookeeper-config.ts";
 
 export type { SettingsPlace } from "./names/owners.ts";
 
@@ -408,6 +408,7 @@ function addContents(
     const entries = readProperties(first.text);
     if (contents.rejectsMistakes) requireWholeNumbers(entries, contents);
     addZooKeeperConfig(entries, contents);
+    doubtTemporaryData(entries, contents);
     contents.set("mode", "zookeeper", "ZooKeeper's configuration");
   } else addProperties(first.text, place, options.isDeployed === true, contents);
 }

@@ -5,6 +5,7 @@ import { ScenarioError } from "../../src/scenario/scenario-error.ts";
 import { ENSEMBLE_MAX } from "../../src/scenario/schema/scenario-schema.ts";
 import { TIMING } from "../../src/scenario/settings/names/bearing.ts";
 import { anyOf } from "../../src/scenario/settings/names/patterns.ts";
+import { harmless } from "../../src/scenario/settings/read-settings.ts";
 import { ZOOKEEPER_RANGES } from "../../src/scenario/settings/setting-ranges.ts";
 import { distinctBy } from "../../src/util/group-by.ts";
 import { baseName, type FileContents } from "./contents.ts";
@@ -141,6 +142,22 @@ export function addZooKeeperConfig(
   if (!settings.some(({ name }) => name === "tickTime"))
     contents.setDefaults("ZooKeeper", { tickTime: DEFAULT_TICK }, "cluster.zookeeperConfig.");
   addZooKeeperSettings(settings, contents, DEFAULT_TICK);
+}
+
+/** For a server that runs on a host. In a container, `/tmp` may be a volume. */
+export function doubtTemporaryData(entries: readonly Entry[], contents: FileContents): void {
+  const folder = ["dataDir", "dataLogDir"]
+    .map((name) => entries.findLast((entry) => entry.name === name))
+    .find((entry) => /^\/tmp(\/|$)/.test(entry?.value.trim() ?? ""));
+  if (folder === undefined) return;
+  const { name, value, line } = folder;
+  const text = `ZooKeeper's ${name} is ${value}, which many systems empty at a reboot, but trials keep it`;
+  const settledBy = "cluster.ephemeral";
+  const fix = `${name} out of /tmp, or add --set ${settledBy}=none if a reboot keeps it`;
+  // An audit goes by the unknown value, and a trial or a search by the warning.
+  const ofAudit: Unknown = { ...MORE_PARTS, onlyIf: { of: "power" }, remedy: `move ${fix}` };
+  contents.unknown(ofAudit, line, text, name, { ...harmless("required-elsewhere"), settledBy });
+  contents.warn(line, text, name, { onlyAfter: "quorum-reboot", settledBy, remedy: `Move ${fix}` });
 }
 
 /** `QuorumPeerConfig` rejects both mistakes in an ensemble. A start script may still add what is missing. */

@@ -21,6 +21,7 @@ export function unsearchedStorage({ resolved, premise, also }: ExplorationPlan):
 /** False for a note that matters only after a loss of data which the search lacks, or already includes. */
 export function bearsOnSearch({ onlyAfter }: SettingNote, { also }: ExplorationPlan): boolean {
   if (onlyAfter === "power-loss") return also.some((damage) => damage !== "none");
+  if (onlyAfter === "quorum-reboot") return also.includes("power-off");
   const isAfterReboot = onlyAfter === "reboot" || onlyAfter === "needed-reboot";
   return !isAfterReboot || (also.includes("power-off") && !also.includes("wipe-disk"));
 }

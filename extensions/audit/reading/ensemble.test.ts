@@ -589,3 +589,8 @@ test.each([
     expect([`${system.quorum.size} ${system.quorum.kind}`, system.kafka]).toEqual([kind, kafka]);
   },
 );
+
+test("data in /tmp matters only to an incident in which too many servers lose power", () => {
+  const { guesses } = withZooKeeper(`tickTime=2000\ndataDir=/tmp/zk\n${servers("a", "b", "c")}`);
+  expect(guesses).toMatchObject([{ onlyIf: { of: "power" } }]);
+});

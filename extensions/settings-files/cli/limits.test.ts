@@ -112,3 +112,15 @@ test.each([
   fields.faults.push({ "fast-restart": "b1", at: "4s" });
   expect(String(await gate(condition, fields, files))).toMatch(result);
 });
+
+test.each(["dataDir=/tmp/zk", "dataDir=/data\ndataLogDir=/tmp"])(
+  "ZooKeeper's %j matters if the quorum needs a server that lost power",
+  async (line) => {
+    const servers = [1, 2, 3].map((id) => `server.${id}=z${id}:2888:3888`).join("\n");
+    const files = { "zoo.cfg": `tickTime=200\ninitLimit=10\nsyncLimit=5\n${line}\n${servers}` };
+    const two = under({ "power-off": "majority(zookeeper)" });
+    expect(await gate("loss", two, files)).toMatch(/empty at a reboot/);
+    expect(await gate("loss", under({ "power-off": "zk1" }), files)).toBe(0);
+    expect(await gate("loss", two, files, "--set", "cluster.ephemeral=none")).toBe(0);
+  },
+);

@@ -86,9 +86,16 @@ export interface Consequence {
   readonly isOnceEnough?: true;
   /**
    * Set if it matters only after a broker is replaced, crashes or reboots, or a server loses power. A
-   * `needed-reboot` is one in a trial in which a partition could not spare another replica.
+   * `needed-reboot` is one in a trial in which a partition could not spare another replica. A
+   * `quorum-reboot` is that of a server without which the untouched ones are no majority.
    */
-  readonly onlyAfter?: "replacement" | "crash" | "reboot" | "needed-reboot" | "power-loss";
+  readonly onlyAfter?:
+    | "replacement"
+    | "crash"
+    | "reboot"
+    | "needed-reboot"
+    | "quorum-reboot"
+    | "power-loss";
   /** The path of a value whose flag, such as `--kafka`, replaces what the note is about. */
   readonly settledBy?: string;
   /** True if it is about the cost of a trial, and so remains a warning. */

@@ -1,8 +1,10 @@
 /** Collects what a trial's own input requires of it. The conditions are added by src/trial/gate. */
 
+import type { AppliedFault } from "../../faults/injector.ts";
 import { effectsOf } from "../../faults/plan.ts";
-import { replacesPod } from "../../observe/declared-effects.ts";
+import { type DeclaredEffects, replacesPod } from "../../observe/declared-effects.ts";
 import { type Requirement, untested } from "../../scenario/requirement.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { untestedSettings } from "../../scenario/settings/setting-requirements.ts";
 import type { Assembly } from "../assembly.ts";
@@ -43,6 +45,7 @@ function isReached(
   outcome: () => Outcome,
 ): boolean {
   if (onlyAfter === undefined) return true;
+  if (onlyAfter === "quorum-reboot") return needsRebootedServer(scenario, injector.applied);
   const servers = [
     ...brokersOf(scenario),
     ...(onlyAfter === "power-loss" ? quorumServersOf(scenario) : []),
@@ -63,6 +66,18 @@ function isReached(
   if (!hasHappened || onlyAfter !== "needed-reboot") return hasHappened;
   const { health: reported, actualHealth: health = reported } = outcome();
   return health === undefined || health.offline > 0 || health.underMinIsr > 0;
+}
+
+/** A server that has lost its data may never return, so the faults need not overlap. */
+function needsRebootedServer(scenario: Scenario, applied: readonly AppliedFault[]): boolean {
+  const quorum = quorumServersOf(scenario);
+  const hitBy = (does: (effects: DeclaredEffects) => unknown): string[] =>
+    quorum.filter((name) =>
+      applied.some(({ fault, targets }) => targets.includes(name) && does(effectsOf(fault))),
+    );
+  const rebooted = hitBy(({ disk }) => disk?.loses === "unsynced");
+  const away = hitBy(({ node, link }) => node?.stopsAs ?? link?.blocks);
+  return rebooted.length > 0 && 2 * away.length >= quorum.length;
 }
 
 /** What the written faults, actions and `checkReplicas` require. */
