@@ -17,8 +17,11 @@ import { isWarning } from "../../../src/scenario/settings/names/relevance.ts";
 import { remark, type SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { quorumServersOf } from "../../../src/trial/down/layout.ts";
 import type { Deployment } from "../../settings-files/deployment.ts";
+import { brokersOf } from "../../settings-files/node-settings.ts";
 import type { Pool } from "../../settings-files/pools.ts";
+import { addUpNodes } from "../../settings-files/system/nodes.ts";
 import { emptied, type Reading, type Readings } from "../../settings-files/system/readings.ts";
+import { Remarks } from "../../settings-files/system/remarks.ts";
 import type { PartitionState } from "../../settings-files/topics/partition-state.ts";
 
 export interface AuditedScenario {
@@ -43,7 +46,7 @@ export function readingsOfScenario(audited: AuditedScenario, files: Readings | n
   const system: Reading = {
     ...blank,
     overrides: overridesOfCluster(scenario, audited),
-    pools: poolsOf(scenario, source.file),
+    pools: withAddresses(poolsOf(scenario, source.file), files?.readings ?? []),
     deployment: deploymentOf(scenario),
     assignments: new Map(
       scenario.topics.flatMap(({ name, replicas }) =>
@@ -147,6 +150,18 @@ function poolsOf(scenario: Scenario, from: string): Pool[] {
       line: 1,
       ...(rack !== null && { rack }),
     };
+  });
+}
+
+/** A scenario has no hosts. It has the files' broker IDs, or else their brokers in the same order. */
+function withAddresses(pools: readonly Pool[], files: readonly Reading[]): Pool[] {
+  const listed = brokersOf(addUpNodes(files, 0, new Remarks()).pools).flatMap((pool) =>
+    Array<Pool>(pool.replicas).fill(pool),
+  );
+  const hasSameIds = listed.every(({ id }) => pools.some((pool) => pool.id === id));
+  return pools.map((pool, i) => {
+    const { address } = (hasSameIds ? listed.find(({ id }) => id === pool.id) : listed[i]) ?? {};
+    return { ...pool, ...(address && { address }) };
   });
 }
 
