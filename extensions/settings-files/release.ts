@@ -28,7 +28,11 @@ export function releaseOf(
     notes.push(
       isBeyondReleases(minor)
         ? warningNote("version", warning, { kind: "release", settledBy: "kafka", remedy })
-        : remark("version", warning, "closest-release"),
+        : {
+            ...remark("version", warning, "closest-release"),
+            settledBy: "kafka",
+            namedRelease: minor,
+          },
     );
   }
   const mode = isKRaft && has("mode") === undefined ? [{ key: "mode", value: "kraft", from }] : [];

@@ -124,3 +124,40 @@ test.each(["dataDir=/tmp/zk", "dataDir=/data\ndataLogDir=/tmp"])(
     expect(await gate("loss", two, files, "--set", "cluster.ephemeral=none")).toBe(0);
   },
 );
+
+const compose = (image: string) => ({
+  "compose.yaml": `services:
+  kafka:
+    image: ${image}
+    deploy: { replicas: 3 }
+    environment: ["KAFKA_CFG_PROCESS_ROLES=broker,controller"]`,
+});
+
+test.each([
+  [
+    "effectiveMinIsrCapped",
+    { topics: [{ name: "orders", replicationFactor: 1, config: { "min.insync.replicas": 2 } }] },
+    /fewer replicas than/,
+  ],
+  [
+    "hwGatedByMinIsr",
+    { consumers: [{}], ...under({ "power-off": "brokers" }) },
+    /lets consumers read/,
+  ],
+  [
+    "verifiesTransactions",
+    { transfers: {}, topics: [{ name: "orders" }], producers: [], ...under({ pause: "b1" }) },
+    /after its transaction/,
+  ],
+])("a release without %s is not passed as a later one", async (feature, fields, reason) => {
+  const old = compose("bitnami/kafka:3.5");
+  expect(await gate("loss", fields, old)).toMatch(reason);
+  expect(await gate("loss", fields, old, "--kafka", "3.9")).toBe(0);
+  const withOwn = await gate("loss", fields, old, "--set", `feature.${feature}=false`);
+  expect(String(withOwn)).toMatch(/^[01]$|acknowledged/);
+});
+
+test("a release that is simulated as another passes where they agree", async () => {
+  const fields = { consumers: [{}], ...under({ "power-off": "b1" }) };
+  expect(await gate("loss", fields, compose("bitnami/kafka:3.5"))).toBe(0);
+});

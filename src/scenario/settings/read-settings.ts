@@ -46,6 +46,8 @@ export interface SettingNote extends Consequence {
   readonly compresses?: true;
   /** Its value, if it is `metadata.log.dir`. */
   readonly metadataDirectory?: string;
+  /** The release that a file names, if it is simulated as another. */
+  readonly namedRelease?: string;
 }
 
 /** Why a note cannot turn a failing condition into a pass. A note to which none applies is a requirement. */

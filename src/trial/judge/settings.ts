@@ -14,6 +14,7 @@ import {
 } from "../../scenario/settings/read-settings.ts";
 import { unusedFeatureLevels } from "../assemble/feature-levels.ts";
 import { expiringSessions } from "../settle/blocking-settings.ts";
+import { uncappedMinimumNotes } from "./limits/named-release.ts";
 import { ignoredReconfigurations, UNUSED_BY_PRODUCERS } from "./warnings.ts";
 
 /** `real` is a release or a folder of jars, and undefined for the model. */
@@ -25,6 +26,7 @@ export function notesOfTrial(resolved: ResolvedScenario, real: string | undefine
     ...ofStorage(scenario),
     ...ofProducers(scenario),
     ...ofDiskUse(resolved),
+    ...uncappedMinimumNotes(resolved),
     ...coordinatorLoadNotes(scenario),
     ...unusedFeatureLevels(resolved, real),
     ...remarks("as-in-kafka", [

@@ -5,8 +5,12 @@ import type { Outcome } from "../../outcome/outcome.ts";
 import { writtenFaultsOf } from "../client-work.ts";
 import type { Course } from "./course.ts";
 import { metadataDirectoryNotes } from "./metadata-directory.ts";
+import { namedReleaseNotes } from "./named-release.ts";
 
-const LIMITS: readonly ((course: Course) => SettingNote[])[] = [metadataDirectoryNotes];
+const LIMITS: readonly ((course: Course) => SettingNote[])[] = [
+  metadataDirectoryNotes,
+  namedReleaseNotes,
+];
 
 export function reachedLimits(parts: Assembly, outcome: () => Outcome): SettingNote[] {
   const { options, injector, cluster } = parts;
