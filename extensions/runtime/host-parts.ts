@@ -3,11 +3,13 @@ import { getOrCreate } from "../../src/util/maps.ts";
 
 /** The article sets these names apart from those of files, which share a failure file's `dependencies`. */
 export type HostPart =
-  | `the ${"JDK" | "Node.js version" | "client driver"}`
+  | `the ${"JDK" | "JVM sources" | "Node.js version" | "client driver"}`
   | `the ${"library" | "package" | "module" | "file"} ${string}`;
 
 export const isHostPart = (name: string): name is HostPart =>
-  /^the (JDK$|Node\.js version$|client driver$|library |package |module |file )/.test(name);
+  /^the (JDK$|JVM sources$|Node\.js version$|client driver$|library |package |module |file )/.test(
+    name,
+  );
 
 const worlds = new WeakMap<object, Map<HostPart, Set<string>>>();
 

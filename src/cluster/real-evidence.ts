@@ -48,6 +48,8 @@ export interface ChangedCode {
   readonly launcherVersion?: number;
   /** Identifies this version of the code, to which the numbers of the probes belong. */
   readonly digest: string;
+  /** Depends only on the classes of the patch. Absent without one. */
+  readonly patchDigest?: string;
   /** Includes the classes in which only fields or declarations changed. */
   readonly classes: readonly string[];
   readonly methods: readonly ChangedMethod[];

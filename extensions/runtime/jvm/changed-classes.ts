@@ -54,19 +54,16 @@ export function changedClasses(
   const tool = compileTool(say);
   const launcher = compileLauncher();
   const stamps = [classPath, base].map((jars) => jars.split(":").map(stampOf).join());
-  const folder = cached(
-    "changes",
-    [tool, launcher, patch && digestOf(patch), ...stamps],
-    (into) => {
-      const commandLine = [...TOOL_OPTIONS, "-cp", tool, "Changes"];
-      const operands = [classPath, patch, base, launcher, into];
-      const { command } = findAgent().java;
-      const { status, stderr } = spawnSync(command, [...commandLine, ...operands], {
-        encoding: "utf8",
-      });
-      if (status !== 0) throw new NoJava(`${flags}: ${stderr.trim()}`);
-    },
-  );
+  const ofPatch = patch && digestOf(patch);
+  const folder = cached("changes", [tool, launcher, ofPatch, ...stamps], (into) => {
+    const commandLine = [...TOOL_OPTIONS, "-cp", tool, "Changes"];
+    const operands = [classPath, patch, base, launcher, into];
+    const { command } = findAgent().java;
+    const { status, stderr } = spawnSync(command, [...commandLine, ...operands], {
+      encoding: "utf8",
+    });
+    if (status !== 0) throw new NoJava(`${flags}: ${stderr.trim()}`);
+  });
   const jar = join(folder, "classes.jar");
   return {
     jar,
@@ -74,6 +71,7 @@ export function changedClasses(
     obstacle: readFileSync(join(folder, "obstacle.txt"), "utf8") || null,
     code: {
       digest: digestOf(jar).slice(0, 16),
+      ...(ofPatch && { patchDigest: ofPatch.slice(0, 16) }),
       launcherVersion: LAUNCHER_VERSION,
       ...parseMethods(readFileSync(join(folder, "methods.tsv"), "utf8")),
     },

@@ -10,6 +10,7 @@ import {
   SECOND,
   type World,
 } from "../../../src/sim/index.ts";
+import { JVM_SOURCES } from "../../../src/trial/applications/records.ts";
 import { noteHostPart } from "../../runtime/host-parts.ts";
 import { markUsed, stampOf } from "../../runtime/jvm/cache.ts";
 import { JvmDisk, type PowerLossSettings } from "../../runtime/jvm/disk.ts";
@@ -26,7 +27,7 @@ import { archiveOptions, HEAP, makeArchive } from "./archive.ts";
 import { programOfArguments } from "./argument-file.ts";
 import { buildToolOf } from "./build-tools.ts";
 import { inFixedView, type ShownProgram } from "./fixed-view.ts";
-import { programOfProject, stampsOfProject } from "./project.ts";
+import { digestOfSources, programOfProject, stampsOfProject } from "./project.ts";
 import { warmStartOf } from "./warm-start.ts";
 import { copyWorkingFiles } from "./working-files.ts";
 
@@ -180,7 +181,10 @@ type Start = Pick<JvmOptions, "commandLine" | "image" | "mounts"> & {
 function coldStartOf(host: ApplicationHost): Start {
   const { module, isBrief, env, args, seesRealHost } = host;
   const { program, archive } = preparedJava(module, isBrief === true);
-  if (host.isShipped !== true) noteLibraries(host.context.kernel, program);
+  if (host.isShipped !== true) {
+    noteLibraries(host.context.kernel, program);
+    noteSources(host.context.kernel, resolve(module), program);
+  }
   const shown: ShownProgram = seesRealHost ? program : inFixedView(program, resolve(module));
   const sharing =
     archive === undefined
@@ -198,6 +202,15 @@ function noteLibraries(world: object, { classPath, folder }: Program): void {
     if (dirname(jar) === folder || !existsSync(jar) || isFolder(jar)) continue;
     noteHostPart(world, `the library ${basename(jar)}`, digestOfFile(jar));
   }
+}
+
+const sourceDigests = new WeakMap<Program, string>();
+
+function noteSources(world: object, module: string, program: Program): void {
+  const tool = buildToolOf(module);
+  if (!tool) return;
+  if (!sourceDigests.has(program)) sourceDigests.set(program, digestOfSources(module, tool));
+  noteHostPart(world, JVM_SOURCES, sourceDigests.get(program) as string);
 }
 
 /** The failure files of earlier releases see the real host, and were recorded with an empty folder. */

@@ -10,12 +10,13 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { isCached } from "../../runtime/cache-folder.ts";
 import { cached, entryOf, stampOf } from "../../runtime/jvm/cache.ts";
 import { packJar, programOfJar } from "../../runtime/jvm/jar.ts";
 import { type Program, programOnClassPath } from "../../runtime/jvm/program.ts";
 import { NoJava } from "../../runtime/jvm/run-tool.ts";
+import { digestOfFile, digestOfText } from "../native/dependencies.ts";
 import { type BuildTool, buildToolOf, type Compiled, QUARKUS_PLUGIN } from "./build-tools.ts";
 
 const BUILT = "program.json";
@@ -76,6 +77,13 @@ export function stampsOfProject(project: string, tool: BuildTool): string[] {
   const classPath =
     isCached(folder) && existsSync(join(folder, BUILT)) ? builtIn(folder).classPath : [];
   return [...stamps, ...classPath.map(stampOf)];
+}
+
+/** Unlike the stamps, it is the same in every checkout of the same sources. */
+export function digestOfSources(project: string, tool: BuildTool): string {
+  const root = tool.rootOf(project);
+  const files = sourcesIn(root, false).sort();
+  return digestOfText(files.map((path) => `${relative(root, path)} ${digestOfFile(path)}`).join());
 }
 
 function stampsOfSources(root: string): string[] {

@@ -10,6 +10,8 @@ const SOURCES = {
   "the module db.js": "1b",
   "the Node.js version": "20",
 };
+const PROJECT = { apps: [{ module: "shipping" }] };
+const BUILT = { "the JVM sources": "0a", "the library a.jar": "1b" };
 const IDLE = { scopes: [{ kind: "group", name: "ours" }] };
 const BUSY = { wireOnly: { equalRecords: 0, assumedRetries: 0 } };
 
@@ -22,7 +24,10 @@ test.each([
   ["only the model", { apps: [] }, {}, undefined, false],
   ["a release of Kafka", { apps: [] }, { real: "3.9.2" }, undefined, false],
   ["a folder of jars", { apps: [] }, { real: "/build/libs" }, undefined, true],
-  ["a patch", { apps: [] }, { real: "3.9.2", patch: "/classes" }, undefined, true],
+  ["the same JVM project", PROJECT, { dependencies: BUILT }, BUILT, false],
+  ["an edited JVM project", PROJECT, { dependencies: BUILT }, { "the JVM sources": "ff" }, true],
+  ["a JVM project without a digest", PROJECT, { dependencies: DIGESTS }, BUILT, true],
+  ["the same jar", { apps: [{ module: "lib/a.jar" }] }, { dependencies: BUILT }, BUILT, false],
   ["the same Node module", MODULE, { dependencies: SOURCES }, SOURCES, false],
   ["an edited import", MODULE, { dependencies: SOURCES }, { "the module db.js": "ff" }, true],
   ["an import that was not reached", MODULE, { dependencies: SOURCES }, {}, false],
@@ -33,6 +38,15 @@ test.each([
   ["a command without digests", COMMAND, {}, DIGESTS, true],
 ])("whether a trial with %s may run fixed code", (_, scenario, fields, now, expected) => {
   expect(mayBeFixed(scenario, { failOn: ["loss"], ...fields }, BUSY, now)).toBe(expected);
+});
+
+test.each([
+  ["0a", "0a", false],
+  ["0a", "ff", true],
+  [undefined, "ff", false],
+])("a patch whose digest was %s and is %s has changed: %s", (patchDigest, now, expected) => {
+  const file = { scenario: { apps: [] }, real: "3.9.2", patch: "/classes", patchDigest };
+  expect(mayBeFixedByCode(file, { executed: { code: { patchDigest: now } } })).toBe(expected);
 });
 
 const violated = (check) => ({ verdict: "violated", violations: [{ check }] });

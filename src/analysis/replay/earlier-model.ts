@@ -1,7 +1,7 @@
 /** What the replay of a failure can show if another build's model recorded it. */
 import { type CheckName, isCustomCheck } from "../../checks/catalogue.ts";
 import { applicationNames } from "../../scenario/facts.ts";
-import { OWN_MODULE } from "../../trial/applications/records.ts";
+import { JVM_SOURCES, OWN_MODULE } from "../../trial/applications/records.ts";
 import { conditionKind } from "../../trial/conditions/index.ts";
 import { type FailOn, parseFailOn } from "../../trial/failure/conditions.ts";
 import { conditionsIn } from "../../trial/failure/requirements.ts";
@@ -28,7 +28,7 @@ const OF_SERVERS: readonly string[] = [
 ] satisfies CheckName[];
 
 /** A new trial of the file. */
-type Rerun = Pick<TrialResult, "dependencies" | "outcome">;
+type Rerun = Pick<TrialResult, "dependencies" | "outcome" | "executed">;
 
 /** A change of these says nothing about the user's code. */
 const OF_HOST = ["the Node.js version", "the JDK", "the PATH", "the CPU model"];
@@ -52,8 +52,9 @@ export function mayDifferByModel(
 
 /** True if the user's code counts as changed since the recording, and that could have removed the failure. */
 export function mayBeFixedByCode(file: FailureFile, now: Rerun): boolean {
-  const { scenario, real, patch } = file;
-  if (real?.includes("/") === true || patch !== undefined) return true;
+  const { scenario, real, patchDigest } = file;
+  if (real?.includes("/") === true) return true;
+  if (patchDigest && patchDigest !== (now.executed?.code.patchDigest ?? patchDigest)) return true;
   const changed = changedDependencies(file, now);
   if (changed.some(isOwnModule)) return true;
   const { module, patch: ofClient } = scenario.clients ?? {};
@@ -73,15 +74,19 @@ function changedDependencies({ dependencies = {} }: FailureFile, now: Rerun): st
     .flatMap(([name, old]) => ((now.dependencies?.[name] ?? old) === old ? [] : name));
 }
 
-/** No file has a digest of a patch or of a JVM project, and those up to 2.0.0 have none of a Node module. */
-function lacksDigest({ scenario: { apps, clients }, dependencies = {} }: FailureFile): boolean {
+/** Files up to 2.0.0 have no digest of a program, and none has one of a `.java` or an `.args` file. */
+function lacksDigest({ scenario, dependencies = {}, patchDigest }: FailureFile): boolean {
+  const { apps, clients } = scenario;
   const names = Object.keys(dependencies);
-  if (clients?.patch !== undefined || names.length === 0) return true;
+  if ((clients?.patch !== undefined && patchDigest === undefined) || names.length === 0)
+    return true;
+  const hasDigest = (module: string): boolean => {
+    if (NODE_MODULE.test(module)) return names.some(isOwnModule);
+    if (module.endsWith(".jar")) return names.includes(`the library ${module.split("/").at(-1)}`);
+    return !/\.(java|args)$/.test(module) && names.includes(JVM_SOURCES);
+  };
   const programs = [...apps, ...(clients?.module === undefined ? [] : [clients])];
-  return programs.some(
-    ({ command, module = "" }) =>
-      command === undefined && !(NODE_MODULE.test(module) && names.some(isOwnModule)),
-  );
+  return programs.some(({ command, module = "" }) => command === undefined && !hasDigest(module));
 }
 
 /** False if the recorded failure is only about the cluster, or about the model's clients. */

@@ -109,6 +109,8 @@ export interface FailureFile extends KafkaChanges {
   readonly startDate?: number;
   /** The real Kafka that it ran on: a release, or the folder of its jars. Absent for the model. */
   readonly real?: string;
+  /** A digest of the patch's classes, by which a replay notices that they have changed. */
+  readonly patchDigest?: string;
   /** How real Kafka's JVMs started. The default is `cold`. */
   readonly jvmStart?: JvmStart;
   /** The directory that the scenario's relative file paths start from. Absent if it names no files. */
@@ -202,6 +204,7 @@ export const failureFileSchema = z.strictObject({
   real: z.string().min(1).optional(),
   jvmStart: z.enum(["warm", "cold"]).optional(),
   patch: z.string().min(1).optional(),
+  patchDigest: z.string().optional(),
   base: z.string().min(1).optional(),
   assertions: z.boolean().optional(),
   zookeeper: z.string().optional(),
@@ -257,6 +260,7 @@ export function failureFile(
   const isUnexpected =
     (result.verdict === "held" || isOfStatus) && unmet.some(({ kind }) => kind === "expect");
   const { inputs, startDate, scenario, dependencies } = result;
+  const patchDigest = result.executed?.code.patchDigest;
   const [violation] = result.violations;
   const failedAt =
     violation &&
@@ -295,6 +299,7 @@ export function failureFile(
     ...(namesFiles && directory !== undefined ? { directory } : {}),
     ...(startDate === undefined ? {} : { startDate }),
     ...realKafkaOf(result),
+    ...(patchDigest && { patchDigest }),
     ...(dependencies ? { dependencies } : {}),
     ...(failedAt && { failedAt: failedAt.description }),
     ...(met.length === 0 ? {} : { failOn: met }),

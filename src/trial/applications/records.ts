@@ -7,6 +7,9 @@ export type Dependencies = { readonly [name: string]: string };
 /** Starts the name of a dependency that is a Node module of the user's. Its path in the project follows. */
 export const OWN_MODULE = "the module ";
 
+/** The name of the dependency that covers the sources of Maven and Gradle projects. */
+export const JVM_SOURCES = "the JVM sources";
+
 /** What runs a service in a trial. */
 export interface ServiceEngine {
   /** The service's host name. */
