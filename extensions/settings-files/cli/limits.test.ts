@@ -62,8 +62,9 @@ test.each([
 ])("with %s, batches that fill early leave latency untested", async (line, producer) => {
   const fields = { duration: "2s", producers: [producer] };
   const files = (linger: number) => ({ "p.properties": `acks=all\nlinger.ms=${linger}\n${line}` });
-  expect(await gate("p99>1s", fields, files(500))).toMatch(/fill later/);
-  expect(await gate("p99>1s", fields, files(10))).toBe(0);
+  expect(await gate("p50>400ms", fields, files(500))).toMatch(/fill later/);
+  expect(await gate("p99>1s", fields, files(500))).toBe(0);
+  expect(await gate("p50>400ms", fields, files(10))).toBe(0);
   expect(await gate("loss", fields, files(500))).toBe(0);
 });
 
@@ -160,4 +161,13 @@ test.each([
 test("a release that is simulated as another passes where they agree", async () => {
   const fields = { consumers: [{}], ...under({ "power-off": "b1" }) };
   expect(await gate("loss", fields, compose("bitnami/kafka:3.5"))).toBe(0);
+});
+
+test("compression that saves little matters to a tight limit, in a replay too", async () => {
+  const fields = { duration: "2s", producers: [{ rate: 100, padding: "20KB" }] };
+  const files = { "p.properties": "acks=all\nlinger.ms=40\ncompression.type=zstd" };
+  expect(await gate("p50>35ms", fields, files)).toMatch(/up to 30ms longer/);
+  expect(await gate("loss", fields, files, "--out", "saved.json")).toBe(0);
+  const { code, out } = await folder.trial("replay", "saved.json", "--fail-on", "p50>35ms");
+  expect([code, out]).toEqual([2, expect.stringMatching(/30ms\s+longer/)]);
 });

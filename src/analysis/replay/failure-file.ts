@@ -87,6 +87,8 @@ export interface FailureFile extends KafkaChanges {
   readonly outside: readonly Omit<OutsideFinding, "kind" | "reason" | "bug">[];
   /** The settings of the input that the trial did not test, and that its scenario no longer shows. */
   readonly untested?: readonly UntestedRequirement[];
+  /** The setting by which producers compress, if that would raise their latency. The scenario does not show it. */
+  readonly compression?: string;
   /** What files of earlier releases have in place of `untested`. */
   readonly warnings?: readonly string[];
   /** The `--set` options of the original run. The scenario already includes them. */
@@ -187,6 +189,7 @@ export const failureFileSchema = z.strictObject({
       }),
     )
     .optional(),
+  compression: z.string().optional(),
   warnings: z.array(z.string()).optional(),
   overrides: z.array(z.strictObject({ key: z.string(), value: z.string() })),
   drawn: z.array(z.strictObject({ path: z.string(), value: z.unknown() })),
@@ -260,6 +263,7 @@ export function failureFile(
   const isUnexpected =
     (result.verdict === "held" || isOfStatus) && unmet.some(({ kind }) => kind === "expect");
   const { inputs, startDate, scenario, dependencies } = result;
+  const compression = result.clientWork.compression?.setting;
   const patchDigest = result.executed?.code.patchDigest;
   const [violation] = result.violations;
   const failedAt =
@@ -292,6 +296,7 @@ export function failureFile(
         withShortValues(stored),
     ),
     ...(untested.length > 0 && { untested }),
+    ...(compression && { compression }),
     overrides: overrides.map(({ key, value }) => ({ key, value })),
     drawn: result.drawn,
     plan: planToJson(result.plan),

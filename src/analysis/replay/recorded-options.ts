@@ -12,6 +12,7 @@ import type { FailureFile } from "./failure-file.ts";
 export function recordedOptions(file: FailureFile): TrialOptions {
   const { scenario, drawn, seed, variant, plan, isShipped, untested = [], warnings = [] } = file;
   const notes = [...notesOfRequirements(untested), ...notesOfWarnings(warnings, RECORDED)];
+  if (file.compression) notes.push({ name: file.compression, key: null, compresses: true });
   return {
     scenario: { scenario, drawn, notes, ...(isShipped && { isShipped }) },
     seed,

@@ -17,6 +17,7 @@ import {
   SHORTEST_PAUSE,
   type WriterWork,
 } from "../outcome/work.ts";
+import { compressionOf } from "./limits/compression.ts";
 
 export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const { scenario, phases, watch, participants, world } = parts;
@@ -66,6 +67,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const healedAt = Math.max(load.to, ...faults.map(({ to }) => to));
   const healthAtEnd = parts.health.summary({ from: healedAt - 1, to: healedAt });
   const cutBy = parts.progress.atEnd.remaining && parts.options.scenario.written?.duration;
+  const compression = compressionOf(parts.options.scenario);
   const { unused } = parts.progress.atEnd;
   return {
     faults,
@@ -77,6 +79,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
     areActionsWritten: areWritten(parts),
     loadEnd: load.to,
     ...(cutBy && { cutBy }),
+    ...(compression && { compression }),
     healthAtEnd,
     ...(unused.length > 0 && { unusedPartitions: unused }),
   };

@@ -11,7 +11,6 @@ import type { Assembly } from "../assembly.ts";
 import { brokersOf, quorumServersOf } from "../down/layout.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { Contribution } from "../participant.ts";
-import { compressionNotes } from "./compression.ts";
 import { earlyClocks } from "./early-clocks.ts";
 import { reachedLimits } from "./limits/reached-limits.ts";
 import { notesOfTrial } from "./settings.ts";
@@ -30,7 +29,6 @@ export function requirementsOfTrial(
     ...earlyClocks(parts),
     ...untestedSettings([
       ...notes,
-      ...compressionNotes(options.scenario),
       ...reachedLimits(parts, outcome),
       ...notesOfTrial(options.scenario, cluster.real),
     ]),

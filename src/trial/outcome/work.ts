@@ -22,6 +22,8 @@ export interface ClientWork {
   readonly loadEnd: Micros;
   /** Where the input has the `duration` that cut its plan short, as in `shop.yaml:3`. Absent if none did. */
   readonly cutBy?: string;
+  /** Set if records would `wait` up to this much longer for their batches under a `setting` that compresses them. */
+  readonly compression?: { readonly setting: string; readonly wait: Micros };
   /** The health in the last microsecond of the faults. */
   readonly healthAtEnd: Health;
   /** The topics whose added partitions got no record during the load. Absent if there are none. */
