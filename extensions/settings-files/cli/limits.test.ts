@@ -171,3 +171,16 @@ test("compression that saves little matters to a tight limit, in a replay too", 
   const { code, out } = await folder.trial("replay", "saved.json", "--fail-on", "p50>35ms");
   expect([code, out]).toEqual([2, expect.stringMatching(/30ms\s+longer/)]);
 });
+
+test.each([
+  ["b1", "unavailable>1m", /survive a power loss/],
+  ["b1", "under-replicated>1m", /survive a power loss/],
+  ["b2", "unavailable>1m", /^0$/],
+  ["b1", "loss", /^0$/],
+])("b1 ignores syncs, and %s loses power under %s", async (node, condition, result) => {
+  const faults = [
+    { "lying-fsync": "b1", at: "1s", for: "2s" },
+    { "power-off": node, at: "2s", for: "2s" },
+  ];
+  expect(String(await gate(condition, { faults }))).toMatch(result);
+});

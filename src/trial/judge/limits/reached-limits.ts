@@ -4,11 +4,13 @@ import type { Assembly } from "../../assembly.ts";
 import type { Outcome } from "../../outcome/outcome.ts";
 import { writtenFaultsOf } from "../client-work.ts";
 import type { Course } from "./course.ts";
+import { ignoredSyncNotes } from "./ignored-syncs.ts";
 import { metadataDirectoryNotes } from "./metadata-directory.ts";
 import { namedReleaseNotes } from "./named-release.ts";
 
 const LIMITS: readonly ((course: Course) => SettingNote[])[] = [
   metadataDirectoryNotes,
+  ignoredSyncNotes,
   namedReleaseNotes,
 ];
 
