@@ -184,3 +184,19 @@ test.each([
   ];
   expect(String(await gate(condition, { faults }))).toMatch(result);
 });
+
+test.each([
+  [2, ["a", "b"], /by client.rack/],
+  [1, ["c", "a"], /by client.rack/],
+  [3, ["a", "b"], /^0$/],
+  [2, ["a", "a"], /^0$/],
+])("a topic with %i replicas, read from the racks %j", async (replicationFactor, racks, result) => {
+  const selector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+  const fields = {
+    cluster: { racks: ["a", "b", "c"], config: { "replica.selector.class": selector } },
+    topics: [{ name: "orders", partitions: 2, replicationFactor }],
+    consumers: racks.map((rack) => ({ group: "g", config: { "client.rack": rack } })),
+    ...under({ latency: "b1", by: "20ms" }),
+  };
+  expect(String(await gate("lag>1000", fields))).toMatch(result);
+});

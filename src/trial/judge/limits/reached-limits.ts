@@ -7,9 +7,11 @@ import type { Course } from "./course.ts";
 import { ignoredSyncNotes } from "./ignored-syncs.ts";
 import { metadataDirectoryNotes } from "./metadata-directory.ts";
 import { namedReleaseNotes } from "./named-release.ts";
+import { rackAssignmentNotes } from "./rack-assignment.ts";
 
 const LIMITS: readonly ((course: Course) => SettingNote[])[] = [
   metadataDirectoryNotes,
+  rackAssignmentNotes,
   ignoredSyncNotes,
   namedReleaseNotes,
 ];
