@@ -200,3 +200,15 @@ test.each([
   };
   expect(String(await gate("lag>1000", fields))).toMatch(result);
 });
+
+test.each([
+  [1, 1, { "disk-stall": "b1" }, /could hold all/],
+  [3, 4, { "slow-disk": "b2", by: "100ms" }, /could hold all/],
+  [3, 2, { "disk-stall": "b1" }, /^0$/],
+  [8, 8, { "disk-stall": "b1" }, /^0$/],
+  [1, 1, { kill: "b1" }, /^0$/],
+])("num.io.threads=%i with %i writers under %j", async (threads, count, fault, result) => {
+  const fields = { producers: [{ count, rate: 5 }], ...under(fault) };
+  const files = { "s.properties": `broker.id=1\nnum.io.threads=${threads}` };
+  expect(String(await gate("unavailable>1m", fields, files))).toMatch(result);
+});

@@ -46,6 +46,8 @@ export interface SettingNote extends Consequence {
   readonly compresses?: true;
   /** Its value, if it is `metadata.log.dir`. */
   readonly metadataDirectory?: string;
+  /** Its value, if it is a `num.io.threads` below Kafka's default. */
+  readonly fewHandlers?: number;
   /** The release that a file names, if it is simulated as another. */
   readonly namedRelease?: string;
 }
@@ -151,6 +153,9 @@ export function warningNote(name: string, warning: string, consequence?: Consequ
 export function remark(name: string, text: string, why: WhyHarmless): SettingNote {
   return warningNote(name, text, harmless(why));
 }
+
+/** Kafka's default for `num.io.threads`. */
+const DEFAULT_HANDLERS = 8;
 
 const REMOVED_CLASSES =
   /^org\.apache\.kafka\.clients\.producer\.(internals\.Default|UniformSticky)Partitioner$/;
@@ -273,6 +278,8 @@ function unsimulatedNote(
       key,
       ...(compresses && { compresses }),
       ...(setting === "metadata.log.dir" && { metadataDirectory: String(value).trim() }),
+      ...(setting === "num.io.threads" &&
+        Number(value) < DEFAULT_HANDLERS && { fewHandlers: Number(value) }),
     };
   }
   const reason = `it is simulated only for ${owners.join(" and ")}`;

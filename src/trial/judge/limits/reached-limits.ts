@@ -8,9 +8,11 @@ import { ignoredSyncNotes } from "./ignored-syncs.ts";
 import { metadataDirectoryNotes } from "./metadata-directory.ts";
 import { namedReleaseNotes } from "./named-release.ts";
 import { rackAssignmentNotes } from "./rack-assignment.ts";
+import { requestHandlerNotes } from "./request-handlers.ts";
 
 const LIMITS: readonly ((course: Course) => SettingNote[])[] = [
   metadataDirectoryNotes,
+  requestHandlerNotes,
   rackAssignmentNotes,
   ignoredSyncNotes,
   namedReleaseNotes,
