@@ -87,7 +87,7 @@ export interface FailureFile extends KafkaChanges {
   readonly outside: readonly Omit<OutsideFinding, "kind" | "reason" | "bug">[];
   /** The settings of the input that the trial did not test, and that its scenario no longer shows. */
   readonly untested?: readonly UntestedRequirement[];
-  /** The setting by which producers compress, if that would raise their latency. The scenario does not show it. */
+  /** The setting by which producers compress, if that adds latency. The scenario does not show it. */
   readonly compression?: string;
   /** What files of earlier releases have in place of `untested`. */
   readonly warnings?: readonly string[];
