@@ -105,7 +105,7 @@ it.each(["3.9", "4.4"])(
     trial.world.observers.onAny(({ kind }, node, at) => {
       if (node === trial.world.nodeNamed("b2").id && last.NodeExited === undefined) last[kind] = at;
     });
-    trial.run();
+    expect(trial.run().violations).toEqual([]);
     expect(last.NodeExited - last.NodeStopping).toBeGreaterThan(1.5 * SECOND);
     // The metadata can take half a second to reach it.
     expect(last.LogAppended - last.NodeStopping).toBeLessThan(0.6 * SECOND);

@@ -162,8 +162,8 @@ describe("a passing property", () => {
     }
   });
 
-  test("can have a fault that healing cuts short", () => {
-    expect(errorOf({ faults: [{ ...fault, for: "1m" }] })).toBeUndefined();
+  test("cannot have a written fault that healing cuts short", () => {
+    expect(errorOf({ faults: [{ ...fault, for: "1m" }] })).toMatch(/ended\s+during\s+faults/);
   });
 
   test.each([

@@ -28,7 +28,7 @@ const SHOWN: { readonly [id in OfTransactions]: readonly [scenario: string, seed
   "markers-cleaned-before-their-records": ["compacted-transactions", 2],
   "partitions-not-verified": ["late-records", 1],
   "markers-acknowledged-before-replication": ["transfers", 21],
-  "decisions-answered-before-replication": ["transfers", 4],
+  "decisions-answered-before-replication": ["transfers", 21],
   "decided-commit-aborted-at-failover": ["transfers", 9],
   "open-transaction-inherited": ["stream-application", 6],
   "fenced-end-answered-as-success": ["transfers", 7],
