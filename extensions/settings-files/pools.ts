@@ -17,6 +17,8 @@ export interface Pool {
   readonly from: string;
   readonly line: number;
   readonly id?: number;
+  /** The IDs of all its nodes, if it has several and its file chooses them. */
+  readonly ids?: readonly number[] | undefined;
   readonly rack?: string;
   /** Present if its files tell its machine. */
   readonly address?: Address | undefined;

@@ -4,6 +4,7 @@ import { Reference } from "./limits.ts";
 import type { Form, Pair } from "./shortcut.ts";
 
 const USAGE_ERROR = 64;
+const INTERNAL_ERROR = 70;
 const SEEDS = 2;
 /** A few seeds may agree by chance, so a pass counts as wrong only if this many do. */
 const SEEDS_TO_CONFIRM = 10;
@@ -20,7 +21,9 @@ export async function compare(
   folder: TestFolder,
 ): Promise<Comparison> {
   const reference = new Reference(without);
-  const limits = reference.limits(SEEDS);
+  const limitsOf = (seeds: number): Map<string, string> =>
+    withShortcut.asksRecovery ? reference.endless(seeds) : reference.limits(seeds);
+  const limits = limitsOf(SEEDS);
   const exceeded = await exceededAmong([...limits.values()], withShortcut, folder);
   const [compared, wrongPasses]: [string[], string[]] = [[], []];
   for (const [name, condition] of limits) {
@@ -28,7 +31,7 @@ export async function compare(
       ? 1
       : (await ask(withShortcut, [condition], folder)).code;
     if (code !== USAGE_ERROR) compared.push(name);
-    const confirmed = code === 0 ? reference.limits(SEEDS_TO_CONFIRM).get(name) : undefined;
+    const confirmed = code === 0 ? limitsOf(SEEDS_TO_CONFIRM).get(name) : undefined;
     if (confirmed !== undefined && (await ask(withShortcut, [confirmed], folder)).code === 0)
       wrongPasses.push(confirmed);
   }
@@ -52,17 +55,26 @@ async function exceededAmong(
   return figures.flatMap(({ condition, isExceeded }) => (isExceeded ? condition : []));
 }
 
-function ask(
+async function ask(
   form: Form,
   failOn: readonly string[],
   folder: TestFolder,
 ): ReturnType<TestFolder["trial"]> {
   const { scenario, files = {}, command = ["run", "--seed", "1"], statesCondition } = form;
-  folder.write("pair.yaml", JSON.stringify({ ...scenario, ...(statesCondition && { failOn }) }));
+  const isShipped = typeof scenario === "string";
+  if (!isShipped)
+    folder.write("pair.yaml", JSON.stringify({ ...scenario, ...(statesCondition && { failOn }) }));
   for (const [name, text] of Object.entries(files)) folder.write(name, text);
   const flags = [
     ...Object.keys(files).flatMap((name) => ["--config", name]),
     ...(statesCondition ? [] : failOn.flatMap((condition) => ["--fail-on", condition])),
   ];
-  return folder.trial(...command, "pair.yaml", ...flags, "--json");
+  const answer = await folder.trial(
+    ...command,
+    isShipped ? scenario : "pair.yaml",
+    ...flags,
+    "--json",
+  );
+  if (answer.code === INTERNAL_ERROR) throw new Error(answer.err);
+  return answer;
 }

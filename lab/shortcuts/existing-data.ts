@@ -57,7 +57,11 @@ export const EXISTING_DATA: Shortcut = {
       config: { "min.insync.replicas": replicas[0]?.length === 1 ? 1 : 2 },
     };
     const live = { rate: 5 };
-    const consumer = random.pick([{}, { group: "g" }, { group: "g", processing: "10ms" }]);
+    const usual = random.pick([{}, { group: "g" }, { group: "g", processing: "10ms" }]);
+    // A group without a committed offset goes back to the earliest one.
+    const isReset = random.chance(1, 4);
+    const consumer = isReset ? { ...usual, group: "g", commit: "never" } : usual;
+    if (isReset) shared.faults.push({ stop: "c1", at: `${filled + 7}s`, for: "1s" });
     return {
       withShortcut: {
         scenario: {

@@ -1,5 +1,6 @@
 /** The lighter trials of `explore`, against the file's own load. Each harm here takes a heavy load. */
-import type { Shortcut } from "./shortcut.ts";
+import type { RandomStream } from "../../src/sim/index.ts";
+import type { Pair, Shortcut } from "./shortcut.ts";
 
 export const LIGHTER_TRIALS: Shortcut = {
   name: "the lighter trials of explore",
@@ -60,7 +61,25 @@ export const LIGHTER_TRIALS: Shortcut = {
       producers: [{ rate, padding: 100, config: client }],
       ...fields,
     };
+    if (random.between(1, 6) === 6) return endlessBacklog(random);
     const command = ["explore", "--faults", "0"];
     return { withShortcut: { scenario, command, statesCondition: true }, without: scenario };
   },
 };
+
+/** After a failover, one poll has more than the consumer can process in time, again and again. */
+function endlessBacklog(random: RandomStream): Pair {
+  const config = { "max.poll.interval.ms": random.between(400, 500) };
+  const scenario = {
+    timeouts: "fast",
+    duration: "8s",
+    topics: [{ name: "orders", config: { "min.insync.replicas": 2 } }],
+    producers: [{ rate: 50 }],
+    consumers: [{ group: "g", commit: "after", processing: "10ms", config }],
+  };
+  const command = ["explore", "--faults", "1", "--only", "kill"];
+  return {
+    withShortcut: { scenario, command, asksRecovery: true },
+    without: { ...scenario, faults: [{ kill: "leader(orders-0)", at: "2s", for: "ever" }] },
+  };
+}

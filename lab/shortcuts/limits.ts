@@ -42,10 +42,22 @@ export class Reference {
     this.#fields = fields;
   }
 
-  /** Returns each condition, by its name, whose figure differs by at most a tenth between this many seeds. */
-  limits(seeds: number): Map<string, string> {
+  /** Like `limits`, but has only `unavailable`, and only if an outage never ends with any of the seeds. */
+  endless(seeds: number): Map<string, string> {
+    const name = "unavailable";
+    const isEndless = this.#run(seeds).every(({ outcome }) => outcome.stuck !== undefined);
+    return new Map(isEndless ? [[name, name]] : []);
+  }
+
+  #run(seeds: number): readonly TrialResult[] {
     while (this.#results.length < seeds)
       this.#results.push(runFields(this.#fields, `${this.#results.length + 1}`));
+    return this.#results;
+  }
+
+  /** Returns each condition, by its name, whose figure differs by at most a tenth between this many seeds. */
+  limits(seeds: number): Map<string, string> {
+    this.#run(seeds);
     const limits = new Map<string, string>();
     for (const [name, unit] of UNITS) {
       const amounts = this.#results.map(

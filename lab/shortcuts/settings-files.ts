@@ -6,7 +6,7 @@ import {
 } from "../../extensions/settings-files/cli/testing/tool-output.ts";
 import type { RandomStream } from "../../src/sim/index.ts";
 import { sum } from "../../src/util/numbers.ts";
-import type { Shortcut } from "./shortcut.ts";
+import type { Pair, Shortcut } from "./shortcut.ts";
 
 const NUMBERINGS = [
   [1, 2, 3, 4],
@@ -67,8 +67,11 @@ export const SETTINGS_FILES: Shortcut = {
       ...topic,
       replicas: hasLeaders ? replicas : { pick: [0, 1, 2].map((turn) => turned(replicas, turn)) },
     }));
+    if (random.between(1, 10) === 10) return otherTopic(ids, random);
+    const isSearched = offsets.length > 0 && random.chance(1, 4);
     return {
       withShortcut: {
+        ...(isSearched && { command: ["explore", "--faults", "0"], statesCondition: true }),
         scenario: { ...shared, topics: [{ name: "orders" }], producers: [{ rate: 10 }] },
         files,
       },
@@ -81,6 +84,29 @@ export const SETTINGS_FILES: Shortcut = {
     };
   },
 };
+
+/** The files have a topic that a shipped scenario lacks. */
+function otherTopic(ids: readonly number[], random: RandomStream): Pair {
+  const topics = [
+    { name: "orders", replicas: [ids.slice(0, 3)], size: [0] },
+    topicOn(ids, "other", random),
+  ];
+  const size = 2 * sum(topics.flatMap((topic) => topic.size));
+  return {
+    withShortcut: {
+      scenario: "leader-crash",
+      command: ["run", "--seed", "1", "--set", `capacity.brokers.disk.size=${size}`],
+      files: { "log-dirs.txt": logDirsOutput(ids, topics) },
+    },
+    without: {
+      duration: "1s",
+      cluster: { brokerIds: ids },
+      capacity: { brokers: { disk: { size } } },
+      topics,
+      producers: [{ rate: 5 }],
+    },
+  };
+}
 
 /** One partition has most of the data. */
 function topicOn(ids: readonly number[], name: string, random: RandomStream): StoredTopic {

@@ -1,5 +1,6 @@
 /** A `throughput`, against the same load in small records. */
-import type { Shortcut } from "./shortcut.ts";
+import type { RandomStream } from "../../src/sim/index.ts";
+import type { Pair, Shortcut } from "./shortcut.ts";
 
 const RECORD = 1_000;
 
@@ -61,9 +62,68 @@ export const THROUGHPUT: Shortcut = {
     };
     const client = { config: { acks: random.pick(["all", "all", "1"]), ...producer } };
     const small = { rate: throughput / RECORD, padding: RECORD, keys: 0 };
+    if (random.chance(1, 4)) return random.pick([inFlight, quietPartition])(random);
     return {
       withShortcut: { scenario: { ...shared, producers: [{ ...client, throughput }] } },
       without: { ...shared, producers: [{ ...client, ...small }] },
     };
   },
 };
+
+/** A fault is so short that it meets small records, and rarely a large one. */
+function inFlight(random: RandomStream): Pair {
+  const at = random.between(1_500, 2_000);
+  const instant = { at: `${at}ms`, for: "30ms" };
+  const [acks, faults] = random.pick<[string, object[]]>([
+    [
+      "1",
+      [
+        { partition: "b1", peers: "brokers", ...instant, for: "100ms" },
+        { kill: "b1", at: `${at + 30}ms`, for: "3s" },
+      ],
+    ],
+    [
+      "all",
+      [
+        {
+          "duplicate-messages": "brokers",
+          type: "Produce.request",
+          rate: "100%",
+          by: "10ms",
+          ...instant,
+        },
+      ],
+    ],
+  ]);
+  const config = { acks, "enable.idempotence": false, "linger.ms": 0 };
+  const shared = {
+    kafka: random.pick(["3.9", "4.4"]),
+    timeouts: "fast",
+    duration: "8s",
+    topics: [{ name: "orders", replicas: [[1, 2, 3]] }],
+    faults,
+  };
+  const small = { rate: 500, padding: RECORD, keys: 0 };
+  return {
+    withShortcut: { scenario: { ...shared, producers: [{ config, throughput: 500 * RECORD }] } },
+    without: { ...shared, producers: [{ config, ...small }] },
+  };
+}
+
+/** One of many partitions is out. Large records reach it late, and the default keys may never do so. */
+function quietPartition(random: RandomStream): Pair {
+  const replicas = Array.from({ length: 40 }, (_, i) => [1 + (i % 3)]);
+  const shared = {
+    timeouts: "fast",
+    duration: "40s",
+    cluster: { brokers: 4 },
+    topics: [{ name: "orders", replicas: replicas.with(random.between(0, 39), [4]) }],
+    faults: [{ stop: "b4", at: `${random.between(2, 9)}s`, for: "12s" }],
+  };
+  const small = { rate: 50, padding: RECORD };
+  const sparse = random.pick([{ throughput: 50 * RECORD }, small]);
+  return {
+    withShortcut: { scenario: { ...shared, producers: [sparse] } },
+    without: { ...shared, producers: [{ ...small, keys: 0 }] },
+  };
+}

@@ -49,6 +49,8 @@ interface SearchedScenario {
   readonly assumed: readonly string[];
   /** True if the user has given neither a scenario, nor a settings file, nor a number of brokers. */
   readonly isInvented: boolean;
+  /** True if the user has given a scenario that has producers. */
+  readonly hasOwnLoad: boolean;
 }
 
 /**
@@ -206,6 +208,7 @@ export function scenarioOf(
   return {
     resolved:
       defaults.length > 0 ? prepareWith([...defaults, ...overrides]).scenarioFor("1") : plain,
+    hasOwnLoad: source !== null && plain.scenario.producers.length > 0,
     isInvented: !hasFile && !overrides.some(({ key }) => key.endsWith("brokers")),
     assumed: [
       ...(isReplicated && !GIVES_REPLICAS.test(given) ? ["replicationFactor"] : []),

@@ -52,7 +52,7 @@ import { nameFromFile } from "./scenario-name.ts";
 import { type ParsedScenario, scenarioSchema } from "./schema/scenario-schema.ts";
 import { type Complaint, complaintsOf } from "./schema/schema-message.ts";
 import { withPartsOfFiles } from "./settings/described-parts.ts";
-import { withLeadersBySeed, yieldToTopics } from "./settings/listed-logs.ts";
+import { droppedDataNotes, withLeadersBySeed, yieldToTopics } from "./settings/listed-logs.ts";
 import { type SettledScenario, settleSettings } from "./settings/places.ts";
 import {
   fitInternalTopics,
@@ -243,7 +243,7 @@ function resolveFocused({ rounds, ...given }: Focused, request: Request): Resolv
     fitsReal: isReal,
   });
   if (!file.isGenerated) left.push(...unapplied);
-  left.push(...rejectedSegmentSizes(whole, changes));
+  left.push(...rejectedSegmentSizes(whole, changes), ...droppedDataNotes(whole.topics, changes));
   const isWritten = (key: string): boolean =>
     isUsers || overrideAt(["cluster", "config", key], changes) !== null;
   const origin = { written: value as Fields, focus: rounds?.name, changes, isReal };

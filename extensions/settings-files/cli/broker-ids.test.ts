@@ -113,3 +113,16 @@ faults: [{ kill: zone(c), at: 2s, for: 2s }]`;
     expect((await folder.trial("replay", file)).code).toBe(1);
   },
 );
+
+test.each([
+  ["[10-12]", [10, 11, 12]],
+  ["[7, 20-99]", [7, 20, 21]],
+  ["[0-2]", [1, 2, 3]],
+  ["[8]", [1, 2, 3]],
+])("a node pool with the next IDs %s has the brokers %j", (next, ids) => {
+  const pool = `apiVersion: kafka.strimzi.io/v1beta2
+kind: KafkaNodePool
+metadata: { name: all, annotations: { strimzi.io/next-node-ids: "${next}" } }
+spec: { replicas: 3, roles: [broker, controller], storage: { type: persistent-claim, size: 1Gi } }`;
+  expect(brokerIds(resolveWith(folder, PLAIN, { "pool.yaml": pool }).cluster)).toEqual(ids);
+});

@@ -17,7 +17,7 @@ import {
   unknownSetting,
 } from "../unknown.ts";
 import { addZooKeeperSettings } from "../zookeeper-config.ts";
-import { addDefaultRelease, allowedByStrimzi } from "./strimzi.ts";
+import { addDefaultRelease, allowedByStrimzi, chosenNodeIds } from "./strimzi.ts";
 
 const nameOf = (resource: Tree | undefined) => textAt(resource, "metadata", "name");
 const apiOf = (resource: Tree) => textAt(resource, "apiVersion") ?? "";
@@ -180,13 +180,8 @@ function addStrimziCluster(
       (role) => isKRaft || role === "broker",
     );
     if (!replicas || roles.length === 0) return [];
-    const pool: Pool = {
-      name: nameOf(one) ?? `${i}`,
-      replicas,
-      roles,
-      from: contents.file,
-      line: count?.line ?? 1,
-    };
+    const [name, ids] = [nameOf(one) ?? `${i}`, chosenNodeIds(one, replicas)];
+    const pool: Pool = { name, replicas, roles, from: contents.file, line: count?.line ?? 1, ids };
     return { pool, spec };
   });
   const { shape, notes } = nodesOf(specs.map(({ pool }) => pool));

@@ -74,3 +74,19 @@ export function allowedByStrimzi(resource: Tree, contents: FileContents): Tree {
   });
   return { line: resource.line, fields: new Map(allowed) };
 }
+
+/**
+ * A new pool takes its IDs in order from an annotation such as `[3, 10-12]`. One with too few IDs is only
+ * for the nodes that are added later.
+ */
+export function chosenNodeIds(pool: Tree, replicas: number): number[] | undefined {
+  const text = textAt(pool, "metadata", "annotations", "strimzi.io/next-node-ids") ?? "";
+  const ranges = [...text.matchAll(/(\d+)(?:\s*-\s*(\d+))?/g)].flatMap(
+    ([, first, last = first]) => {
+      const length = Math.min(replicas, Number(last) - Number(first) + 1);
+      return Array.from({ length }, (_, i) => Number(first) + i);
+    },
+  );
+  const ids = [...new Set(ranges)];
+  return ids.length < replicas ? undefined : ids.slice(0, replicas);
+}

@@ -3,7 +3,7 @@
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { BROKER_IDS } from "../../../src/scenario/settings/file-brokers.ts";
 import { brokersOf } from "../node-settings.ts";
-import type { Pool } from "../pools.ts";
+import { type Pool, totalOf } from "../pools.ts";
 import type { Parts } from "./parts.ts";
 import { shortName } from "./unknowns.ts";
 
@@ -13,6 +13,13 @@ export function brokerIdsOf(pools: readonly Pool[], { topics, from }: Parts): Ov
   const isListed =
     brokers.length > 1 && brokers.every(({ id, replicas }) => id !== undefined && replicas === 1);
   if (isListed) return [{ key: BROKER_IDS, value: brokers.map(({ id }) => id).join(), from }];
+  const chosen = [...new Set(brokers.flatMap(({ ids = [] }) => ids))];
+  // Numbering from 0 is the operator's default, with which b1 is the first broker.
+  const isChosen =
+    chosen.length === totalOf(brokers) &&
+    chosen.some((id) => id >= chosen.length) &&
+    topics.brokerIds.every((id) => chosen.includes(id));
+  if (isChosen) return [{ key: BROKER_IDS, value: chosen.join(), from }];
   const value = topics.brokerIds.join();
   return value === "" ? [] : [{ key: BROKER_IDS, value, from, isDefault: true }];
 }

@@ -4,6 +4,7 @@ import { brokerConfigOf } from "../../cluster/backend.ts";
 import type { ProducerConfig } from "../../model/clients/config.ts";
 import { acksOf, resolveProducerConfig } from "../../model/clients/producer/producer-config.ts";
 import { type BrokerConfig, topicConfig } from "../../model/kafka/config.ts";
+import { isInternal } from "../../model/protocol/internal-topics.ts";
 import { clientDefaults, releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { producerNames, stringify } from "../../scenario/facts.ts";
@@ -99,13 +100,18 @@ function usesOf(
   variant: LocatedVariant | null,
   premise: Premise,
 ): Use[] {
-  const isDeclared = scenario.topics.some(({ name }) => name === topic.name);
+  // A coordinator writes to its topic with acks=all, whatever the clients' settings are.
+  const isOfClients = !isInternal(topic.name);
+  const isDeclared = isOfClients && scenario.topics.some(({ name }) => name === topic.name);
   const writers = scenario.producers.flatMap(({ topics, config }, index) =>
     (topics?.includes(topic.name) ?? isDeclared)
       ? { config, producers: producerNames(scenario, index) }
       : [],
   );
-  const unwritten = { config: clientDefaults(scenario, false).producer, producers: [] };
+  const unwritten = {
+    config: isOfClients ? clientDefaults(scenario, false).producer : {},
+    producers: [],
+  };
   const reduced = reducedTopic(scenario, topic);
   return (writers.length === 0 ? [unwritten] : writers).flatMap(({ config, producers }) => {
     const question = {

@@ -1,5 +1,6 @@
 /** Turns steps into the scenario of an ordinary trial, and states into pictures like that trial's. */
 
+import { isInternal } from "../../model/protocol/internal-topics.ts";
 import type { TimeoutName } from "../../scenario/cluster/timeouts.ts";
 import { type ResolvedScenario, resolveScenario } from "../../scenario/scenario.ts";
 import {
@@ -42,6 +43,8 @@ export function stepScenario(
 ): ResolvedScenario {
   const { scenario, topic, producerSettings, claim } = question;
   const { kafka, timeouts, scaleTcp, scaleReconnects, cluster } = scenario;
+  // Clients cannot write to an internal topic, so an ordinary one stands for it.
+  const name = isInternal(topic.name) ? topic.name.replace(/^_+/, "") : topic.name;
   const value = {
     name: "counterexample",
     description: "The steps that trial explore has found.",
@@ -57,7 +60,7 @@ export function stepScenario(
       features: cluster.features,
       zookeeperConfig: other?.zookeeper ?? cluster.zookeeperConfig,
     },
-    topics: [{ name: topic.name, replicas: [replicas], config: other?.topic ?? topic.config }],
+    topics: [{ name, replicas: [replicas], config: other?.topic ?? topic.config }],
     producers: [
       { count: STEP_PRODUCERS.length, sends: [], config: other?.producer ?? producerSettings },
     ],

@@ -29,6 +29,8 @@ export interface FaultQuestion extends Sought {
   readonly premise: Premise;
   /** The most brokers, racks or servers that stay down. */
   readonly down: number;
+  /** True if the user asks about outages under a load of their own, which the trials then keep. */
+  readonly keepsLoad?: boolean;
 }
 
 /** One fault as the search counts it. The failure of a rack or a zone may have a part for each node. */

@@ -31,9 +31,9 @@ const MOST_SESSIONS = 4;
  * The scenario without its faults.
  * Unless it needs its whole load or has a wait, it is lighter, and may be shorter.
  */
-export function coverScenario(whole: Scenario): Scenario {
+export function coverScenario(whole: Scenario, keepsLoad: boolean): Scenario {
   const calm = withFaults({ scenario: withWriters(whole), seed: "" }, []).scenario;
-  if (needsWholeLoad(calm) || hasWaits(calm)) return calm;
+  if (keepsLoad || needsWholeLoad(calm) || hasWaits(calm)) return calm;
   const { session } = longestTimeoutsOf(calm);
   const sessions = calm.admin.length > 0 ? 2 * MOST_SESSIONS : MOST_SESSIONS;
   const usual = Math.min(durationOf(calm), sessions * session);
@@ -42,11 +42,18 @@ export function coverScenario(whole: Scenario): Scenario {
 }
 
 /** The load goes on until the cluster has had time to take back the nodes that failed. */
-export function withCoveredFaults(scenario: Scenario, faults: readonly Fault[]): Scenario {
+export function withCoveredFaults(
+  scenario: Scenario,
+  faults: readonly Fault[],
+  keepsLoad: boolean,
+): Scenario {
   const { session, scale } = longestTimeoutsOf(scenario);
   const needed = inSeconds(Math.max(endOf(faults), ...scenario.admin.map(timeOf)) + session / 2);
   const duration = Math.max(needed, durationOf(scenario));
-  return { ...withDuration(scenario, duration, scale * 100 * MILLISECOND), faults: [...faults] };
+  return {
+    ...withDuration(scenario, duration, scale * 100 * MILLISECOND, keepsLoad),
+    faults: [...faults],
+  };
 }
 
 /**

@@ -72,13 +72,14 @@ export function patienceOf(
   return { time: Number(longest) * MILLISECOND + recoveryTime(scenario), timer };
 }
 
-/** Continues a light load for `wait` after the last fault or operation. */
-export function prolonged(scenario: Scenario, wait: Micros): Scenario {
+/** Continues the load for `wait` after the last fault or operation. It is light unless `keepsLoad`. */
+export function prolonged(scenario: Scenario, wait: Micros, keepsLoad = false): Scenario {
   const own = durationOf(scenario);
   const admin = scenario.admin.filter((action) => timeOf(action) <= own);
   const calm = Math.max(endOf(scenario.faults), ...admin.map(timeOf));
   const seconds = Math.ceil(Math.max(own, calm + wait) / SECOND);
-  const longer = withDuration({ ...scenario, admin }, seconds * SECOND, SECOND);
+  const longer = withDuration({ ...scenario, admin }, seconds * SECOND, SECOND, keepsLoad);
+  if (keepsLoad) return longer;
   const perSecond = Math.max(
     LOAD_EVENTS * Math.max(1, scenario.topics.length),
     EVENTS_OF_A_PARTITION * sizeOf(scenario).partitions,

@@ -1,5 +1,6 @@
 /** Prepares a user's scenario for the ordinary trials of a search. */
 import { KINDS } from "../../faults/plan.ts";
+import { isInternal } from "../../model/protocol/internal-topics.ts";
 import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { ANY_NUMBER_OPEN } from "../../workloads/produce.ts";
@@ -53,6 +54,7 @@ export function withWriters(scenario: Scenario): Scenario {
   ];
   const unwritten = topics
     .map(({ name }) => name)
+    .filter((name) => !isInternal(name))
     .filter((name) => !written.includes(name) && !(streams && name.endsWith("changelog")));
   if (unwritten.length === 0) return scenario;
   const producer = {

@@ -13,7 +13,7 @@ import {
   faultsWithin,
   quorumHolderIn,
 } from "./allowed-faults.ts";
-import { type FileRunner, type Running, withFaults } from "./file-runner.ts";
+import { type FileRunner, type Running, type TrialInput, withFaults } from "./file-runner.ts";
 import { injectedFaults, narrowerForms } from "./injected-faults.ts";
 import { patienceOf, prolonged, recoveryTime } from "./lasting-outage.ts";
 import { timeoutsOf } from "./timeouts.ts";
@@ -56,7 +56,7 @@ export class Suspect {
     const { scenario } = withFaults(this.#best, this.#faults);
     if (!(yield* this.#isOwnHarm())) return null;
     if (this.#harm.openFor !== undefined) {
-      const longer = prolonged(scenario, recoveryTime(scenario));
+      const longer = prolonged(scenario, recoveryTime(scenario), this.#question.keepsLoad);
       if (durationOf(longer) > durationOf(scenario) && !(yield* this.#attempt(longer))) return null;
     } else if (isOutage(this.#question) && !(yield* this.#staysStuck())) return null;
     yield* this.#removeFaults();
@@ -123,12 +123,22 @@ export class Suspect {
     return this.#keeps(yield* this.#runner.run({ scenario: patient, seed }));
   }
 
+  /** Most outages also last under a light load, which costs far less. */
   *#lasts(): Running<boolean> {
-    const { scenario, seed } = withFaults(this.#best, this.#faults);
+    const trial = withFaults(this.#best, this.#faults);
+    if (yield* this.#lastsIn(trial, false)) return true;
+    return this.#question.keepsLoad === true && (yield* this.#lastsIn(trial, true));
+  }
+
+  *#lastsIn({ scenario, seed }: TrialInput, keepsLoad: boolean): Running<boolean> {
     const patience = this.#patience.time;
     // A client may first spend its timeouts on one request, and only then get stuck on another.
     const { delivery } = timeoutsOf(scenario, scenario.transfers?.config ?? {});
-    const longest = prolonged(scenario, recoveryTime(scenario) + 2 * delivery + patience);
+    const longest = prolonged(
+      scenario,
+      recoveryTime(scenario) + 2 * delivery + patience,
+      keepsLoad,
+    );
     const result = yield* this.#runner.run({ scenario: longest, seed }, MAX_EVENTS_OF_OUTAGE);
     if (result !== null && result.why !== null) yield* this.#giveUp(null);
     return this.#keeps(result) && (this.#harm.openFor ?? patience) >= patience;

@@ -5,7 +5,7 @@ import type { WrittenInput } from "../../scenario/written-input.ts";
 import { conditionsFor } from "../../trial/failure/requirements.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { isOutage } from "../engine/answer.ts";
-import type { Demand } from "../engine/inquiry.ts";
+import { type Demand, UNAVAILABLE } from "../engine/inquiry.ts";
 import type { Sought } from "../engine/sought.ts";
 import type { Host } from "../engine/subject.ts";
 import type { Premise } from "../partition/rules/premise.ts";
@@ -24,6 +24,8 @@ export interface FileSampleRequest
   readonly scenario: Scenario;
   /** True if the user has given neither a scenario nor a number of brokers. */
   readonly isInvented: boolean;
+  /** True if the load is that of a scenario, and not the one that we supply without any. */
+  readonly hasOwnLoad: boolean;
   /** Where the user has written the scenario's faults and actions. */
   readonly written?: WrittenInput | undefined;
   readonly premise: Premise;
@@ -61,24 +63,28 @@ export function trialLists(request: FileSampleRequest): TrialList[] {
   const { premise, down, property, isInvented } = request;
   const runnable = runnableScenario(request.scenario, premise);
   const whole = { ...runnable.scenario, ...(property !== null && { stepCheck: property }) };
+  const keepsLoad = request.hasOwnLoad && request.failOn.includes(UNAVAILABLE);
   const questions = request.sought.map((own) =>
-    own.map((sought) => ({ ...sought, scenario: whole, premise, down })),
+    own.map((sought) => ({ ...sought, scenario: whole, premise, down, keepsLoad })),
   );
   const asked = questions.flat();
   // A condition that the written plan fails under `trial run` must not hold because of a lighter load.
   const isGated =
     conditionsFor(whole, request.failOn).length > 0 && whole.faults.length + whole.admin.length > 0;
-  const fitted = isGated ? { scenario: whole, reductions: [] } : reduced(whole, LARGEST_TRIAL);
+  const fitted =
+    isGated || keepsLoad ? { scenario: whole, reductions: [] } : reduced(whole, LARGEST_TRIAL);
   const hasOwn = whole.faults.length + whole.admin.length > 0 || whole.nemesis !== undefined;
-  const light = coverScenario(isInvented ? { ...whole, duration: "1s" } : whole);
+  const light = coverScenario(isInvented ? { ...whole, duration: "1s" } : whole, keepsLoad);
   const cover = coverOf(light, asked).map(({ fault, ...needs }) =>
-    listed(withCoveredFaults(light, [fault]), needs),
+    listed(withCoveredFaults(light, [fault], keepsLoad), needs, keepsLoad),
   );
   // One trial has the scenario's whole load. An invented load is worth no trial of its own.
   const alone = hasOwn || isInvented ? light : withWriters(fitted.scenario);
   const calm = [...(isInvented && cover.length > 0 ? [] : [alone]), ...withOtherLeaders(light)];
   const trials = [
-    ...calm.map((one) => listed(withCoveredFaults(one, []), { questions: asked, tried: [] })),
+    ...calm.map((one) =>
+      listed(withCoveredFaults(one, [], keepsLoad), { questions: asked, tried: [] }, keepsLoad),
+    ),
     ...cover,
   ];
   const scenarios = [...(hasOwn ? [fitted.scenario] : []), ...trials.map((one) => one.scenario)];
@@ -86,7 +92,11 @@ export function trialLists(request: FileSampleRequest): TrialList[] {
     ...runnable.reductions,
     ...(isInvented ? [] : reductionsOf(whole, scenarios)),
   ];
-  const reproducers = reproducersFor(request, light, asked);
+  const reproducers = reproducersFor(
+    request,
+    keepsLoad ? coverScenario(whole, false) : light,
+    asked,
+  );
   const alike = groupBy(reproducers.trials, ({ scenario, seed }) =>
     JSON.stringify([scenario, seed]),
   );
@@ -113,7 +123,14 @@ export function trialLists(request: FileSampleRequest): TrialList[] {
   }));
 }
 
-function listed(scenario: Scenario, needs: Omit<ListedTrial, "scenario">): ListedTrial {
+function listed(
+  scenario: Scenario,
+  needs: Omit<ListedTrial, "scenario">,
+  keepsLoad = false,
+): ListedTrial {
   const waits = needs.questions.some(isOutage);
-  return { ...needs, scenario: waits ? prolonged(scenario, recoveryTime(scenario)) : scenario };
+  return {
+    ...needs,
+    scenario: waits ? prolonged(scenario, recoveryTime(scenario), keepsLoad) : scenario,
+  };
 }

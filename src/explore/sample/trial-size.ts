@@ -162,7 +162,12 @@ export function thinned(scenario: Scenario, events: number): Scenario {
 }
 
 /** A producer with a list of records repeats it, one record at each `interval`, until the new end. */
-export function withDuration(scenario: Scenario, duration: Micros, interval: Micros): Scenario {
+export function withDuration(
+  scenario: Scenario,
+  duration: Micros,
+  interval: Micros,
+  keepsLoad = false,
+): Scenario {
   const fitted = durationOf(scenario) > duration ? compressed(scenario, duration) : scenario;
   const producers = fitted.producers.map((producer) => {
     const { sends = [] } = producer;
@@ -176,7 +181,7 @@ export function withDuration(scenario: Scenario, duration: Micros, interval: Mic
     return { ...producer, sends: [...sends, ...further] };
   });
   const lengthened = { ...fitted, producers, duration: formatDuration(duration) };
-  return withinCapacity(lengthened, sizeOf(fitted).records);
+  return keepsLoad ? lengthened : withinCapacity(lengthened, sizeOf(fitted).records);
 }
 
 /** A longer load must not give a slow consumer a backlog that the user's own `records` do not. */

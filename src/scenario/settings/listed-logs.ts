@@ -1,6 +1,7 @@
 /** Fits the sizes and replicas that `kafka-log-dirs` lists into a scenario. */
 
 import type { RandomStreams } from "../../sim/index.ts";
+import { plural } from "../../util/numbers.ts";
 import { type Fields, isFields } from "../fields.ts";
 import type { Override } from "../overrides.ts";
 import { remark, type SettingNote, warningNote } from "./read-settings.ts";
@@ -41,6 +42,25 @@ export function yieldToTopics(
     }
     return false;
   });
+}
+
+/** A shipped scenario keeps its own topics, so its brokers lack the data of the others. */
+export function droppedDataNotes(
+  topics: readonly { readonly name: string }[],
+  overrides: readonly Override[],
+): SettingNote[] {
+  const kept = new Set(topics.map(({ name }) => name));
+  const dropped = overrides.flatMap(({ key, value, from }) => {
+    const [, name] = /^topics\[([^*]+)\]\.size$/.exec(key) ?? [];
+    const isDropped = name !== undefined && from !== undefined && !kept.has(name);
+    return isDropped && /[1-9]/.test(value) ? { name, from } : [];
+  });
+  const [first] = dropped;
+  if (first === undefined) return [];
+  const others = dropped.length > 1 ? ` and ${plural(dropped.length - 1, "other topic")}` : "";
+  const warning = `the scenario lacks the data that ${first.from} shows in ${first.name}${others}`;
+  const remedy = "Run a scenario of your own that has a topic, which gets all topics of the files";
+  return [warningNote("size", warning, { bearsOn: ["health"], remedy })];
 }
 
 function layoutOf({ size, replicas, partitions, replicationFactor }: Fields): Fields {

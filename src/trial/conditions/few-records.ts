@@ -1,11 +1,14 @@
 /** A `throughput` has few, large records, so it spares the work that is done for each record or request. */
 import { effectsOf, type Fault } from "../../faults/plan.ts";
-import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
+import { PRODUCER_DEFAULTS, type ProducerConfig } from "../../model/clients/config.ts";
+import { acksOf, resolveProducerConfig } from "../../model/clients/producer/producer-config.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
 import { topicsWrittenBy } from "../../scenario/clients/record-size.ts";
-import { brokerConfigs } from "../../scenario/facts.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
+import { brokerConfigs, producerNames } from "../../scenario/facts.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { sum } from "../../util/numbers.ts";
+import { HARMLESS_ACTIONS } from "../gate/blind-spots.ts";
 import type { FailOn, Lack, Trial } from "./kind.ts";
 import { consumersIn } from "./unread-data.ts";
 
@@ -62,6 +65,43 @@ export function unscaledWrites(condition: FailOn, { scenario, plan }: Trial): La
       };
   }
   return null;
+}
+
+/** For the harms that hit only the records in flight when a leader changes or a connection breaks. */
+export function fewInFlight(condition: FailOn, trial: Trial): Lack | null {
+  const { scenario } = trial;
+  for (const { producer } of heavyLoads(condition, scenario)) {
+    const config = resolveProducerConfig({
+      ...TIMEOUTS[scenario.timeouts].producer,
+      ...(producer.config as Partial<ProducerConfig>),
+    });
+    const setting = settingThatAllows(condition, config);
+    const names = producerNames(scenario, scenario.producers.indexOf(producer));
+    if (setting === null || !isDisturbed(names, trial)) continue;
+    const reason = `${names[0]} has ${setting}, which puts the records in flight at risk, and a throughput has few, large ones`;
+    return { reason, remedy: USE_RATE };
+  }
+  return null;
+}
+
+function settingThatAllows({ of }: FailOn, config: ProducerConfig): string | null {
+  const acks = acksOf(config.acks);
+  if (of === "loss") return acks === -1 ? null : `acks=${acks}`;
+  if (config["enable.idempotence"] || acks === 0 || config.retries === 0) return null;
+  const isInOrder = of === "reorder" && config["max.in.flight.requests.per.connection"] === 1;
+  return isInOrder ? null : "retries without idempotence";
+}
+
+/** A link that is only slow holds up large records as it does small ones. */
+function isDisturbed(producers: readonly string[], { plan, actions }: Trial): boolean {
+  const disturbs = (fault: Fault): boolean => {
+    const { link } = effectsOf(fault);
+    const isOnOthers = fault.target
+      .split(/[\s,]+/)
+      .every((name) => /^[cp]\d+$/.test(name) && !producers.includes(name));
+    return !isOnOthers && (link?.latency ?? link?.linkRate ?? link?.nodeRate) === undefined;
+  };
+  return plan.faults.some(disturbs) || actions.some(({ kind }) => !HARMLESS_ACTIONS.includes(kind));
 }
 
 /** A request has at most one batch for each partition, which a large record may exceed. */

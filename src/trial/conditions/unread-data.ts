@@ -1,6 +1,4 @@
 /** Existing data has no records, so some figures of its readers are lower than with the user's data. */
-import { effectsOf } from "../../faults/plan.ts";
-import { sizeReadBy } from "../../scenario/cluster/existing-data.ts";
 import { parseDuration } from "../../sim/index.ts";
 import type { FailOn, Lack, Trial } from "./kind.ts";
 
@@ -8,6 +6,7 @@ type Consumer = Trial["scenario"]["consumers"][number];
 
 const REMOVE_BEHIND =
   "Remove behind, and build up the backlog with a fault that pauses the consumer";
+const REMOVE_SIZE = "Remove the size of its topics, and let a producer write that data first";
 
 /** The consumers that a condition is about, each with its node's name. */
 export function consumersIn(
@@ -23,39 +22,47 @@ export function consumersIn(
     );
 }
 
+/** The consumers that were behind in existing data, from the start or after a reset. */
+function backloggedIn(condition: FailOn, trial: Trial): ReturnType<typeof consumersIn> {
+  const { existingReaders = [] } = trial.clientWork;
+  return consumersIn(condition, trial).filter(
+    ({ behind, group, name }) => behind || existingReaders.includes(group ?? name),
+  );
+}
+
 /** For a condition that counts the records that a consumer has yet to process, or processes again. */
 export function uncountedBacklog(condition: FailOn, trial: Trial): Lack | null {
-  const reader = consumersIn(condition, trial).find(({ behind }) => behind);
+  const [reader] = backloggedIn(condition, trial);
   if (reader === undefined) return null;
   const reason = `it counts records, and the data that ${reader.name} is behind has none`;
-  return { reason, remedy: REMOVE_BEHIND };
+  return { reason, remedy: reader.behind ? REMOVE_BEHIND : REMOVE_SIZE };
 }
 
 /** A slow consumer may overrun its poll interval, or be overtaken by retention. */
 export function unprocessedBacklog(condition: FailOn, trial: Trial): Lack | null {
-  const reader = consumersIn(condition, trial).find(
-    ({ behind, processing }) => behind && parseDuration(processing),
-  );
+  const reader = backloggedIn(condition, trial).find(({ processing }) => parseDuration(processing));
   if (reader === undefined) return null;
   const reason = `the data that ${reader.name} is behind takes no processing time`;
-  return { reason, remedy: REMOVE_BEHIND };
+  return { reason, remedy: reader.behind ? REMOVE_BEHIND : REMOVE_SIZE };
 }
 
-/** Without a group, a consumer that restarts would go back to the earliest offset. */
-export function skippedAfterRestart(condition: FailOn, trial: Trial): Lack | null {
-  const stopped = trial.plan.faults.flatMap((fault) =>
-    effectsOf(fault).node?.shutdown === undefined ? [] : fault.target.split(/[\s,]+/),
-  );
+/** A reader that loses its position would go back to the earliest offset. */
+export function skippedAfterReset(condition: FailOn, trial: Trial): Lack | null {
+  const { sparedReaders = [] } = trial.clientWork;
   const reader = consumersIn(condition, trial).find(
-    (consumer) =>
-      consumer.group === undefined &&
-      stopped.includes(consumer.name) &&
-      (consumer.config["auto.offset.reset"] ?? "earliest") === "earliest" &&
-      sizeReadBy(trial.scenario, consumer) > (consumer.behind ?? 0),
+    ({ group, name }) =>
+      sparedReaders.includes(group ?? name) &&
+      (group !== undefined || condition.of !== "reprocessed"),
   );
   if (reader === undefined) return null;
+  const { group, name } = reader;
+  if (group !== undefined)
+    return {
+      reason: `${group} had no committed offset, and did not read the existing data again`,
+      remedy: REMOVE_SIZE,
+    };
   return {
-    reason: `${reader.name} has no group, and did not read the existing data again after its restart`,
-    remedy: `Give ${reader.name} a group, or auto.offset.reset=latest`,
+    reason: `${name} has no group, and did not read the existing data again after its restart`,
+    remedy: `Give ${name} a group, or auto.offset.reset=latest`,
   };
 }

@@ -17,6 +17,7 @@ import {
   SHORTEST_PAUSE,
   type WriterWork,
 } from "../outcome/work.ts";
+import { unwritableSpans } from "./unwritable-spans.ts";
 
 export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const { scenario, phases, watch, participants, world } = parts;
@@ -79,6 +80,28 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
     ...(cutBy && { cutBy }),
     healthAtEnd,
     ...(unused.length > 0 && { unusedPartitions: unused }),
+    ...unmeasuredParts(parts, tally, load, ofRecords),
+  };
+}
+
+/** What the clients' own figures cannot show. */
+function unmeasuredParts(
+  parts: Assembly,
+  tally: Tally,
+  load: Span,
+  writers: readonly WriterWork[],
+): Pick<ClientWork, "unwritable" | "existingReaders" | "sparedReaders"> {
+  const { scenario } = parts;
+  const withoutMinIsr = scenario.producers.flatMap(({ config: { acks } }, i) =>
+    ["0", "1"].includes(String(acks)) ? producerNames(scenario, i) : [],
+  );
+  const needsMinIsr = ({ client }: WriterWork): boolean => !withoutMinIsr.includes(client);
+  const unwritable = unwritableSpans(parts, tally, load, writers, needsMinIsr);
+  const { reading, spared } = parts.existingReaders;
+  return {
+    ...(unwritable.length > 0 && { unwritable }),
+    ...(reading.size > 0 && { existingReaders: [...reading] }),
+    ...(spared.size > 0 && { sparedReaders: [...spared] }),
   };
 }
 

@@ -26,6 +26,16 @@ export interface ClientWork {
   readonly healthAtEnd: Health;
   /** The topics whose added partitions got no record during the load. Absent if there are none. */
   readonly unusedPartitions?: readonly UnusedPartitions[];
+  /** When a written topic's partition could take no write for a second or more. Absent if never. */
+  readonly unwritable?: readonly {
+    readonly partition: string;
+    readonly from: Micros;
+    readonly to: Micros;
+  }[];
+  /** The groups and lone consumers that had a position in existing data. Absent if there are none. */
+  readonly existingReaders?: readonly string[];
+  /** Those that lost their position, and did not read the existing data again. Absent if there are none. */
+  readonly sparedReaders?: readonly string[];
 }
 
 /** A topic whose added partitions got no record. */
