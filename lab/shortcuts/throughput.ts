@@ -95,7 +95,7 @@ function inFlight(random: RandomStream): Pair {
       ],
     ],
   ]);
-  const config = { acks, "enable.idempotence": false, "linger.ms": 0 };
+  const config = { acks, "enable.idempotence": false, "linger.ms": acks === "1" ? 0 : 20 };
   const shared = {
     kafka: random.pick(["3.9", "4.4"]),
     timeouts: "fast",

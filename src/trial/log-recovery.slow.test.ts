@@ -48,8 +48,35 @@ test("the page cache survives a kill, but not a power loss", () => {
   expect(secondsOf(run([down("power-off", "15s")], load))).toBe(3);
 });
 
+test.each([
+  [1, 4],
+  [2, 2],
+  [8, 2],
+])("%i threads validate two logs of 1 GB on a fast disk in %i seconds", (threads, seconds) => {
+  const result = run([down("kill")], {
+    cluster: { controllers: 1, config: { "num.recovery.threads.per.data.dir": threads } },
+    topic: {
+      ...EXISTING,
+      size: "2GB",
+      replicas: [
+        [1, 2],
+        [1, 2],
+      ],
+    },
+    capacity: { brokers: { disk: { rate: "5GB/s" } } },
+  });
+  expect(secondsOf(result)).toBe(seconds);
+});
+
 test("a recovery that is killed starts over, and leaves the disk no work", () => {
   expect(secondsOf(run([down("kill"), { kill: "b2", at: "12s", for: "100ms" }]))).toBe(13);
+});
+
+test("a recovery is blamed on a shutdown only if the end of its fault cut that short", () => {
+  const slow = { "slow-disk": "b2", at: "4s", for: "5s", by: "3s" };
+  const rowOf = (...faults) => formatResync(run([slow, down("stop"), ...faults]).outcome.resync);
+  expect(rowOf()).toMatch(/shutdown was cut short .*"for" or num.recovery.threads.per.data.dir/);
+  expect(rowOf({ kill: "b2", at: "6s", for: "1s" })).toMatch(/to recover its logs \(lower/);
 });
 
 test("a recovery may outlast converge, and is inconclusive after ten minutes", () => {

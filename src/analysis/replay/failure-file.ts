@@ -87,6 +87,8 @@ export interface FailureFile extends KafkaChanges {
   readonly outside: readonly Omit<OutsideFinding, "kind" | "reason" | "bug">[];
   /** The settings of the input that the trial did not test, and that its scenario no longer shows. */
   readonly untested?: readonly UntestedRequirement[];
+  /** The setting by which producers compress, if that adds latency. The scenario does not show it. */
+  readonly compression?: string;
   /** What files of earlier releases have in place of `untested`. */
   readonly warnings?: readonly string[];
   /** The `--set` options of the original run. The scenario already includes them. */
@@ -109,6 +111,8 @@ export interface FailureFile extends KafkaChanges {
   readonly startDate?: number;
   /** The real Kafka that it ran on: a release, or the folder of its jars. Absent for the model. */
   readonly real?: string;
+  /** A digest of the patch's classes, by which a replay notices that they have changed. */
+  readonly patchDigest?: string;
   /** How real Kafka's JVMs started. The default is `cold`. */
   readonly jvmStart?: JvmStart;
   /** The directory that the scenario's relative file paths start from. Absent if it names no files. */
@@ -185,6 +189,7 @@ export const failureFileSchema = z.strictObject({
       }),
     )
     .optional(),
+  compression: z.string().optional(),
   warnings: z.array(z.string()).optional(),
   overrides: z.array(z.strictObject({ key: z.string(), value: z.string() })),
   drawn: z.array(z.strictObject({ path: z.string(), value: z.unknown() })),
@@ -202,6 +207,7 @@ export const failureFileSchema = z.strictObject({
   real: z.string().min(1).optional(),
   jvmStart: z.enum(["warm", "cold"]).optional(),
   patch: z.string().min(1).optional(),
+  patchDigest: z.string().optional(),
   base: z.string().min(1).optional(),
   assertions: z.boolean().optional(),
   zookeeper: z.string().optional(),
@@ -257,6 +263,8 @@ export function failureFile(
   const isUnexpected =
     (result.verdict === "held" || isOfStatus) && unmet.some(({ kind }) => kind === "expect");
   const { inputs, startDate, scenario, dependencies } = result;
+  const compression = result.clientWork.compression?.setting;
+  const patchDigest = result.executed?.code.patchDigest;
   const [violation] = result.violations;
   const failedAt =
     violation &&
@@ -288,6 +296,7 @@ export function failureFile(
         withShortValues(stored),
     ),
     ...(untested.length > 0 && { untested }),
+    ...(compression && { compression }),
     overrides: overrides.map(({ key, value }) => ({ key, value })),
     drawn: result.drawn,
     plan: planToJson(result.plan),
@@ -295,6 +304,7 @@ export function failureFile(
     ...(namesFiles && directory !== undefined ? { directory } : {}),
     ...(startDate === undefined ? {} : { startDate }),
     ...realKafkaOf(result),
+    ...(patchDigest && { patchDigest }),
     ...(dependencies ? { dependencies } : {}),
     ...(failedAt && { failedAt: failedAt.description }),
     ...(met.length === 0 ? {} : { failOn: met }),

@@ -44,6 +44,12 @@ export interface SettingNote extends Consequence {
   readonly isOfDiskUse?: true;
   /** True if it makes a producer compress its batches. */
   readonly compresses?: true;
+  /** Its value, if it is `metadata.log.dir`. */
+  readonly metadataDirectory?: string;
+  /** Its value, if it is a `num.io.threads` below Kafka's default. */
+  readonly fewHandlers?: number;
+  /** The release that a file names, if it is simulated as another. */
+  readonly namedRelease?: string;
 }
 
 /** Why a note cannot turn a failing condition into a pass. A note to which none applies is a requirement. */
@@ -84,9 +90,16 @@ export interface Consequence {
   readonly isOnceEnough?: true;
   /**
    * Set if it matters only after a broker is replaced, crashes or reboots, or a server loses power. A
-   * `needed-reboot` is one in a trial in which a partition could not spare another replica.
+   * `needed-reboot` is one in a trial in which a partition could not spare another replica. A
+   * `quorum-reboot` is that of a server without which the untouched ones are no majority.
    */
-  readonly onlyAfter?: "replacement" | "crash" | "reboot" | "needed-reboot" | "power-loss";
+  readonly onlyAfter?:
+    | "replacement"
+    | "crash"
+    | "reboot"
+    | "needed-reboot"
+    | "quorum-reboot"
+    | "power-loss";
   /** The path of a value whose flag, such as `--kafka`, replaces what the note is about. */
   readonly settledBy?: string;
   /** True if it is about the cost of a trial, and so remains a warning. */
@@ -140,6 +153,9 @@ export function warningNote(name: string, warning: string, consequence?: Consequ
 export function remark(name: string, text: string, why: WhyHarmless): SettingNote {
   return warningNote(name, text, harmless(why));
 }
+
+/** Kafka's default for `num.io.threads`. */
+const DEFAULT_HANDLERS = 8;
 
 const REMOVED_CLASSES =
   /^org\.apache\.kafka\.clients\.producer\.(internals\.Default|UniformSticky)Partitioner$/;
@@ -257,7 +273,14 @@ function unsimulatedNote(
       /^compression\.(type|codec)$/.test(setting) &&
       String(value).trim().toLowerCase() !== "none";
     const key = CHOOSES[setting] ?? null;
-    return { ...unsimulatedSetting(name, value), key, ...(compresses && { compresses }) };
+    return {
+      ...unsimulatedSetting(name, value),
+      key,
+      ...(compresses && { compresses }),
+      ...(setting === "metadata.log.dir" && { metadataDirectory: String(value).trim() }),
+      ...(setting === "num.io.threads" &&
+        Number(value) < DEFAULT_HANDLERS && { fewHandlers: Number(value) }),
+    };
   }
   const reason = `it is simulated only for ${owners.join(" and ")}`;
   const text = `${name} has no effect as a ${place} setting: ${reason}`;

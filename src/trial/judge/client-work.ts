@@ -17,6 +17,7 @@ import {
   SHORTEST_PAUSE,
   type WriterWork,
 } from "../outcome/work.ts";
+import { compressionOf } from "./limits/compression.ts";
 import { unwritableSpans } from "./unwritable-spans.ts";
 
 export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
@@ -67,6 +68,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const healedAt = Math.max(load.to, ...faults.map(({ to }) => to));
   const healthAtEnd = parts.health.summary({ from: healedAt - 1, to: healedAt });
   const cutBy = parts.progress.atEnd.remaining && parts.options.scenario.written?.duration;
+  const compression = compressionOf(parts.options.scenario);
   const { unused } = parts.progress.atEnd;
   return {
     faults,
@@ -78,6 +80,7 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
     areActionsWritten: areWritten(parts),
     loadEnd: load.to,
     ...(cutBy && { cutBy }),
+    ...(compression && { compression }),
     healthAtEnd,
     ...(unused.length > 0 && { unusedPartitions: unused }),
     ...unmeasuredParts(parts, tally, load, ofRecords),
@@ -105,12 +108,12 @@ function unmeasuredParts(
   };
 }
 
-function writtenFaultsOf({ options }: Assembly): readonly Fault[] {
+export function writtenFaultsOf({ options }: Assembly): readonly Fault[] {
   if (options.plan == null) return plannedFaults(options.scenario).map(({ entry }) => entry);
   return options.isPlanWritten ? options.plan.faults : [];
 }
 
-function areWritten({ options, scenario }: Assembly): boolean {
+export function areWritten({ options, scenario }: Assembly): boolean {
   if (options.plan == null) return plannedActions(options.scenario).length > 0;
   return options.isPlanWritten === true && scenario.admin.length > 0;
 }
