@@ -18,6 +18,7 @@ import {
   type WriterWork,
 } from "../outcome/work.ts";
 import { compressionOf } from "./limits/compression.ts";
+import { unwritableSpans } from "./unwritable-spans.ts";
 
 export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
   const { scenario, phases, watch, participants, world } = parts;
@@ -82,6 +83,28 @@ export function clientWorkOf(parts: Assembly, tally: Tally): ClientWork {
     ...(compression && { compression }),
     healthAtEnd,
     ...(unused.length > 0 && { unusedPartitions: unused }),
+    ...unmeasuredParts(parts, tally, load, ofRecords),
+  };
+}
+
+/** What the clients' own figures cannot show. */
+function unmeasuredParts(
+  parts: Assembly,
+  tally: Tally,
+  load: Span,
+  writers: readonly WriterWork[],
+): Pick<ClientWork, "unwritable" | "existingReaders" | "sparedReaders"> {
+  const { scenario } = parts;
+  const withoutMinIsr = scenario.producers.flatMap(({ config: { acks } }, i) =>
+    ["0", "1"].includes(String(acks)) ? producerNames(scenario, i) : [],
+  );
+  const needsMinIsr = ({ client }: WriterWork): boolean => !withoutMinIsr.includes(client);
+  const unwritable = unwritableSpans(parts, tally, load, writers, needsMinIsr);
+  const { reading, spared } = parts.existingReaders;
+  return {
+    ...(unwritable.length > 0 && { unwritable }),
+    ...(reading.size > 0 && { existingReaders: [...reading] }),
+    ...(spared.size > 0 && { sparedReaders: [...spared] }),
   };
 }
 
