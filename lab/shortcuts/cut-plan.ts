@@ -10,8 +10,8 @@ export const CUT_PLAN: Shortcut = {
   generate(random) {
     const length = random.between(4, 8);
     const times = { at: "2s", for: `${length}s` };
-    // Each plan comes with the second before which it cannot be over.
-    const [end, plan] = random.pick<[number, object]>([
+    // Each plan comes with the second before which it cannot be over. No fault may start after the load, which sets the least duration.
+    const [end, plan, least = 3] = random.pick<[number, object, number?]>([
       [2 + length, { faults: [{ kill: "b1, b2", ...times }] }],
       [2 + length, { faults: [{ pause: "c1", ...times }] }],
       [
@@ -37,6 +37,7 @@ export const CUT_PLAN: Shortcut = {
             { kill: "brokers", at: "9s", for: "3s" },
           ],
         },
+        10,
       ],
     ]);
     const scenario = {
@@ -56,7 +57,7 @@ export const CUT_PLAN: Shortcut = {
       consumers: [random.pick([{}, { group: "g" }])],
       ...plan,
     };
-    const duration = `${random.between(3, end - 1)}s`;
+    const duration = `${random.between(least, end - 1)}s`;
     return { withShortcut: { scenario: { ...scenario, duration } }, without: scenario };
   },
 };

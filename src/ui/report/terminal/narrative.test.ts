@@ -23,8 +23,8 @@ faults:
 `;
 
 describe("the narrative of a loss [C-8]", () => {
-  const scenario = resolveScenario(parseScenarioFile(TEXT, "lost.yaml"), "1");
-  const trial = { scenario, seed: "1", variant: null };
+  const scenario = resolveScenario(parseScenarioFile(TEXT, "lost.yaml"), "2");
+  const trial = { scenario, seed: "2", variant: null };
   const finding = runTrial(trial).outside.find(
     ({ check, clause }) => check === "NoAcknowledgedWriteLost" && clause === "C-8",
   );
