@@ -23,12 +23,15 @@ const besideCopy = (rate, threads, b2 = {}) =>
   });
 const medianOf = ({ outcome }) => outcome.latency.p50;
 
-it.each([2_000_000, 8_000_000])("a write waits for the rest of a fetch from a disk of %i B/s", (rate) => {
-  const fetchTime = (FETCH / rate) * SECOND;
-  const median = medianOf(besideCopy(rate, 1));
-  expect(median).toBeGreaterThan(0.3 * fetchTime);
-  expect(median).toBeLessThan(fetchTime);
-});
+it.each([2_000_000, 8_000_000])(
+  "a write waits for the rest of a fetch from a disk of %i B/s",
+  (rate) => {
+    const fetchTime = (FETCH / rate) * SECOND;
+    const median = medianOf(besideCopy(rate, 1));
+    expect(median).toBeGreaterThan(0.3 * fetchTime);
+    expect(median).toBeLessThan(fetchTime);
+  },
+);
 
 it("a connection on another thread does not wait", () => {
   expect(medianOf(besideCopy(2_000_000, 100))).toBeLessThan(20 * MILLISECOND);
@@ -46,4 +49,22 @@ it("an outage behind such a read names the disk", () => {
   expect(outcome.outages.length).toBeGreaterThan(0);
   for (const outage of outcome.outages)
     expect(JSON.stringify(outage)).toContain("b1's disk was saturated");
+});
+
+it.each([
+  [125e6, 125e6],
+  [20e6, 60e6],
+  [60e6, 20e6],
+])("a disk of %i B/s and a network of %i B/s work at the same time", (rate, out) => {
+  const { actions } = runFields({
+    duration: "15s",
+    capacity: { b1: { out, disk: { rate } } },
+    topics: [{ name: "archive", replicas: [[1]], size: 10 * Math.min(rate, out) }],
+    producers: [{ rate: 1 }],
+    consumers: [],
+    admin: [{ at: "1s", reassign: "archive-0", to: [1, 2] }],
+  });
+  const seconds = (actions[0].to - actions[0].from) / SECOND;
+  expect(seconds).toBeGreaterThan(10);
+  expect(seconds).toBeLessThan(12.5);
 });

@@ -77,6 +77,8 @@ test("a recovery is blamed on a shutdown only if the end of its fault cut that s
   const rowOf = (...faults) => formatResync(run([slow, down("stop"), ...faults]).outcome.resync);
   expect(rowOf()).toMatch(/shutdown was cut short .*"for" or num.recovery.threads.per.data.dir/);
   expect(rowOf({ kill: "b2", at: "6s", for: "1s" })).toMatch(/to recover its logs \(lower/);
+  const { resync } = run([slow, down("stop")], { capacity: {} }).outcome;
+  expect(formatResync(resync)).toMatch(/; its shutdown was cut short/);
 });
 
 test("a recovery may outlast converge, and is inconclusive after ten minutes", () => {

@@ -61,7 +61,7 @@ describe("clients", () => {
       [],
     ]);
     expect(model.scenario.producers[0]?.config).not.toHaveProperty(["compression.type"]);
-    expect(model.notes).toEqual([{ name: "compression.type", key: null }]);
+    expect(model.notes).toEqual([{ name: "compression.type", key: null, compresses: true }]);
     expect(() => resolved("", { "consumers[0].config.check.crcs": "true" })).toThrow(
       "not simulated",
     );

@@ -11,7 +11,7 @@ const resolving = (fields: string) => () =>
 test.each([
   ["cluster: { config: { background.threads: -2 } }", "at least 1"],
   ["cluster: { brokerConfig: { 2: { log.preallocate: maybe } } }", "one of true, false"],
-  ["cluster: { config: { num.network.threads: { pick: [3, 0] } } }", "at least 1"],
+  ["cluster: { config: { background.threads: { pick: [3, 0] } } }", "at least 1"],
   ["consumers: [{ config: { security.protocol: TLS } }]", "one of PLAINTEXT"],
   ["producers: [{ config: { compression.type: producer } }]", "one of gzip"],
 ])("%s is rejected, as it is in a settings file", (fields, expected) => {

@@ -101,3 +101,33 @@ test("a fault or action on a timetable needs the rate of the work that it would 
   expect(loss({ faults: [first, { ...second, at: "10s" }] })).toBe("tested");
   expect(loss({ faults: [first, { ...second, when: "in sync" }] })).toBe("tested");
 });
+
+test("a write whose follower also copies from its leader is untested if two fetches could exceed the limit", () => {
+  const moving = (to) =>
+    run(null, {
+      cluster: { controllers: 1, brokers: 4 },
+      admin: [{ at: "1s", reassign: "orders-0", to }],
+    });
+  const beside = moving([1, 3]);
+  expect(beside("other:p99>20ms")).toMatch(/b3 copied 200 MB/);
+  expect(beside("other:p99>200ms")).toBe("tested");
+  expect(moving([1, 4])("other:p99>20ms")).toBe("tested");
+});
+
+test("a move that frees a disk needs a rate if the load could fill that disk meanwhile", () => {
+  const withDisk = (size) =>
+    run(null, {
+      topics: [
+        { name: "orders", replicas: [[1, 2]], size: "2GB" },
+        { name: "hot", replicas: [[2]] },
+      ],
+      producers: [{ topics: ["hot"], rate: 20, padding: "500KB" }],
+      capacity: { b2: { disk: { size } } },
+      admin: [{ at: "1s", reassign: "orders-0", to: [1, 3] }],
+      duration: "12s",
+    });
+  expect(withDisk("2.2GB")("loss")).toMatch(/b2's disk could have had/);
+  const larger = withDisk("4GB");
+  expect(larger("disk>55%")).toMatch(/b2's disk could have had/);
+  expect([larger("disk>60%"), larger("loss")]).toEqual(["tested", "tested"]);
+});

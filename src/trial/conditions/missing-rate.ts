@@ -1,11 +1,13 @@
 /** A condition is not tested if it depends on the time of a copy or a recovery that no rate limited. */
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
+import { diskName } from "../../observe/disk-use.ts";
 import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
 import { isIdempotent } from "../../scenario/facts.ts";
 import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { formatSize } from "../../util/format-size.ts";
 import { groupBy } from "../../util/group-by.ts";
-import { MODEST_BYTES_PER_SECOND } from "../outcome/health/modest-pace.ts";
+import { sum } from "../../util/numbers.ts";
+import { MODEST_BYTES_PER_SECOND, modestTime } from "../outcome/health/modest-pace.ts";
 import type { UnlimitedWork } from "../outcome/health/unlimited-work.ts";
 import type { FailOn, Lack, Trial } from "./kind.ts";
 
@@ -41,6 +43,33 @@ export function overtakenCopy({ outcome: { unlimitedWork = [] } }: Trial): Lack 
     reason: `${reason}. At ${rate}/s, it would not have finished before ${first.overtakenBy}`,
     remedy,
   };
+}
+
+/** A broker keeps the replica that a move removes until the move ends, while the load goes on filling its disk. */
+export function lateRemoval(percent: number, { outcome }: Trial): Lack | null {
+  const { unlimitedWork = [], disks = [] } = outcome;
+  for (const disk of disks) {
+    const [first, ...others] = unlimitedWork.filter(({ growth }) => growth?.[disk.node]);
+    if (first === undefined) continue;
+    const bytes = sum([first, ...others].map(({ growth }) => growth?.[disk.node] ?? 0));
+    if (100 * (disk.bytes + bytes) <= percent * disk.size) continue;
+    const { reason, remedy } = lackOf([first, ...others]);
+    const rate = formatSize(MODEST_BYTES_PER_SECOND);
+    return {
+      reason: `${reason}. At ${rate}/s, ${diskName(disk)} could have had ${formatSize(bytes)} more`,
+      remedy,
+    };
+  }
+  return null;
+}
+
+/** A write waits for the fetch that is on its way, and then for its own, and both carry the copy's bytes. */
+export function writesBehindCopy(condition: FailOn, slack: Micros, trial: Trial): Lack | null {
+  const isBehind = keptIn(["behindCopy"], condition, trial);
+  const found = trial.outcome.unlimitedWork?.find(
+    (work) => isBehind(work) && 2 * modestTime(work.largestFetch) > slack,
+  );
+  return found === undefined ? null : lackOf([found]);
 }
 
 function lackOf(found: readonly [UnlimitedWork, ...UnlimitedWork[]]): Lack {

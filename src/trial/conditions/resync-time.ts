@@ -14,9 +14,11 @@ export function exceededResync(resync: Resync | undefined, limit: Micros): strin
 
 /** Recovery reads the active segments whole, so smaller ones shorten it. */
 function formatRecovery({ recovery = 0, isShutdownCutShort }: Resync): string {
-  if (recovery < SECOND) return "";
+  const longer = `raise the fault's "for" or num.recovery.threads.per.data.dir`;
+  if (recovery < SECOND)
+    return isShutdownCutShort ? `; its shutdown was cut short (${longer})` : "";
   const advice = isShutdownCutShort
-    ? `after its shutdown was cut short (raise the fault's "for" or num.recovery.threads.per.data.dir, or lower segment.bytes)`
+    ? `after its shutdown was cut short (${longer}, or lower segment.bytes)`
     : "(lower segment.bytes or segment.ms)";
   return `, including ${briefly(recovery)} to recover its logs ${advice}`;
 }

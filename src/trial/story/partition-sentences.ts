@@ -97,6 +97,7 @@ function saturationBehind(
     .filter(
       (broker) =>
         watch.machineAt(broker, at) === "running" &&
+        watch.sessionLostAt(broker, { from: at - SECOND, to: at }) === null &&
         !active.some(
           (fault) => !lowersCapacity(fault) && isSevere(fault) && fault.targets.includes(broker),
         ) &&

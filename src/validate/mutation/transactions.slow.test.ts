@@ -29,12 +29,12 @@ const SHOWN: { readonly [id in OfTransactions]: readonly [scenario: string, seed
   "partitions-not-verified": ["late-records", 1],
   "markers-acknowledged-before-replication": ["transfers", 21],
   "decisions-answered-before-replication": ["transfers", 21],
-  "decided-commit-aborted-at-failover": ["transfers", 9],
+  "decided-commit-aborted-at-failover": ["transfers", 36],
   "open-transaction-inherited": ["stream-application", 6],
   "fenced-end-answered-as-success": ["transfers", 7],
   "transactional-offsets-count-at-once": ["stream-application", 77],
   "offsets-of-aborted-transactions-count": ["stream-application", 64],
-  "transactional-commits-unfenced": ["stream-application", 23],
+  "transactional-commits-unfenced": ["stream-application", 166],
 };
 
 const UNMODIFIED = new Map<string, string>();

@@ -14,6 +14,7 @@ import {
   type SendLimits,
   type Transport,
 } from "../../../sim/index.ts";
+import { sum } from "../../../util/numbers.ts";
 import type { OldReads } from "../replica/delayed-fetch.ts";
 
 interface Read {
@@ -42,19 +43,26 @@ export class NetworkThread {
     if (this.#held.push(action) === 1) this.#planPause();
   }
 
-  /** Reads the records of a response from the disks, and then calls `send`. */
+  /**
+   * Reads the records of a response from the disks. It calls `send` as soon as the disks can read the rest
+   * while the response is on its way, so that the slower of the two sets the time.
+   */
   read(reads: OldReads, transport: Transport | undefined, send: () => void): void {
     const context = this.#context;
     const limits = transport?.sendLimits() ?? null;
     const bursts = [...reads].map(([queue, bytes]) => burstOf(queue, bytes, limits));
     const read = { burst: Math.max(...bursts), since: context.now() };
     this.#reads.add(read);
-    let waiting = reads.size;
+    const seconds = leastSecondsToSend(sum([...reads.values()]), limits);
+    let [beforeSend, beforeEnd] = [reads.size, reads.size];
     for (const [queue, bytes] of reads) {
-      queue.awaitRead(context, bytes, () => {
-        if (--waiting > 0) return;
+      const whileSending = Math.min(bytes, seconds * queue.bytesPerSecond);
+      queue.awaitRead(context, bytes - whileSending, () => {
+        if (--beforeSend === 0) send();
+      });
+      queue.awaitRead(context, whileSending, () => {
+        if (--beforeEnd > 0) return;
         this.#reads.delete(read);
-        send();
         this.#serve();
       });
     }
@@ -77,6 +85,12 @@ export class NetworkThread {
   #isKept(): boolean {
     return [...this.#reads].some(({ burst }) => burst === Infinity);
   }
+}
+
+/** The first window needs no round trip. */
+function leastSecondsToSend(bytes: number, limits: SendLimits | null): number {
+  if (limits === null) return 0;
+  return Math.max(bytes / limits.ofNode, (bytes - limits.window) / limits.ofPath, 0);
 }
 
 /** The time in which the disk fills the socket's buffer, although the connection drains it meanwhile. */

@@ -17,7 +17,7 @@ export interface PlanStep {
   readonly hasWaited: boolean;
 }
 
-function modestTime(bytes: number): Micros {
+export function modestTime(bytes: number): Micros {
   return (bytes * SECOND) / MODEST_BYTES_PER_SECOND;
 }
 

@@ -7,7 +7,8 @@ import type { Scenario } from "../../../scenario/scenario.ts";
 import type { PortDirection, SimNode, World } from "../../../sim/index.ts";
 import { getOrCreate, listOf } from "../../../util/maps.ts";
 import type { ReplicationStalls } from "../outages/replication-stalls.ts";
-import { overtakenWork, type PlanStep, Stretch } from "./modest-pace.ts";
+import { MODEST_BYTES_PER_SECOND, overtakenWork, type PlanStep, Stretch } from "./modest-pace.ts";
+import { WriteRates } from "./write-rates.ts";
 
 /** Work of one broker that would take longer on a real machine, because the scenario gives no rate for it. */
 export interface UnlimitedWork {
@@ -20,15 +21,21 @@ export interface UnlimitedWork {
   readonly isAfterRestart: boolean;
   /**
    * The topics with a partition that was in each of these states until the work was done. A partition is
-   * `stalled` if its leader could not commit records that this broker lacked meanwhile.
+   * `stalled` if its leader could not commit records that this broker lacked meanwhile. It is `behindCopy`
+   * if the broker was in its ISR, and fetched it from the leader from which it copied.
    */
   readonly topics: {
     readonly [State in
       | "underReplicated"
       | "underMinIsr"
       | "offline"
-      | "stalled"]: readonly string[];
+      | "stalled"
+      | "behindCopy"]: readonly string[];
   };
+  /** The most bytes of it that one fetch response had. */
+  readonly largestFetch: number;
+  /** By broker, the bytes that the load would have added before a move at 100 MB/s had removed its replica. */
+  readonly growth?: { readonly [broker: string]: number };
   /** The first written fault or action that began while the work would still have run at 100 MB/s. */
   readonly overtakenBy?: string;
 }
@@ -38,8 +45,19 @@ const FEWEST_BYTES = 100_000;
 
 type State = keyof UnlimitedWork["topics"];
 
-interface Tally extends Omit<UnlimitedWork, "bytes" | "topics" | "overtakenBy"> {
+interface Tally extends Omit<UnlimitedWork, "bytes" | "topics" | "growth" | "overtakenBy"> {
   readonly topics: { readonly [Name in State]: Set<string> };
+  largestFetch: number;
+  /** The brokers whose replicas a move removes. */
+  readonly leaving: Set<number>;
+}
+
+/** The last fetch response with such work that a broker got from one leader. */
+interface Fetch {
+  readonly tally: Tally;
+  readonly stretch: Stretch<Tally>;
+  readonly at: Micros;
+  readonly bytes: number;
 }
 
 interface Sources {
@@ -58,6 +76,9 @@ export class UnlimitedWorkWatch {
   readonly #stretches = new Map<number, Stretch<Tally>[]>();
   /** By broker and partition: the batches up to this offset are not in the broker's page cache. */
   readonly #oldUpTo = new Map<string, number>();
+  /** By follower and leader. */
+  readonly #fetches = new Map<number, Map<number, Fetch>>();
+  readonly #writeRates = new WriteRates();
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -69,14 +90,23 @@ export class UnlimitedWorkWatch {
         const { baseOffset } = batch;
         if (this.#isOld(node.name, topic, index, baseOffset))
           this.#oldUpTo.delete(replicaKey(node.name, topic, index));
+        if (batch.existing === undefined)
+          this.#writeRates.add(broker, batch.sizeInBytes, world.now);
         const partition = asLeader ? undefined : view.topics.get(topic)?.[index];
         if (partition?.state == null) return;
         const { isr, leader } = partition.state;
-        if (batch.existing === undefined && isr.includes(broker)) return;
+        if (batch.existing === undefined && isr.includes(broker)) {
+          const last = this.#fetches.get(broker)?.get(leader);
+          if (last?.stretch.lastsUntil(world.now)) last.tally.topics.behindCopy.add(topic);
+          return;
+        }
         if (this.#isOld(brokerName(leader), topic, index, baseOffset)) return;
         if (this.#isCopyLimited(node, broker, partition, leader)) return;
         const kind = partition.assignment?.addingReplicas.includes(broker) ? "move" : "copy";
-        this.#count(node, broker, kind, batch.sizeInBytes, [partition]);
+        const tally = this.#count(node, broker, kind, batch.sizeInBytes, [partition]);
+        if (tally === null) return;
+        this.#noteFetch(tally, node, broker, leader, batch.sizeInBytes);
+        for (const id of partition.assignment?.removingReplicas ?? []) tally.leaving.add(id);
       },
     );
     world.observers.onStep("OldRecordsRead", ({ topic, partition, offset }, id) => {
@@ -108,20 +138,38 @@ export class UnlimitedWorkWatch {
     return large
       .sort(([, a], [, b]) => b - a)
       .map(([tally, bytes]) => {
-        const { underReplicated, underMinIsr, offline, stalled } = tally.topics;
+        const { leaving, topics, ...rest } = tally;
+        const { underReplicated, underMinIsr, offline, stalled, behindCopy } = topics;
         const overtakenBy = overtaken.get(tally);
+        const growth = [...leaving].map((id): [string, number] => [
+          brokerName(id),
+          Math.round((this.#writeRates.bytesPerSecond(id) * bytes) / MODEST_BYTES_PER_SECOND),
+        ]);
         return {
-          ...tally,
+          ...rest,
           bytes: Math.round(bytes),
           topics: {
             underReplicated: [...underReplicated],
             underMinIsr: [...underMinIsr],
             offline: [...offline],
             stalled: [...stalled],
+            behindCopy: [...behindCopy],
           },
+          ...(growth.length > 0 && { growth: Object.fromEntries(growth) }),
           ...(overtakenBy !== undefined && { overtakenBy }),
         };
       });
+  }
+
+  /** A follower appends the batches of one response at the same time. */
+  #noteFetch(tally: Tally, node: SimNode, broker: number, leader: number, size: number): void {
+    const at = this.#sources.world.now;
+    const fetches = getOrCreate(this.#fetches, broker, () => new Map<number, Fetch>());
+    const last = fetches.get(leader);
+    const bytes = size + (last?.at === at ? last.bytes : 0);
+    const stretch = this.#stretches.get(node.id)?.at(-1) as Stretch<Tally>;
+    fetches.set(leader, { tally, stretch, at, bytes });
+    tally.largestFetch = Math.max(tally.largestFetch, bytes);
   }
 
   /** A leader also waits for a replica outside the ISR, or whose fetcher is busy with another partition. */
@@ -176,9 +224,9 @@ export class UnlimitedWorkWatch {
     kind: UnlimitedWork["kind"],
     bytes: number,
     partitions: readonly PartitionView[],
-  ): void {
+  ): Tally | null {
     const { world, view, health } = this.#sources;
-    if (health.measured({ from: 0, to: Infinity }).to < Infinity) return;
+    if (health.measured({ from: 0, to: Infinity }).to < Infinity) return null;
     const isAfterRestart = node.incarnation > 1;
     const tally = getOrCreate(this.#tallies, `${broker} ${kind} ${isAfterRestart}`, () => ({
       broker: node.name,
@@ -189,7 +237,10 @@ export class UnlimitedWorkWatch {
         underMinIsr: new Set<string>(),
         offline: new Set<string>(),
         stalled: new Set<string>(),
+        behindCopy: new Set<string>(),
       },
+      largestFetch: 0,
+      leaving: new Set<number>(),
     }));
     const stretches = listOf(this.#stretches, node.id);
     if (!stretches.at(-1)?.lastsUntil(world.now)) stretches.push(new Stretch(world.now));
@@ -201,6 +252,7 @@ export class UnlimitedWorkWatch {
         tally.topics.underMinIsr.add(topic);
       if (others > 0 && kind !== "move") tally.topics.underReplicated.add(topic);
     }
+    return tally;
   }
 }
 

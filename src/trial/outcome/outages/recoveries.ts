@@ -10,24 +10,13 @@ export interface Recovery {
   to: Micros;
   /** False if only a fault made it slow. */
   readonly readsDisk: boolean;
-  /** True if the previous process was still shutting down, and was killed to start this one. */
-  readonly isShutdownCutShort: boolean;
 }
 
 export function watchRecoveries(world: World): readonly Recovery[] {
   const { observers } = world;
   const recoveries: Recovery[] = [];
   const starts = new Map<number, Micros>();
-  const stopping = new Set<number>();
-  const cutShortAt = new Map<number, Micros>();
-  observers.on("NodeStopping", (_, id) => void stopping.add(id));
-  observers.on("NodeKilled", (_, id, at) => {
-    if (stopping.has(id)) cutShortAt.set(id, at);
-  });
-  observers.on("NodeStarted", (_, id, at) => {
-    starts.set(id, at);
-    stopping.delete(id);
-  });
+  observers.on("NodeStarted", (_, id, at) => void starts.set(id, at));
   observers.on("NodeRecovering", ({ bytes = 0 }, id, at) => {
     const from = starts.get(id) ?? at;
     recoveries.push({
@@ -36,7 +25,6 @@ export function watchRecoveries(world: World): readonly Recovery[] {
       loadsFrom: at,
       to: Infinity,
       readsDisk: bytes > 0,
-      isShutdownCutShort: cutShortAt.get(id) === from,
     });
   });
   for (const kind of ["NodeRecovered", "NodeKilled", "NodeExited", "NodePoweredOff"] as const) {
