@@ -211,10 +211,16 @@ test("no session is blamed while no quorum could end it", async () => {
 });
 
 test("a producer that blocks on a deleted partition does not blame its backoff", async () => {
+  const sends = [
+    { at: "1s", to: "orders-1" },
+    { at: "4s", to: "orders-0" },
+    { at: "5s", to: "orders-1" },
+    { at: "5100ms", to: "orders-0" },
+  ];
   const screen = await screenOf(
     {
       converge: "10s",
-      producers: [{ rate: 6, config: { "max.block.ms": 4000 } }],
+      producers: [{ sends, config: { "max.block.ms": 4000 } }],
       admin: [{ at: "2s", "delete-topic": "orders" }],
     },
     "--verbose",
