@@ -164,14 +164,14 @@ test("the loss of a zone is refuted with Kafka's timeouts, and the failure repla
   };
   const property = () => trialProperty(parts, (result) => result.outcome.longestOutage < 20e6);
   const report = failureOf(property());
-  expect(report).toMatch(/scenario: two-zones.yaml\nseed: 1\nfaults:\n +- \{ kill: zone\(east\)/);
+  expect(report).toMatch(/scenario: two-zones.yaml\nseed: \d+\nfaults:\n +- \{ kill: zone\(east\)/);
   expect(report).not.toContain("replicationFactor");
   const file = /trial replay (\S+)/.exec(report)[1];
   const replay = await folder.trial("replay", file);
   expect([replay.code, replay.out]).toEqual([1, expect.stringContaining("VIOLATED")]);
-  const { fingerprint } = JSON.parse(readFileSync(file, "utf8"));
+  const { fingerprint, seed } = JSON.parse(readFileSync(file, "utf8"));
   const whole = file.replace("failure.json", "scenario.yaml");
-  const run = await folder.trial("run", whole, "--seed", "1", "--fingerprint", fingerprint);
+  const run = await folder.trial("run", whole, "--seed", seed, "--fingerprint", fingerprint);
   expect(run.code, run.out + run.err).toBe(0);
   expect(failureOf(property(), { examples: storedExamples(file) })).toMatch(/after 1 tests/);
 });

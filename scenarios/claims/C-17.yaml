@@ -1,4 +1,4 @@
-# npx --no -- trial run scenarios/claims/C-17.yaml --seed 2
+# npx --no -- trial run scenarios/claims/C-17.yaml --seed 4
 name: c-17
 description: >-
   Two replicas diverge below their high watermarks (C-17).

@@ -1,4 +1,4 @@
-# npx --no -- trial run scenarios/claims/C-4-orderly.yaml --seed 1
+# npx --no -- trial run scenarios/claims/C-4-orderly.yaml --seed 3
 name: c-4-orderly
 description: >-
   A graceful leader change loses records written with acks=1 (C-4).

@@ -1,4 +1,4 @@
-# npx --no -- trial run scenarios/claims/C-51.yaml --seed 4
+# npx --no -- trial run scenarios/claims/C-51.yaml --seed 2
 name: c-51
 description: >-
   An offset commit that got no response takes effect under the next coordinator (C-51).

@@ -1,4 +1,4 @@
-# npx --no -- trial run scenarios/claims/matrix-C-4-pause.yaml --seed 1
+# npx --no -- trial run scenarios/claims/matrix-C-4-pause.yaml --seed 4
 name: matrix-c-4-pause
 description: >-
   A pause loses an acknowledged record (C-4). Shrunk from acks=1, rf=3, min=3, clean elections.

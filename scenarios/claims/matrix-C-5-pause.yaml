@@ -1,4 +1,4 @@
-# npx --no -- trial run scenarios/claims/matrix-C-5-pause.yaml --seed 1
+# npx --no -- trial run scenarios/claims/matrix-C-5-pause.yaml --seed 4
 name: matrix-c-5-pause
 description: >-
   A pause loses a sent record (C-5). Shrunk from acks=0, rf=3, min=3, clean elections.

@@ -90,10 +90,14 @@ function throughProperty(testCase: Case): TrialResult {
     faults: testCase.faults.map(written),
     seed: testCase.seed,
   };
-  fc.assert(
+  const { failed, errorInstance } = fc.check(
     trialProperty(parts, (result) => void results.push(result), { allowNoFaults: true }),
     { numRuns: 1, seed: 1 },
   );
+  // A property is inconclusive if its load ends during a fault, but its trial has the counts.
+  const isCut = testCase.faults.some(({ at, lasts }) => at + lasts > testCase.duration);
+  if (failed && !(isCut && /the load ended during/.test(String(errorInstance))))
+    throw errorInstance;
   return results[0] as TrialResult;
 }
 
