@@ -1,4 +1,4 @@
-# npx --no -- trial run creation-overwrites-settings --seed 1 --real --mode zookeeper
+# npx --no -- trial run creation-overwrites-settings --seed 5 --real --mode zookeeper
 name: creation-overwrites-settings
 description: A broker creates a topic automatically while the operator creates it. The broker loses the race, but its empty settings replace the operator's.
 kafka: 3.9

@@ -68,6 +68,9 @@ function lateReplica(random: RandomStream): ReturnType<Incident> {
   return {
     capacity: irrelevantRates(random),
     cluster: { brokers: 3, controllers: 1, config: { "replica.lag.time.max.ms": 30_000 } },
+    producers: [
+      { rate: 10, config: { "request.timeout.ms": 2_000, "delivery.timeout.ms": 4_000 } },
+    ],
     faults: [{ "wipe-disk": "b2", at: "1s", for: "4s" }],
   };
 }

@@ -45,7 +45,7 @@ export function overtakenCopy({ outcome: { unlimitedWork = [] } }: Trial): Lack 
   };
 }
 
-/** A broker keeps the replica that a move removes until the move ends, while the load goes on filling its disk. */
+/** A broker keeps a replica until the move that removes it ends, and the load fills its disk meanwhile. */
 export function lateRemoval(percent: number, { outcome }: Trial): Lack | null {
   const { unlimitedWork = [], disks = [] } = outcome;
   for (const disk of disks) {

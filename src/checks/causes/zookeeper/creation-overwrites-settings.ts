@@ -17,7 +17,7 @@ export const CREATION_OVERWRITES_SETTINGS = defineCause({
     harm: "ignores a topic's settings",
     scenario: "docs/finds/creation-overwrites-settings.yaml",
     evidence: "real",
-    command: "trial run creation-overwrites-settings --seed 1 --real --mode zookeeper",
+    command: "trial run creation-overwrites-settings --seed 5 --real --mode zookeeper",
     needs: { features: { kraft: false }, actions: ["create-topic"] },
   },
   watch(context) {

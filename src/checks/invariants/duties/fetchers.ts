@@ -94,6 +94,28 @@ function trackFetchers(
   return brokers;
 }
 
+/** During a controlled shutdown with KRaft, a replica outside the ISR stops fetching [BRK-13]. */
+function releaseDuringShutdown(
+  { observers, kafka }: CheckContext,
+  brokers: ReadonlyMap<number, Fetchers>,
+  stopFollowing: (partition: PartitionShadow, node: number, at: Micros) => void,
+): void {
+  function releaseIfOutOfSync(partition: PartitionShadow, node: number, at: Micros): void {
+    const broker = brokers.get(node);
+    if (broker?.isStopping && kafka.view.isKRaft && !partition.state?.isr.includes(broker.id))
+      stopFollowing(partition, node, at);
+  }
+
+  observers.on("NodeStopping", (_, node, at) => {
+    for (const { followed } of brokers.get(node)?.links.values() ?? [])
+      for (const partition of followed) releaseIfOutOfSync(partition, node, at);
+  });
+  kafka.view.onState(({ topic, partition }, _before, { at }) => {
+    for (const [node, { isStopping }] of brokers)
+      if (isStopping) releaseIfOutOfSync(kafka.partition(topic, partition), node, at);
+  });
+}
+
 function watchFetchers(context: CheckContext): void {
   const { observers, kafka } = context;
   const deadlines = new Deadlines<number>(context, "FollowersKeepFetching");
@@ -130,21 +152,7 @@ function watchFetchers(context: CheckContext): void {
     }
   }
 
-  /** During a controlled shutdown with KRaft, a replica outside the ISR stops fetching [BRK-13]. */
-  function releaseIfOutOfSync(partition: PartitionShadow, node: number, at: Micros): void {
-    const broker = brokers.get(node);
-    if (broker?.isStopping && kafka.view.isKRaft && !partition.state?.isr.includes(broker.id))
-      stopFollowing(partition, node, at);
-  }
-
-  observers.on("NodeStopping", (_, node, at) => {
-    for (const { followed } of brokers.get(node)?.links.values() ?? [])
-      for (const partition of followed) releaseIfOutOfSync(partition, node, at);
-  });
-  kafka.view.onState(({ topic, partition }, _before, { at }) => {
-    for (const [node, { isStopping }] of brokers)
-      if (isStopping) releaseIfOutOfSync(kafka.partition(topic, partition), node, at);
-  });
+  releaseDuringShutdown(context, brokers, stopFollowing);
   // A throttle may come during a backoff.
   observers.onStep("FetchThrottled", ({ leader }, node, at) => change(node, leader, at, () => {}));
   observers.onStep("LeadsUnregistered", ({ topic, partition }, node, at) => {

@@ -34,7 +34,7 @@ export interface UnlimitedWork {
   };
   /** The most bytes of it that one fetch response had. */
   readonly largestFetch: number;
-  /** By broker, the bytes that the load would have added before a move at 100 MB/s had removed its replica. */
+  /** By broker that it relieves, the bytes that the load would add there during a move at 100 MB/s. */
   readonly growth?: { readonly [broker: string]: number };
   /** The first written fault or action that began while the work would still have run at 100 MB/s. */
   readonly overtakenBy?: string;
