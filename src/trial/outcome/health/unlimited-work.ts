@@ -4,7 +4,7 @@ import type { HealthWatch } from "../../../observe/state/health.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import { capacityOf } from "../../../scenario/cluster/capacity.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import type { PortDirection, SimNode, World } from "../../../sim/index.ts";
+import type { Micros, PortDirection, SimNode, World } from "../../../sim/index.ts";
 import { getOrCreate, listOf } from "../../../util/maps.ts";
 import type { ReplicationStalls } from "../outages/replication-stalls.ts";
 import { MODEST_BYTES_PER_SECOND, overtakenWork, type PlanStep, Stretch } from "./modest-pace.ts";
